@@ -402,7 +402,7 @@ paths:
         - name: indexer
           in: query
           schema: { type: string }
-          description: Required for a run on another node.
+          description: Required for a run that is no longer in its node's memory.
         - name: after
           in: query
           schema: { type: integer, minimum: 0 }

@@ -13,6 +13,7 @@ import io.github.indexercoordinator.monitor.metrics.NodeRegistry;
 import io.github.indexercoordinator.monitor.rules.MissedRunRule;
 import io.github.indexercoordinator.monitor.status.ViewBacklog;
 import io.github.indexercoordinator.node.http.CancelRoutes;
+import io.github.indexercoordinator.node.http.ChallengeKeys;
 import io.github.indexercoordinator.node.http.ContentionRoutes;
 import io.github.indexercoordinator.node.http.DashboardRoutes;
 import io.github.indexercoordinator.node.http.EventRoutes;
@@ -30,6 +31,7 @@ import io.github.indexercoordinator.node.http.RunRoutes;
 import io.github.indexercoordinator.node.http.SettingsJson;
 import io.github.indexercoordinator.node.http.SilenceRoutes;
 import io.github.indexercoordinator.node.http.StatusRoutes;
+import io.github.indexercoordinator.time.VertxTimers;
 import io.github.indexercoordinator.trigger.KnownJobs;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
@@ -58,6 +60,7 @@ final class HttpApi {
         return new HttpVerticle(
                 configuration.http(),
                 token,
+                new ChallengeKeys(node.stores.records(), new VertxTimers(vertx), host.clock()),
                 Limits.REQUEST_TIME,
                 List.of(
                         new FleetHeaderCheck(configuration.fleet()),

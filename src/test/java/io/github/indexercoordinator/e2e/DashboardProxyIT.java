@@ -1,7 +1,6 @@
 package io.github.indexercoordinator.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.testing.BrowserPage;
@@ -10,7 +9,6 @@ import io.github.indexercoordinator.testing.Eventually;
 import io.github.indexercoordinator.testing.Ports;
 import io.github.indexercoordinator.testing.RedisProcess;
 import io.github.indexercoordinator.testing.ScriptedLauncher;
-import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -28,8 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** The shipped conf/nginx.conf under a path prefix, with a login and two nodes, in a browser. */
 @Tag("slow")
 final class DashboardProxyIT {
-    private static final Path NGINX = Path.of("/usr/sbin/nginx");
-
     /** Browsers resolve names under localhost to the loopback address themselves. */
     private static final String PUBLIC_HOST = "ops.localhost";
 
@@ -42,13 +38,13 @@ final class DashboardProxyIT {
 
     @Test
     void loginIsEnoughToReadAndActOnAnotherNode() throws Exception {
-        assumeTrue(Files.isExecutable(NGINX), "nginx is not installed");
+        Nginx.assumeInstalled();
         try (Chromium browser = Chromium.start();
                 RedisProcess redis = new RedisProcess()) {
             redis.start();
             Node web1 = startNode("web1", redis);
             Node web2 = startNode("web2", redis);
-            Process nginx = startNginx(web1);
+            Nginx nginx = startNginx(web1);
             try {
                 BrowserPage page = browser.page();
                 assertThat(Eventually.persistently(() -> status(throughProxy("api/status"))))
@@ -64,8 +60,7 @@ final class DashboardProxyIT {
                 assertProxyOverwritesClientHeaders(page);
                 assertThat(web1.http("GET", "/api/status").body()).doesNotContain("--password");
             } finally {
-                nginx.destroy();
-                nginx.waitFor();
+                nginx.close();
                 web1.stop();
                 web2.stop();
             }
@@ -129,7 +124,7 @@ final class DashboardProxyIT {
         return node;
     }
 
-    private Process startNginx(Node node) throws IOException {
+    private Nginx startNginx(Node node) throws Exception {
         Path users = Files.writeString(folder.resolve("users"), "alice:{PLAIN}secret\n");
         Path token = Files.writeString(
                 folder.resolve("token.conf"), "proxy_set_header Coordinator-Authorization \"Bearer token-of-web1\";\n");
@@ -138,27 +133,7 @@ final class DashboardProxyIT {
                 .replace("/etc/nginx/coordinator-token.conf", token.toString())
                 .replace("http://127.0.0.1:8085", node.url())
                 .replace("/etc/nginx/coordinator.htpasswd", users.toString());
-        Path file = Files.writeString(folder.resolve("nginx.conf"), """
-                daemon off;
-                master_process off;
-                pid nginx.pid;
-                events {}
-                http {
-                  access_log off;
-                  client_body_temp_path temp;
-                  proxy_temp_path temp;
-                  fastcgi_temp_path temp;
-                  uwsgi_temp_path temp;
-                  scgi_temp_path temp;
-                  server {
-                    listen 127.0.0.1:%d;
-                    %s
-                  }
-                }
-                """.formatted(port, location));
-        return new ProcessBuilder(NGINX.toString(), "-e", "stderr", "-p", folder.toString(), "-c", file.toString())
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
+        return Nginx.start(folder, "server { listen 127.0.0.1:%d;\n%s }".formatted(port, location));
     }
 
     private static int status(HttpRequest.Builder request) throws Exception {

@@ -63,6 +63,11 @@ public final class BrowserPage {
         devTools.ask("Page.bringToFront");
     }
 
+    /** Accepts a test server's self-signed certificate. */
+    public void acceptAnyCertificate() {
+        devTools.ask("Security.setIgnoreCertificateErrors", JsonObject.of("ignore", true));
+    }
+
     /** Goes to an address. */
     public void open(String url) throws Exception {
         devTools.ask("Page.navigate", new JsonObject().put("url", url));
@@ -73,10 +78,15 @@ public final class BrowserPage {
     public void reload() throws Exception {
         run("globalThis.beforeReload = true; null");
         devTools.ask("Page.reload");
+        awaitAcrossReloads("!globalThis.beforeReload && document.readyState === 'complete'");
+    }
+
+    /** Like {@link #await}, for a page that may reload meanwhile. */
+    public void awaitAcrossReloads(String expression) throws Exception {
         // An expression that is evaluated while the documents are exchanged is refused.
-        Eventually.eventually("the page has reloaded", LIMIT, () -> {
+        Eventually.eventually(expression, LIMIT, () -> {
             try {
-                return Boolean.TRUE.equals(value("!globalThis.beforeReload && document.readyState === 'complete'"));
+                return Boolean.TRUE.equals(value(expression));
             } catch (AssertionError navigating) {
                 return false;
             }

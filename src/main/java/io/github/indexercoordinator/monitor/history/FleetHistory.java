@@ -446,15 +446,16 @@ public final class FleetHistory implements History {
     }
 
     private <T> Future<T> throughRelay(RunReference run, Function<History, Future<T>> request) {
-        if (run.job().isEmpty()
-                || (relay.isEmpty() && run.node().isEmpty() && local.self().isPresent())) {
+        if (relay.isEmpty() && run.node().isEmpty() && local.self().isPresent()) {
             return Future.failedFuture(MissingOutput.notHere());
         }
-        return relay.map(request)
-                .orElseGet(() -> Future.failedFuture(NO_REDIS))
-                .recover(cause -> cause instanceof MissingOutput
-                        ? Future.failedFuture(cause)
-                        : Future.failedFuture(redisOutage(cause)));
+        Future<T> relayed = relay.map(request).orElseGet(() -> Future.failedFuture(NO_REDIS));
+        if (run.job().isEmpty()) {
+            // The advice for an unreachable node needs the job's name.
+            return relayed.recover(cause -> Future.failedFuture(MissingOutput.notHere()));
+        }
+        return relayed.recover(cause ->
+                cause instanceof MissingOutput ? Future.failedFuture(cause) : Future.failedFuture(redisOutage(cause)));
     }
 
     private static MissingOutput betterInformed(RunReference run, Throwable earlier, Throwable later) {

@@ -36,6 +36,7 @@ public final class HttpVerticle extends VerticleBase {
     private final HttpSettings settings;
     private final Optional<URI> publicUrl;
     private final Secret token;
+    private final ChallengeKeys keys;
     private final Duration patience;
     private final List<HttpRoutes> routes;
     private @Nullable HttpServer server;
@@ -47,11 +48,13 @@ public final class HttpVerticle extends VerticleBase {
      * @param token the configured token, or the one of the {@link TokenFile}
      * @param patience how long a request may take to arrive
      */
-    public HttpVerticle(HttpSettings settings, Secret token, Duration patience, List<HttpRoutes> routes) {
+    public HttpVerticle(
+            HttpSettings settings, Secret token, ChallengeKeys keys, Duration patience, List<HttpRoutes> routes) {
         this.settings = settings;
         this.publicUrl =
                 Optional.of(settings.publicUrl()).filter(url -> !url.isEmpty()).map(URI::create);
         this.token = token;
+        this.keys = keys;
         this.patience = patience;
         this.routes = List.copyOf(routes);
     }
@@ -59,10 +62,12 @@ public final class HttpVerticle extends VerticleBase {
     /** Fails, naming the address, when it cannot be listened on. */
     @Override
     public Future<?> start() {
-        SlowClients slowClients = new SlowClients(vertx, patience);
+        keys.poll();
+        TokenRule tokenRule = new TokenRule(settings, token, keys);
+        SlowClients slowClients = new SlowClients(vertx, patience, tokenRule::loadKeys);
         return vertx.createHttpServer(options())
                 .connectionHandler(slowClients::connected)
-                .requestHandler(router(slowClients))
+                .requestHandler(router(slowClients, tokenRule))
                 .listen(settings.port(), settings.host())
                 .onSuccess(this::listening)
                 .recover(failure -> Future.failedFuture(cannotListen(failure)));
@@ -87,12 +92,11 @@ public final class HttpVerticle extends VerticleBase {
                 .setIdleTimeoutUnit(TimeUnit.MILLISECONDS);
     }
 
-    private Router router(SlowClients slowClients) {
+    private Router router(SlowClients slowClients, TokenRule tokenRule) {
         Router router = Router.router(vertx);
         slowClients.mount(router);
         router.route().handler(HttpVerticle::addSecurityHeaders);
         router.route().handler(this::checkOrigin);
-        TokenRule tokenRule = new TokenRule(settings, token);
         new ProxyLogin(publicUrl, tokenRule).mount(router);
         // The token rule precedes the host check, so that a command which uses a different name receives its challenge.
         tokenRule.mount(router);

@@ -1,8 +1,10 @@
 package io.github.indexercoordinator.node.http;
 
 import io.github.indexercoordinator.config.Limits;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import java.time.Duration;
@@ -10,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +28,7 @@ final class SlowClients implements HttpRoutes {
 
     private final Vertx vertx;
     private final Duration patience;
+    private final Function<HttpServerRequest, Future<Void>> preparation;
     /** Those that were heard of last come last. */
     private final Map<HttpConnection, Client> clients = new LinkedHashMap<>();
 
@@ -39,9 +43,11 @@ final class SlowClients implements HttpRoutes {
      */
     private record Client(BooleanSupplier finished, long timer, long answer) {}
 
-    SlowClients(Vertx vertx, Duration patience) {
+    /** @param preparation completes when a request may be routed; its body is held back until then */
+    SlowClients(Vertx vertx, Duration patience, Function<HttpServerRequest, Future<Void>> preparation) {
         this.vertx = vertx;
         this.patience = patience;
+        this.preparation = preparation;
     }
 
     /** To be called with each new connection. */
@@ -80,12 +86,17 @@ final class SlowClients implements HttpRoutes {
                 closeUnread(connection);
             }
         });
-        inItsTurn(request);
+        request.request().pause();
+        preparation.apply(request.request()).onComplete(prepared -> {
+            // An event stream would never notice that its client had already left.
+            if (!request.response().closed()) {
+                inItsTurn(request);
+            }
+        });
     }
 
     /** A client may send a hundred requests at once, and all of them would be answered before anybody else had the event loop. */
     private void inItsTurn(RoutingContext request) {
-        request.request().pause();
         vertx.runOnContext(turn -> {
             request.next();
             request.request().resume();

@@ -1,13 +1,15 @@
 package io.github.indexercoordinator.node.http;
 
 import io.github.indexercoordinator.config.Secret;
+import io.vertx.core.Future;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
-import java.security.SecureRandom;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.HexFormat;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -22,37 +24,69 @@ public final class TokenProof {
 
     private static final Duration FRESH = Duration.ofSeconds(30);
     private static final String ALGORITHM = "HmacSHA256";
+    private static final Pattern PROOF = Pattern.compile(SCHEME + "([0-9]{1,18})-([0-9a-f]{64}) [0-9a-f]{64}");
 
     private final Secret token;
-    private final InstantSource clock;
-    /** Challenges are made with this and not with the token, which could be guessed by them. */
-    private final byte[] key = new byte[32];
+    /** A challenge that was signed with the token would help to guess it. */
+    private final ChallengeKeys keys;
 
-    TokenProof(Secret token, InstantSource clock) {
+    /** @param time the key's age in milliseconds when the challenge was made */
+    private record Challenge(long time, String signature) {
+        static Challenge of(ChallengeKeys.Key key, long time) {
+            return new Challenge(time, hash(key.secret(), Long.toString(time)));
+        }
+
+        String header() {
+            return SCHEME + time + "-" + signature;
+        }
+    }
+
+    TokenProof(Secret token, ChallengeKeys keys) {
         this.token = token;
-        this.clock = clock;
-        new SecureRandom().nextBytes(key);
+        this.keys = keys;
     }
 
     /** A header that asks for a proof. */
     String challenge() {
-        return SCHEME + nonce(clock.millis());
+        return Challenge.of(keys.current(), keys.age(keys.current()).toMillis()).header();
     }
 
-    private String nonce(long time) {
-        return time + "-" + hash(key, Long.toString(time));
-    }
-
-    /** Whether a header answers a challenge of ours that is not old, for this request. */
-    boolean accepts(String authorization, String request) {
-        String[] words = authorization.split(" ", -1);
-        if (words.length != 3 || !words[1].matches("[0-9]{1,18}-[0-9a-f]{64}")) {
-            return false;
+    /** Reads the keys that a request needs. Only a client with the token can have one looked up. Never fails. */
+    Future<Void> loadKeys(String authorization, String request) {
+        Optional<Challenge> challenge = answered(authorization, request);
+        if (challenge.isPresent() && signer(challenge.get()).isEmpty()) {
+            return keys.lookUp();
         }
-        long time = Long.parseLong(words[1].substring(0, words[1].indexOf('-')));
-        return Math.abs(clock.millis() - time) < FRESH.toMillis()
-                && equal(words[1], nonce(time))
-                && equal(authorization, answer(token, SCHEME + words[1], request));
+        return keys.joinFleet();
+    }
+
+    /** Whether a header answers a recent challenge of any node, for this request. */
+    boolean accepts(String authorization, String request) {
+        return answered(authorization, request).filter(this::isFresh).isPresent();
+    }
+
+    private boolean isFresh(Challenge challenge) {
+        return signer(challenge)
+                .filter(key -> Math.abs(keys.age(key).toMillis() - challenge.time()) < FRESH.toMillis())
+                .isPresent();
+    }
+
+    /** The challenge that a header answers with the right token. An impostor may have invented it. */
+    private Optional<Challenge> answered(String authorization, String request) {
+        Matcher proof = PROOF.matcher(authorization);
+        if (!proof.matches()) {
+            return Optional.empty();
+        }
+        return Optional.of(new Challenge(Long.parseLong(proof.group(1)), proof.group(2)))
+                .filter(challenge -> equal(authorization, answer(token, challenge.header(), request)));
+    }
+
+    private Optional<ChallengeKeys.Key> signer(Challenge challenge) {
+        return keys.accepted().stream()
+                .filter(key -> equal(
+                        challenge.signature(),
+                        Challenge.of(key, challenge.time()).signature()))
+                .findAny();
     }
 
     /**
@@ -62,7 +96,7 @@ public final class TokenProof {
      * @param request its method and address, {@code GET /api/indexers}
      */
     public static String answer(Secret token, String challenge, String request) {
-        return challenge + " " + hash(token.value().getBytes(StandardCharsets.UTF_8), challenge + " " + request);
+        return challenge + " " + hash(token, challenge + " " + request);
     }
 
     /** An ordinary comparison ends sooner the earlier the first wrong character is. */
@@ -70,10 +104,10 @@ public final class TokenProof {
         return MessageDigest.isEqual(one.getBytes(StandardCharsets.UTF_8), other.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static String hash(byte[] key, String text) {
+    private static String hash(Secret key, String text) {
         try {
             Mac mac = Mac.getInstance(ALGORITHM);
-            mac.init(new SecretKeySpec(key, ALGORITHM));
+            mac.init(new SecretKeySpec(key.value().getBytes(StandardCharsets.UTF_8), ALGORITHM));
             return HexFormat.of().formatHex(mac.doFinal(text.getBytes(StandardCharsets.UTF_8)));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every Java has " + ALGORITHM, e);

@@ -3,6 +3,7 @@ package io.github.indexercoordinator.node.http;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Secret;
 import io.netty.util.NetUtil;
+import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
@@ -11,7 +12,6 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.HttpException;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -43,14 +43,14 @@ final class TokenRule implements HttpRoutes {
     private final String token;
     private final TokenProof proof;
 
-    TokenRule(Configuration.HttpSettings settings, Secret token) {
+    TokenRule(Configuration.HttpSettings settings, Secret token, ChallengeKeys keys) {
         if (!token.present()) {
             throw new IllegalArgumentException("the HTTP token must not be empty");
         }
         this.listensOn = settings.host();
         this.behindProxy = !settings.publicUrl().isEmpty();
         this.token = token.value();
-        this.proof = new TokenProof(token, InstantSource.system());
+        this.proof = new TokenProof(token, keys);
     }
 
     @Override
@@ -119,12 +119,29 @@ final class TokenRule implements HttpRoutes {
 
     /** Whether the request carries the token or a valid proof of it. */
     boolean knows(HttpServerRequest request) {
-        String given = Optional.ofNullable(request.getHeader(PROXY_SAFE_HEADER))
-                .or(() -> Optional.ofNullable(request.getHeader(HttpHeaders.AUTHORIZATION)))
-                .orElse("");
+        String given = authorization(request);
         return given.toLowerCase(Locale.ROOT).startsWith(SCHEME)
                 ? TokenProof.equal(token, given.substring(SCHEME.length()).strip())
-                : proof.accepts(given, request.method() + " " + request.uri());
+                : proof.accepts(given, requestLine(request));
+    }
+
+    /** Must complete before the request is checked. Probes never wait for a lock store. Never fails. */
+    Future<Void> loadKeys(HttpServerRequest request) {
+        String given = authorization(request);
+        if (given.startsWith(TokenProof.SCHEME) || request.uri().startsWith("/api/")) {
+            return proof.loadKeys(given, requestLine(request));
+        }
+        return Future.succeededFuture();
+    }
+
+    private static String authorization(HttpServerRequest request) {
+        return Optional.ofNullable(request.getHeader(PROXY_SAFE_HEADER))
+                .or(() -> Optional.ofNullable(request.getHeader(HttpHeaders.AUTHORIZATION)))
+                .orElse("");
+    }
+
+    private static String requestLine(HttpServerRequest request) {
+        return request.method() + " " + request.uri();
     }
 
     /** Whether an address is loopback for certain; a name that only DNS knows is not. */

@@ -10,6 +10,7 @@ import io.github.indexercoordinator.config.Secret;
 import io.github.indexercoordinator.monitor.history.History;
 import io.github.indexercoordinator.monitor.history.NodeApiHistory;
 import io.github.indexercoordinator.node.http.HttpVerticle;
+import io.github.indexercoordinator.testing.TestKeys;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.json.JsonObject;
@@ -88,6 +89,7 @@ class NodeClientTest {
         HttpVerticle node = new HttpVerticle(
                 new HttpSettings("0.0.0.0", 0, Secret.NONE),
                 TOKEN,
+                TestKeys.inMemory(),
                 Duration.ofSeconds(10),
                 List.of(router -> router.get("/api/indexers").handler(request -> {
                     shown.add(request.request().getHeader("Authorization"));

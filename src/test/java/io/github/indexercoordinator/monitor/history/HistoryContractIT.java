@@ -41,6 +41,7 @@ import io.github.indexercoordinator.store.redis.DatabaseTag;
 import io.github.indexercoordinator.store.redis.EventNames;
 import io.github.indexercoordinator.testing.RedisProcess;
 import io.github.indexercoordinator.testing.RespConnection;
+import io.github.indexercoordinator.testing.TestKeys;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -178,6 +179,7 @@ final class HistoryContractIT {
         HttpVerticle node = new HttpVerticle(
                 new Configuration.HttpSettings("127.0.0.1", 0, Secret.NONE),
                 new Secret(TOKEN),
+                TestKeys.inMemory(),
                 Duration.ofSeconds(20),
                 List.of(new HistoryRoutes(history, InstantSource.system()), new RunRoutes(history)));
         answer(vertx.deployVerticle(node));

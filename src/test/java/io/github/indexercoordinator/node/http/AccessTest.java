@@ -11,6 +11,7 @@ import io.github.indexercoordinator.config.Configuration.HttpSettings;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.config.Secret;
 import io.github.indexercoordinator.testing.LogCapture;
+import io.github.indexercoordinator.testing.TestKeys;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -280,6 +281,7 @@ class AccessTest {
         HttpVerticle server = new HttpVerticle(
                 new HttpSettings("127.0.0.1", 0, Secret.NONE),
                 new Secret("x"),
+                TestKeys.inMemory(),
                 Duration.ofMinutes(1),
                 List.of(router -> router.route().handler(answer)));
         vertx.deployVerticle(server).await(10, SECONDS);
@@ -292,6 +294,7 @@ class AccessTest {
         HttpVerticle server = new HttpVerticle(
                 new HttpSettings("127.0.0.1", 0, Secret.NONE),
                 new Secret("x"),
+                TestKeys.inMemory(),
                 Duration.ofSeconds(10),
                 List.of(
                         router -> router.route().handler(request -> {
@@ -317,7 +320,8 @@ class AccessTest {
     void anAddressInUseIsNamed() throws IOException {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             HttpSettings settings = new HttpSettings("127.0.0.1", taken.getLocalPort(), Secret.NONE);
-            HttpVerticle late = new HttpVerticle(settings, new Secret("x"), Duration.ofSeconds(1), List.of());
+            HttpVerticle late =
+                    new HttpVerticle(settings, new Secret("x"), TestKeys.inMemory(), Duration.ofSeconds(1), List.of());
 
             Exception failure = assertThrows(
                     IOException.class, () -> vertx.deployVerticle(late).await(10, SECONDS));

@@ -29,6 +29,7 @@ import io.github.indexercoordinator.store.LedgerCache;
 import io.github.indexercoordinator.store.LedgerInvalidator;
 import io.github.indexercoordinator.store.StoreHealth;
 import io.github.indexercoordinator.testing.SilenceableStore;
+import io.github.indexercoordinator.testing.TestKeys;
 import io.github.indexercoordinator.trigger.KnownJobs;
 import io.github.indexercoordinator.trigger.RejectionPublisher;
 import io.github.indexercoordinator.trigger.TriggerParser;
@@ -81,7 +82,11 @@ final class TestNode implements Readiness {
     /** Listens and gives a client of it. */
     RawHttp start(String host, Duration patience) throws TimeoutException {
         HttpVerticle server = new HttpVerticle(
-                new HttpSettings(host, 0, Secret.NONE, publicUrl), new Secret(TOKEN), patience, routes());
+                new HttpSettings(host, 0, Secret.NONE, publicUrl),
+                new Secret(TOKEN),
+                TestKeys.inMemory(),
+                patience,
+                routes());
         deployment = vertx.deployVerticle(server).await(20, SECONDS);
         return new RawHttp(server.port());
     }
