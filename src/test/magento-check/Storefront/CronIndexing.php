@@ -35,10 +35,10 @@ final class CronIndexing implements Indexing
         $this->runScheduled($meanwhile);
     }
 
+    /** Cron does nothing between two scheduled runs. */
     public function whileCategoriesWait(callable $change, callable $then): void
     {
         $change();
-        $this->shop->cron();
         $then();
     }
 

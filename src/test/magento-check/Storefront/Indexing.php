@@ -16,7 +16,7 @@ interface Indexing
     /** Waits until nothing more would be indexed or purged without an operator. */
     public function settle(callable $meanwhile): void;
 
-    /** Makes a change and indexes it. Calls $then before the category tags are purged, if this side delays them. */
+    /** Makes a change, and calls $then before the next scheduled run, which would purge its categories. */
     public function whileCategoriesWait(callable $change, callable $then): void;
 
     /** Makes a change, and sends SIGKILL to the process that manages the run, once it has written the price index. */
