@@ -136,7 +136,7 @@ final class Storage
             'kill', 'always-kill' => posix_kill(getmypid(), SIGKILL),
             'exit', 'always-exit' => exit(0),
             'memory', 'always-memory' => self::exhaustMemory(),
-            'always-unreachable' => throw new RuntimeException('No alive nodes found in your cluster'),
+            'unreachable', 'always-unreachable' => throw new RuntimeException('No alive nodes found in your cluster'),
             'deadlock', 'always-deadlock' => throw new RuntimeException('1213 Deadlock found when trying to get lock'),
             default => throw new RuntimeException("injected at $point"),
         };

@@ -4,8 +4,11 @@ declare(strict_types=1);
 
 namespace IndexerCoordinator\Cron\Purge;
 
+use IndexerCoordinator\Cron\Changelog\Views;
+use IndexerCoordinator\Cron\Search\SearchProbe;
 use IndexerCoordinator\Cron\Shop\PassReport;
 use IndexerCoordinator\Cron\Shop\Shop;
+use Throwable;
 
 /**
  * Makes sure that each rebuild is purged. A rebuild does not hold index_cron's lock, so it cannot write the journal.
@@ -15,6 +18,8 @@ use IndexerCoordinator\Cron\Shop\Shop;
 final class RebuildPurges
 {
     private const FLAG = 'unpurged_';
+    /** When a rebuild last found search unavailable. */
+    private const OUTAGE = 'search_outage_in_rebuild';
 
     private CachePurger $purger;
 
@@ -49,19 +54,27 @@ final class RebuildPurges
     }
 
     /** A failed rebuild is repeated, and then yields its tags again. */
-    public function fail(): void
+    public function fail(string $indexer, Throwable $error): void
     {
+        if ($indexer === Views::SEARCH && SearchProbe::isConnectionError($error)) {
+            $this->recordOutage();
+            return;
+        }
         $this->purgeUnlessSearchIsDown();
     }
 
     public function moveTo(PurgeJournal $journal, SearchOutage $outage): void
     {
+        $time = $this->shop->database->flag(self::OUTAGE)['time'] ?? null;
+        if ($time !== null) {
+            $outage->noteEarlierOutage($time);
+            $this->shop->database->deleteFlagContaining(self::OUTAGE, (string) $time);
+        }
         foreach ($this->shop->database->flagsStartingWith(self::FLAG) as $indexer => $record) {
             if (!isset($record['tags'])) {
                 continue;
             }
             $journal->add($record['tags']);
-            $outage->noteEarlierOutage();
             // The followers of these indexes now wait for the journal's purge.
             foreach ($this->shop->sharingIndex($indexer) as $id) {
                 $this->report->markUpdated($this->shop->indexers()[$id]['view_id'] ?? $id);
@@ -76,10 +89,16 @@ final class RebuildPurges
     private function purgeUnlessSearchIsDown(): array
     {
         $tags = $this->purger->take();
-        if ($tags && !(new SearchOutage($this->shop))->isAvailable()) {
+        if (!(new SearchOutage($this->shop))->isAvailable()) {
+            $this->recordOutage();
             return $tags;
         }
         $this->purger->purge($tags);
         return [];
+    }
+
+    private function recordOutage(): void
+    {
+        $this->shop->database->setFlag(self::OUTAGE, ['time' => $this->shop->now()]);
     }
 }

@@ -23,8 +23,8 @@ final class SearchOutage
     /** Whether listings may have been cached empty since they were last purged. */
     private bool $listingsDue;
     private int $listingsPurgedAt;
-    /** What the search view has shown in this pass. It decides if the engine cannot be queried. */
-    private ?bool $wasReachable = null;
+    /** If the engine cannot be queried, only a successful update ends an outage. */
+    private bool $hasUpdated = false;
 
     public function __construct(private Shop $shop)
     {
@@ -37,26 +37,28 @@ final class SearchOutage
     public function noteFailedUpdate(Throwable $error): void
     {
         if (SearchProbe::isConnectionError($error)) {
-            $this->wasReachable = false;
+            $this->open();
         }
     }
 
     public function noteSuccessfulUpdate(): void
     {
-        $this->wasReachable = true;
+        $this->hasUpdated = true;
     }
 
     /** A rebuild has met an outage, which may be over by now. */
-    public function noteEarlierOutage(): void
+    public function noteEarlierOutage(int $time): void
     {
-        $this->listingsDue = true;
-        $this->save();
+        if ($time >= $this->listingsPurgedAt) {
+            $this->listingsDue = true;
+            $this->save();
+        }
     }
 
     /** Starts or ends an outage. An idle pass sends no query. */
     public function refresh(bool $hasDueTags): void
     {
-        $needsAnswer = $hasDueTags || $this->isOpen() || $this->wasReachable === false || $this->areListingsDue();
+        $needsAnswer = $hasDueTags || $this->isOpen() || $this->areListingsDue();
         if (!$needsAnswer) {
             return;
         }
@@ -65,7 +67,14 @@ final class SearchOutage
             $this->since = null;
             $this->save();
             echo "search: available again\n";
-        } elseif (!$isAvailable && !$this->isOpen()) {
+        } elseif (!$isAvailable) {
+            $this->open();
+        }
+    }
+
+    private function open(): void
+    {
+        if (!$this->isOpen()) {
             $this->since = $this->shop->now();
             $this->listingsDue = true;
             $this->save();
@@ -75,7 +84,7 @@ final class SearchOutage
     /** Queries the engine, and stores nothing. */
     public function isAvailable(): bool
     {
-        return (new SearchProbe($this->shop))->isAvailable() ?? $this->wasReachable ?? !$this->isOpen();
+        return (new SearchProbe($this->shop))->isAvailable() ?? ($this->hasUpdated || !$this->isOpen());
     }
 
     public function isOpen(): bool

@@ -66,7 +66,7 @@ final class InvalidIndexes
                 $results[$id] = true;
             } catch (Throwable $error) {
                 $this->shop->report($id, $error);
-                $this->purges->fail();
+                $this->purges->fail($id, $error);
                 $results[$id] = false;
             }
         }

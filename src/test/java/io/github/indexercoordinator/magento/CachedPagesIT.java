@@ -32,6 +32,12 @@ final class CachedPagesIT extends PhpScriptFixture {
         shop.change(PRICE, product);
     }
 
+    private void cacheEmptyListings() throws Exception {
+        shop.set("search", "down");
+        shop.set("page-cache", "");
+        assertThat(shop.cachedPages()).containsEntry("search", "");
+    }
+
     private void assertCurrent(String category) throws Exception {
         assertThat(shop.cachedPages()).isEqualTo(shop.uncachedPages()).containsEntry("category", category);
     }
@@ -86,9 +92,7 @@ final class CachedPagesIT extends PhpScriptFixture {
 
     @Test
     void listingsThatWereCachedEmptyArePurgedOnceAfterTheOutage() throws Exception {
-        shop.set("search", "down");
-        shop.set("page-cache", "");
-        assertThat(shop.cachedPages()).containsEntry("search", "");
+        cacheEmptyListings();
         shop.change(SEARCH, 150);
         watchRun();
 
@@ -272,5 +276,45 @@ final class CachedPagesIT extends PhpScriptFixture {
 
         assertThat(indexed("feed_view")).hasSizeGreaterThan(1);
         assertCurrent("3:30 2:35 4:40");
+    }
+
+    @Test
+    void outageThatEndsBeforeTheQueryIsRepaired() throws Exception {
+        cacheEmptyListings();
+        shop.set("search", "");
+        shop.set("fault-before-" + SEARCH, "unreachable");
+        shop.change(SEARCH, 150);
+
+        scheduledRun();
+
+        assertThat(shop.cachedPages()).isEqualTo(BEFORE);
+    }
+
+    @Test
+    void outageThatOnlyFailsASearchRebuildIsRepaired() throws Exception {
+        cacheEmptyListings();
+        shop.setStatus(SEARCH, "invalid");
+        run(1, PhpScript.REINDEX_INVALID, SEARCH);
+        shop.set("search", "");
+        run(0, PhpScript.REINDEX_INVALID, SEARCH);
+
+        scheduledRun();
+
+        assertThat(shop.cachedPages()).isEqualTo(BEFORE);
+    }
+
+    @Test
+    void holdForAnEngineThatCannotBeQueriedSurvivesAKill() throws Exception {
+        shop.set("engine", "elasticsuite");
+        shop.set("search", "down");
+        shop.set("fault-before-" + SEARCH, "always-unreachable");
+        shop.set("faulty-caller", "SearchOutage::refresh");
+        shop.set("fault-caller", "kill");
+        sellOut(1);
+
+        survivingRun(0);
+
+        assertThat(shop.root().resolve("var/fault-caller")).as("the unused fault").doesNotExist();
+        assertThat(shop.cachedPages()).isEqualTo(BEFORE);
     }
 }
