@@ -14,6 +14,7 @@ final class CachePurger
 {
     /** Every cached page that shows a product has this tag, as well as that of the product. */
     public const ALL_PRODUCTS = 'cat_p';
+    private const CATEGORY = '/^cat_c(_|$)/';
     private const ONE_PRODUCT = '/^cat_p_\d+$/';
     /** Keeps a record far below the 16 MB of its column. */
     private const MAX_STORED_TAGS = 100000;
@@ -52,7 +53,7 @@ final class CachePurger
     {
         $tags = array_values(array_unique([...$this->take(), ...$tags]));
         if (in_array(self::ALL_PRODUCTS, $tags, true)) {
-            $tags = self::withoutProducts($tags);
+            $tags = array_values(preg_grep(self::ONE_PRODUCT, $tags, PREG_GREP_INVERT));
         }
         if ($tags) {
             $this->cleaner->start();
@@ -62,12 +63,12 @@ final class CachePurger
     }
 
     /**
-     * @param list<string> $tags
-     * @return list<string> without the tags of single products
+     * @param array<string> $tags
+     * @return list<string>
      */
-    public static function withoutProducts(array $tags): array
+    public static function categoriesAmong(array $tags): array
     {
-        return array_values(preg_grep(self::ONE_PRODUCT, $tags, PREG_GREP_INVERT));
+        return array_values(preg_grep(self::CATEGORY, $tags));
     }
 
     /**

@@ -35,7 +35,7 @@ final class JournaledUpdate
     /** @return array<string, mixed> without the tags of products, which can be predicted again */
     public function toRow(): array
     {
-        $optional = ['slice' => $this->slice, 'predicted' => CachePurger::withoutProducts($this->predicted)];
+        $optional = ['slice' => $this->slice, 'predicted' => CachePurger::categoriesAmong($this->predicted)];
         return ['view' => $this->view, 'version' => $this->version, 'head' => $this->head] + array_filter($optional);
     }
 }

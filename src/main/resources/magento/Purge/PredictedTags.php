@@ -35,9 +35,6 @@ final class PredictedTags
     }
 
     /**
-     * Search usually relies on the tags of earlier views, which were purged while it failed. It registers only the
-     * categories of the documents that it writes, so a listing would keep the gap of a sold-out product.
-     *
      * @param list<int> $entities
      * @return list<string> the tags to purge when a view has indexed these entities after a failure
      */
@@ -51,9 +48,9 @@ final class PredictedTags
 
     /**
      * @param list<int> $changed
-     * @return list<string>
+     * @return list<string> the tags of their products, parents and categories
      */
-    private function ofEntities(string $view, array $changed): array
+    public function ofEntities(string $view, array $changed): array
     {
         if (!$changed) {
             return [];

@@ -15,7 +15,6 @@ use IndexerCoordinator\Cron\Shop\Shop;
 final class PurgeJournal
 {
     private const FLAG = 'purge';
-    private const CATEGORY_TAG = '/^cat_c(_|$)/';
     private const CATEGORY_INTERVAL = 60;
     private const TABLE_ID_LENGTH = 23;
 
@@ -110,7 +109,7 @@ final class PurgeJournal
         if ($listings) {
             $this->outage->markListingsPurged();
         }
-        if (preg_grep(self::CATEGORY_TAG, $due)) {
+        if (CachePurger::categoriesAmong($due)) {
             $this->categoriesPurgedAt = $this->shop->now();
         }
         if ($waiting !== $this->tags) {
@@ -131,7 +130,7 @@ final class PurgeJournal
         if ($withCategories || abs($this->shop->now() - $this->categoriesPurgedAt) >= self::CATEGORY_INTERVAL) {
             return [];
         }
-        return array_values(preg_grep(self::CATEGORY_TAG, $tags));
+        return CachePurger::categoriesAmong($tags);
     }
 
     /** @return list<string> the ordinary tables that Magento's newer walker creates, and that a kill leaves behind */

@@ -24,6 +24,8 @@ use IndexerCoordinator\Cron\Shop\Shop;
 final class FailedUpdates
 {
     private const FLAG = 'failed_';
+    /** The version up to which search has rows from the time when it was postponed. */
+    private const SEARCH_CATCH_UP = 'search_catch_up';
     private const NONE = ['rows' => [], 'tags' => []];
 
     /** @var array<string, array{rows: array<int, int>, tags: list<string>}> by view, what its failures have covered */
@@ -63,12 +65,11 @@ final class FailedUpdates
     public function afterFailure(ViewQueue $queue, JournaledUpdate $update): void
     {
         $earlier = $this->covered[$queue->id] ?? self::NONE;
-        $tags = [...(new CachePurger($this->shop))->take(), ...$update->predicted];
+        $registered = (new CachePurger($this->shop))->take();
+        $tags = [...array_diff($registered, $earlier['tags']), ...$update->predicted];
         // The update may have included changes that arrived after its tags were predicted.
         $uncovered = $this->uncovered($queue, $update->slice);
-        if ($uncovered === []) {
-            $tags = array_values(array_diff($tags, $earlier['tags']));
-        } else {
+        if ($uncovered !== []) {
             $this->dependencies->interrupted($queue, $update->version, $uncovered);
             $tags = [...$tags, ...$this->predicted->of($queue, $update->version, $uncovered)];
         }
@@ -83,11 +84,32 @@ final class FailedUpdates
      */
     public function afterSuccess(ViewQueue $queue, array $indexed): void
     {
-        if ($queue->id === Views::SEARCH && $queue->record->postponedSince !== null) {
-            // The pages of all its pending products were rendered from old documents, with or without an attempt.
-            $this->remember($queue->id, $queue->rowCounts(null), []);
+        if ($queue->id === Views::SEARCH) {
+            $this->purgeAfterPostponedSearch($queue, $indexed);
         }
         $this->coverAgain($queue, $indexed);
+    }
+
+    /**
+     * Search relies on the tags of earlier views, which were purged while it was postponed. It registers only the
+     * categories of the documents that it writes, so a listing would keep the gap of a sold-out product.
+     *
+     * @param list<int> $indexed
+     */
+    private function purgeAfterPostponedSearch(ViewQueue $search, array $indexed): void
+    {
+        $database = $this->shop->database;
+        if ($search->record->postponedSince !== null) {
+            $database->setFlag(self::SEARCH_CATCH_UP, ['version' => $search->log->head()]);
+        }
+        $version = $database->flag(self::SEARCH_CATCH_UP)['version'] ?? null;
+        if ($version === null) {
+            return;
+        }
+        $this->journal->add($this->predicted->ofEntities($search->id, $indexed));
+        if ($search->reloadVersion() >= min($version, $search->log->head())) {
+            $database->setFlag(self::SEARCH_CATCH_UP, []);
+        }
     }
 
     /** Covers the rows that a node of an earlier release has acknowledged. */
@@ -108,7 +130,7 @@ final class FailedUpdates
         $this->dependencies->interrupted($queue, 0, $entities);
         $this->journal->add([...$tags, ...$this->predicted->afterFailure($queue->id, $entities)]);
         // The categories that the remaining products have left cannot be predicted again.
-        $this->save($queue->id, array_diff_key($rows, array_flip($entities)), CachePurger::withoutProducts($tags));
+        $this->save($queue->id, array_diff_key($rows, array_flip($entities)), CachePurger::categoriesAmong($tags));
     }
 
     /**

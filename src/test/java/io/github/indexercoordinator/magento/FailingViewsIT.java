@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.magento;
 
+import io.github.indexercoordinator.testing.PhpRun;
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.magento.plan.PhpScript;
@@ -160,6 +162,46 @@ final class FailingViewsIT extends PhpScriptFixture {
         assertThat(indexed(INVENTORY)).isEmpty();
         assertThat(indexed(PRICE)).containsExactly(2);
         assertThat(purged()).contains("cat_c_3");
+    }
+
+    @Test
+    void newRowDoesNotRepeatTheTagsThatEarlierFailuresHaveRegistered() throws Exception {
+        changeFirst(PRICE, 200);
+        shop.set("fault-" + PRICE, "always-throw");
+        scheduledRun();
+        continueAt(0);
+        shop.change(PRICE, 300);
+
+        scheduledRun();
+
+        assertThat(purged()).containsExactly("cat_p_300");
+    }
+
+    @Test
+    void recoveryInSlicesPurgesAllProductsOnlyOnce() throws Exception {
+        shop.set("walker", "");
+        changeFirst(STOCK, 20_100);
+        postpone(STOCK, 1);
+        shop.set("walker", "standard");
+
+        PhpRun php = new PhpRun(PhpScript.UPDATE_VIEWS.command(List.of("php"), List.of()), shop.root(), 4);
+
+        assertThat(php.output()).contains("slice 3");
+        assertThat(purged()).containsOnlyOnce("cat_p");
+    }
+
+    @Test
+    void postponedSearchPurgesItsProductsUntilItHasCaughtUp() throws Exception {
+        shop.set("search-has-no-tags", "on");
+        postpone(SEARCH, 1);
+        changeFirst(SEARCH, 1200);
+        scheduledRun();
+        assertThat(Set.copyOf(purged())).hasSize(1201).contains("cat_p_600", "cat_c_3");
+
+        continueAt(60);
+        shop.change(SEARCH, 2);
+        scheduledRun();
+        assertThat(purged()).isEmpty();
     }
 
     /** Lets each attempt of one run fail. Then removes the fault and clears the trace. */
