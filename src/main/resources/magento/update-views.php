@@ -9,10 +9,11 @@ use IndexerCoordinator\Cron\Shop\PassReport;
 use IndexerCoordinator\Cron\Shop\Shop;
 use IndexerCoordinator\Cron\Slice\RunState;
 use IndexerCoordinator\Cron\View\BacklogLimits;
+use IndexerCoordinator\Cron\View\Crash;
 use IndexerCoordinator\Cron\View\ViewsPass;
 
 // One pass over the indexer views.
-// Arguments: [--views-only] [--after-crash] [--died=BASE64] [INDEXER=BACKLOG_LIMIT]...
+// Arguments: [--views-only] [--after-crash] [--died=BASE64] [--died-in=VIEW] [INDEXER=BACKLOG_LIMIT]...
 Pass::run(static function (Shop $shop, array $given, PassReport $report): Pass|bool {
     $arguments = array_slice($_SERVER['argv'], 1);
     $limits = [];
@@ -22,9 +23,5 @@ Pass::run(static function (Shop $shop, array $given, PassReport $report): Pass|b
     }
     $state = RunState::import($given);
     $pass = new ViewsPass($shop, $state, $report, scheduled: !in_array('--views-only', $arguments, true));
-    return $pass->run(
-        new BacklogLimits($shop, $limits, $state),
-        followsCrash: in_array('--after-crash', $arguments, true),
-        death: base64_decode(Pass::option('died'))
-    );
+    return $pass->run(new BacklogLimits($shop, $limits, $state), Crash::fromArguments($arguments));
 });

@@ -27,16 +27,21 @@ final class PassReport
     {
     }
 
-    public function beginUpdate(string $view): void
+    /** A fatal error during this work is held against the view. */
+    public function during(string $view, callable $work): void
     {
         $this->view = $view;
-        $this->views[$view] ??= false;
-        $this->send('running');
+        try {
+            $work();
+        } finally {
+            $this->view = null;
+        }
     }
 
-    public function endUpdate(): void
+    public function beginUpdate(string $view): void
     {
-        $this->view = null;
+        $this->views[$view] ??= false;
+        $this->send('running');
     }
 
     public function markUpdated(string $view): void

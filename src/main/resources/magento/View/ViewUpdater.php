@@ -111,6 +111,8 @@ final class ViewUpdater
     private function index(ViewQueue $queue, int $from, ?Slice $slice): bool
     {
         $started = microtime(true);
+        echo "$queue->id: updating\n";
+        $this->report->beginUpdate($queue->id);
         // Other views can write to the search index too.
         if (SearchWrites::check($this->shop) && $queue->id === Views::SEARCH) {
             Hooks::attempt('batched category names', fn () => CategoryNames::install($this->shop));
@@ -122,9 +124,7 @@ final class ViewUpdater
         $update = $this->failures->describe($queue, $from, $slice?->entities);
         $walk = ChangelogWalk::$current = new ChangelogWalk($queue->log, $from, $slice);
         $this->journal->begin($update);
-        echo "$queue->id: updating\n";
         try {
-            $this->report->beginUpdate($queue->id);
             // Only rows that are committed before Magento reads the changelog are certain to be indexed.
             $rows = $slice->rows ?? $queue->log->versions($from);
             $to = $this->runJob($queue, $from, $walk);
@@ -140,7 +140,6 @@ final class ViewUpdater
             throw $error;
         } finally {
             ChangelogWalk::$current = null;
-            $this->report->endUpdate();
         }
         $this->journal->complete();
         if ($indexed === null) {

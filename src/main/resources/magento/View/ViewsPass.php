@@ -67,20 +67,19 @@ final class ViewsPass
         }
     }
 
-    /**
-     * Returns the next pass, or whether the run has succeeded.
-     *
-     * @param bool $followsCrash whether the previous pass of this run has died
-     * @param string $death why the previous pass of this or the last run has died; empty if it has not
-     */
-    public function run(BacklogLimits $limits, bool $followsCrash, string $death): Pass|bool
+    /** Returns the next pass, or whether the run has succeeded. */
+    public function run(BacklogLimits $limits, Crash $crash): Pass|bool
     {
         $startup = microtime(true) - $_SERVER['REQUEST_TIME_FLOAT'];
         $interrupted = $this->journal->interrupted;
         if ($interrupted !== null) {
-            $this->abandon($interrupted, $death, $followsCrash);
+            $this->abandon($interrupted);
         }
-        if ($interrupted !== null || $followsCrash) {
+        $culprit = $this->views->queues[$interrupted->view ?? $crash->view] ?? null;
+        if ($culprit !== null && $crash->error !== '') {
+            $this->postponements->afterDeath($culprit, $crash->error, hasEndedRun: !$crash->isInThisRun);
+        }
+        if ($interrupted !== null || $crash->isInThisRun) {
             return $this->recover();
         }
         $isNewMinute = $this->isNewMinute();
@@ -116,7 +115,7 @@ final class ViewsPass
     }
 
     /** The view repeats the update in a later pass, and thereby registers its tags again. */
-    private function abandon(JournaledUpdate $update, string $death, bool $followsCrash): void
+    private function abandon(JournaledUpdate $update): void
     {
         echo "$update->view: resuming an interrupted update\n";
         $this->journal->removeLeftovers($update->view);
@@ -127,9 +126,6 @@ final class ViewsPass
         }
         $queue->repeatAfter($update->version);
         $this->failures->afterFailure($queue, $update);
-        if ($death !== '') {
-            $this->postponements->afterDeath($queue, $death, hasEndedRun: !$followsCrash);
-        }
     }
 
     private function recover(): Pass
@@ -195,7 +191,7 @@ final class ViewsPass
         );
         $this->readExtensionViews($updater, $slices->order);
         foreach ($queues as $queue) {
-            $this->attempt($updater, $slices->order, $queue);
+            $this->report->during($queue->id, fn () => $this->attempt($updater, $slices->order, $queue));
         }
         $this->report->sendProgress();
         if ($this->outage->isOpen() && $this->hasSearchRecovered($slices)) {

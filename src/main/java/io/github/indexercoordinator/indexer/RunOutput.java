@@ -50,7 +50,8 @@ final class RunOutput implements OutputLines.Receiver, HandlerOutput {
     public void accept(String line) {
         int report = line.indexOf(RunPlan.CONTROL_PREFIX);
         if (report >= 0) {
-            if (report > 0) {
+            // A wrapper's prefix or an unfinished line. The frequent reports follow a complete line.
+            if (report > 0 && !line.contains(RunPlan.RUNNING)) {
                 accept(line.substring(0, report));
             }
             unmasked.accept(line.substring(report));

@@ -568,7 +568,7 @@ final class IndexCronIT {
     private static void awaitProblem(Node node, String kind, String text) throws Exception {
         eventually(
                 kind + " names " + text,
-                () -> new JsonObject(node.http("GET", "/api/status").body())
+                () -> new JsonObject(node.intervene("GET", "/api/status"))
                         .getJsonArray("problems").stream()
                                 .map(JsonObject.class::cast)
                                 .anyMatch(problem -> problem.getString("kind").equals(kind)

@@ -47,6 +47,18 @@ final class FailingViewsIT extends PhpScriptFixture {
     }
 
     @Test
+    void deathInThePreparationOfAnUpdateCountsForItsView() throws Exception {
+        shop.set("faulty-caller", "PredictedTags::categories");
+        shop.set("fault-caller", "always-memory");
+        shop.change(STOCK, 1);
+        shop.change(PRICE, 7);
+
+        assertThat(survivingRun(1)).contains("PHP died while updating " + STOCK);
+
+        assertThat(purged()).contains("cat_p_7");
+    }
+
+    @Test
     void severalViewsMayDieWhileTheMinutesPass() throws Exception {
         shop.set("fault-start", "always-slow");
         shop.set("fault-" + STOCK, "always-memory");

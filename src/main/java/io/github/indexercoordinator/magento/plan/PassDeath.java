@@ -21,7 +21,7 @@ public record PassDeath(Optional<String> view, String error, int count) {
 
     /** The additional arguments of that pass. Every user of the host can read them. */
     public List<String> recoveryOptions(UnaryOperator<String> mask) {
-        return List.of("--after-crash", option(mask.apply(description())));
+        return List.of("--after-crash", option(mask.apply(description())), "--died-in=" + view.orElse(""));
     }
 
     String description() {
