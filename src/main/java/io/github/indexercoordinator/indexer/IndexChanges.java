@@ -17,8 +17,9 @@ import java.util.stream.Stream;
  * @param rebuilt their dependent jobs are due now
  * @param updated their dependent jobs are due once a run of the same job has purged them
  * @param purged the page cache no longer has pages from before their updates, including those of earlier runs
+ * @param purgeHeld whether a search outage delays the purge; the job's own dependents then follow a later run
  */
-public record IndexChanges(Set<String> changed, Set<String> rebuilt, Set<String> updated, Set<String> purged) {
+public record IndexChanges(Set<String> changed, Set<String> rebuilt, Set<String> updated, Set<String> purged, boolean purgeHeld) {
     public static final IndexChanges NONE = new IndexChanges(Set.of(), Set.of(), Set.of(), Set.of());
 
     public IndexChanges {
@@ -26,6 +27,10 @@ public record IndexChanges(Set<String> changed, Set<String> rebuilt, Set<String>
         rebuilt = Set.copyOf(rebuilt);
         updated = Set.copyOf(updated);
         purged = Set.copyOf(purged);
+    }
+
+    public IndexChanges(Set<String> changed, Set<String> rebuilt, Set<String> updated, Set<String> purged) {
+        this(changed, rebuilt, updated, purged, /* purgeHeld= */ false);
     }
 
     /**

@@ -503,6 +503,9 @@ final class Run implements Lease.Listener {
     }
 
     private Settlement settle(LastRun ended, RunOutcome outcome) {
+        if (outcome.succeeded() && indexes.purgeHeld()) {
+            return Settlement.ofSuccess(ended, List.of());
+        }
         if (outcome.succeeded()) {
             return Settlement.ofSuccess(ended, resources.peers().dependentsOf().apply(settings.id()));
         }

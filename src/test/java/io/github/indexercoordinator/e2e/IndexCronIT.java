@@ -531,7 +531,8 @@ final class IndexCronIT {
         } else {
             shop.change("grid_view", 7);
         }
-        Node node = start("web1", WARMER.formatted("customer_grid"));
+        String cronFollower = PRICE_FOLLOWER.replace("index:" + PRICE, CRON);
+        Node node = start("web1", WARMER.formatted("customer_grid") + "\n" + cronFollower);
         if (rebuilds) {
             assertThat(node.events().first("released", "customer_grid").getString("outcome"))
                     .isEqualTo("succeeded");
@@ -539,12 +540,13 @@ final class IndexCronIT {
 
         assertThat(runCron(node, "first").getString("outcome")).isEqualTo("succeeded");
         awaitProblem(node, "view-stuck", "search engine is unavailable");
-        assertThat(shop.trace()).doesNotContain("PURGE", "warm");
+        assertThat(shop.trace()).doesNotContain("PURGE", "warm", "export");
 
         shop.set("search", "");
         node.request(CRON, "second");
         awaitTrace("warm");
-        assertThat(shop.trace()).containsSubsequence("PURGE", "warm");
+        awaitTrace("export");
+        assertThat(shop.trace()).containsSubsequence("PURGE", "warm").containsOnlyOnce("export");
     }
 
     @Test

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
  * @param changed the views that may have written their index
  * @param updated those of them whose followers must run after a purge
  * @param purged whether all cache tags are purged, including those of earlier runs
+ * @param held whether they are held, because search is unavailable
  * @param behind the views that are postponed or wait for others
  * @param heldRebuilds the rebuilt indexes whose purge is left to {@code index_cron}, because search is unavailable
  * @param error the fatal error of that view
@@ -26,6 +27,7 @@ record PassResults(
         Set<String> changed,
         Set<String> updated,
         boolean purged,
+boolean held,
         Set<String> behind,
         Set<String> heldRebuilds,
         Optional<String> error) {
@@ -48,6 +50,7 @@ record PassResults(
                 views.fieldNames(),
                 views.fieldNames().stream().filter(views::getBoolean).collect(Collectors.toSet()),
                 json.getBoolean("purged", false),
+json.getBoolean("held", false),
                 strings(json, "behind"),
                 strings(json, "heldRebuilds"),
                 Optional.ofNullable(json.getString("error")));
@@ -55,7 +58,7 @@ record PassResults(
 
     /** A pass that has not ended normally may have completed any update that it began, but no purge. */
     PassResults cutShort() {
-        return new PassResults(view, changed, changed, /* purged= */ false, behind, heldRebuilds, error);
+        return new PassResults(view, changed, changed, /* purged= */ false, held, behind, heldRebuilds, error);
     }
 
     PassResults followedBy(PassResults later) {
@@ -64,6 +67,7 @@ record PassResults(
                 union(changed, later.changed),
                 union(updated, later.updated),
                 later.purged,
+later.held,
                 later.behind,
                 union(heldRebuilds, later.heldRebuilds),
                 later.error);
