@@ -25,8 +25,14 @@ final class Translation {
     private static final Pattern ENDS_ON_SUNDAY =
             Pattern.compile("(?i)[ ,]((?!0+-|sun-)\\w+-(0+|sun)|0*7-\\w+)\\b\\S*$");
 
-    /** With supercronic's seconds or year, a sixth time field is where cron expects the command. */
-    private static final Pattern TIME_FIELD = Pattern.compile("(?i)(?:[\\d*?,/#-]|sun|mon|tue|wed|thu|fri|sat){1,60}");
+    private static final String TIME_VALUE = "(?:\\d+|[*?]|sun|mon|tue|wed|thu|fri|sat)";
+
+    /**
+     * With supercronic's seconds or year, a sixth time field is where cron expects the command. A word that is alone or
+     * precedes an option is a program.
+     */
+    private static final Pattern TIME_FIELD =
+            Pattern.compile("(?i)" + TIME_VALUE + "(?:[,/#-]" + TIME_VALUE + "){0,30}\\h++[^-]");
 
     enum Kind {
         JOB,
@@ -119,7 +125,7 @@ final class Translation {
         if (entry.user().isEmpty() && apparentUsers.contains(firstWord(line)) && line.matches("(?s)\\S+\\h++[^-].*")) {
             return Optional.of("It seems to have a user column; if so, import this file with --system");
         }
-        if (TIME_FIELD.matcher(firstWord(line)).matches()) {
+        if (TIME_FIELD.matcher(line).lookingAt()) {
             return Optional.of(
                     "It seems to have more than five time fields; remove its seconds or year, and import it again");
         }

@@ -70,6 +70,12 @@ final class CrontabImportTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"/mon/1 all", "satmon all", "mon2 all", "mon", "sat --report"})
+    void programThatResemblesATimeFieldIsImported(String command) throws Exception {
+        assertThat(load(imported("0 4 * * * " + command, DEBIAN)).indexers()).hasSize(1);
+    }
+
+    @ParameterizedTest
     @CsvSource(delimiter = '¦', quoteCharacter = '´', textBlock = """
         cd /srv && bin/feed --store=de >/dev/null 2>&1 ¦ feed        ¦ /srv     ¦ bin/feed --store=de
         cd $APP/a && nice -n 5 php artisan mail:send & ¦ mail_send   ¦ /opt/a   ¦ nice -n 5 php artisan mail:send
