@@ -54,10 +54,13 @@ public final class TokenProof {
     /** Reads the keys that a request needs. Only a client with the token can have one looked up. Never fails. */
     Future<Void> loadKeys(String authorization, String request) {
         Optional<Challenge> challenge = answered(authorization, request);
-        if (challenge.isPresent() && signer(challenge.get()).isEmpty()) {
+        if (challenge.isEmpty()) {
+            return keys.joinFleet();
+        }
+        if (signer(challenge.get()).isEmpty()) {
             return keys.lookUp();
         }
-        return keys.joinFleet();
+        return Future.succeededFuture();
     }
 
     /** Whether a header answers a recent challenge of any node, for this request. */

@@ -120,18 +120,25 @@ final class TokenRule implements HttpRoutes {
     /** Whether the request carries the token or a valid proof of it. */
     boolean knows(HttpServerRequest request) {
         String given = authorization(request);
-        return given.toLowerCase(Locale.ROOT).startsWith(SCHEME)
+        return isBearer(given)
                 ? TokenProof.equal(token, given.substring(SCHEME.length()).strip())
                 : proof.accepts(given, requestLine(request));
     }
 
-    /** Must complete before the request is checked. Probes never wait for a lock store. Never fails. */
+    /** Must complete before the request is checked. Probes and bearer tokens wait for no store. Never fails. */
     Future<Void> loadKeys(HttpServerRequest request) {
         String given = authorization(request);
+        if (isBearer(given)) {
+            return Future.succeededFuture();
+        }
         if (given.startsWith(TokenProof.SCHEME) || request.uri().startsWith("/api/")) {
             return proof.loadKeys(given, requestLine(request));
         }
         return Future.succeededFuture();
+    }
+
+    private static boolean isBearer(String authorization) {
+        return authorization.toLowerCase(Locale.ROOT).startsWith(SCHEME);
     }
 
     private static String authorization(HttpServerRequest request) {

@@ -13,6 +13,7 @@ import io.github.indexercoordinator.testing.TestKeys;
 import io.github.indexercoordinator.testing.VirtualTime;
 import io.github.indexercoordinator.time.BootClock;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -108,6 +109,15 @@ class TokenProofTest {
 
         assertThat(late.accepts(early, REQUEST)).isTrue();
         assertThat(node.accepts(proofFor(late), REQUEST)).isTrue();
+    }
+
+    @Test
+    void ownChallengeDoesNotWaitForAnUnresponsiveStore() {
+        contents.forget();
+        store.writeGate = Promise.promise().future();
+        TokenProof late = start(time);
+
+        assertThat(late.loadKeys(proofFor(late), REQUEST).succeeded()).isTrue();
     }
 
     @Test
