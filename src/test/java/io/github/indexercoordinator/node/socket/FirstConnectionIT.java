@@ -96,6 +96,35 @@ final class FirstConnectionIT {
     }
 
     @Test
+    void passwordThatIsRefusedAfterAnOutageEndsTheWait() throws Exception {
+        try (RedisProcess redis = new RedisProcess().start();
+                FaultProxy network = new FaultProxy("127.0.0.1", redis.port());
+                SlotSite site = redisSite("redis://jobs:wrong@127.0.0.1:" + network.port())) {
+            assertRefusalEndsTheWait(site, network, "--wait late", "WRONGPASS");
+        }
+    }
+
+    @Test
+    void tlsThatIsRefusedAfterAnOutageEndsTheWait() throws Exception {
+        try (FaultProxy network =
+                        new FaultProxy("127.0.0.1", MariadbProcess.shared().port());
+                SlotSite site = mysqlSite("mysqls://test@127.0.0.1:" + network.port() + "/mysql")) {
+            assertRefusalEndsTheWait(site, network, "--wait --slot late", "TLS");
+        }
+    }
+
+    private static void assertRefusalEndsTheWait(SlotSite site, FaultProxy network, String options, String cause)
+            throws Exception {
+        network.refuse(true);
+        Process call = waiting(site.exec("web1", options, "true"));
+        network.refuse(false);
+
+        assertThat(call.waitFor(30, TimeUnit.SECONDS)).isTrue();
+        assertThat(call.exitValue()).isEqualTo(69);
+        assertThat(call.errorReader().lines()).last().asString().contains(cause);
+    }
+
+    @Test
     void mysqlWithoutTlsEndsTheWait() throws Exception {
         try (SlotSite site = mysqlSite(MariadbProcess.shared().uri("mysql").replace("mysql:", "mysqls:"))) {
             assertFailsWithoutWaiting(site.exec("web1", "--wait late", "true"));
