@@ -3,6 +3,7 @@ package io.github.indexercoordinator.monitor.fleet;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.config.ReloadStatus;
+import io.github.indexercoordinator.config.host.ServiceAdvice;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -43,7 +44,7 @@ public final class ReloadProblems {
                         node + " has loaded no jobs from "
                                 + directories.stream().map(Path::toString).collect(Collectors.joining(", "))
                                 + ", which did not exist",
-                        "Create it or correct include, then on " + node + ": systemctl reload indexer-coordinator")
+                        "Create it or correct include, then on " + node + ": " + ServiceAdvice.of("reload"))
                 .withQuiet(true));
     }
 
@@ -72,7 +73,7 @@ public final class ReloadProblems {
                         node,
                         node + " needs a restart to apply " + String.join(", ", status.restartRequired()),
                         (mayMoveLocks ? RestartAdvice.STOP_ALL + ". " : "") + RestartAdvice.DRAIN + ". On " + node
-                                + ": systemctl restart indexer-coordinator")
+                                + ": " + ServiceAdvice.of("restart"))
                 .withSince(status.since())
                 .withQuiet(true));
     }

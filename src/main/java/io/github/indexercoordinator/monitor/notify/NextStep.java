@@ -4,6 +4,7 @@ import io.github.indexercoordinator.config.CodeSettings;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.OperatorGroup;
+import io.github.indexercoordinator.config.host.ServiceAdvice;
 import io.github.indexercoordinator.config.host.ThisUser;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,17 +27,13 @@ record NextStep(String user, Path file, boolean inContainer) {
     private static final Pattern COMMAND =
             Pattern.compile("systemctl ([a-z]+) indexer-coordinator|indexer-coordinator(?= [a-z])");
 
-    /** Kubernetes and ECS set their own. Podman and the shipped Dockerfiles set the last one. */
-    private static final List<String> CONTAINER_VARIABLES =
-            List.of("KUBERNETES_SERVICE_HOST", "ECS_CONTAINER_METADATA_URI_V4", "container");
-
     /** For a node on a server. */
     NextStep(String user, Path file) {
         this(user, file, /* inContainer= */ false);
     }
 
     static NextStep of(Configuration configuration, Map<String, String> environment) {
-        boolean inContainer = CONTAINER_VARIABLES.stream().anyMatch(environment::containsKey);
+        boolean inContainer = ServiceAdvice.isContainer(environment);
         if (configuration.file().equals(CodeSettings.NO_FILE)) {
             return new NextStep("", ConfigurationLoader.OF_SYSTEM, inContainer); // There is no file to name with -c.
         }
@@ -57,19 +54,11 @@ record NextStep(String user, Path file, boolean inContainer) {
     private String rewritten(MatchResult command) {
         String serviceAction = command.group(1);
         if (serviceAction != null) {
-            return inContainer ? forContainer(serviceAction) : "sudo " + command.group();
+            return inContainer ? ServiceAdvice.forContainer(serviceAction) : "sudo " + command.group();
         }
         return sudo()
                 + command.group()
                 + (file.equals(ConfigurationLoader.OF_SYSTEM) ? "" : " -c " + quoted(file.toString()));
-    }
-
-    private static String forContainer(String serviceAction) {
-        return switch (serviceAction) {
-            case "status" -> "check the container's state and log";
-            case "reload" -> "send SIGHUP to the node, or replace its container";
-            default -> serviceAction + " the container";
-        };
     }
 
     private String sudo() {

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.monitor.rules;
 
+import io.github.indexercoordinator.config.host.ServiceAdvice;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.fleet.members.Member;
@@ -107,7 +108,7 @@ final class ConfigMismatchRule extends NodeRule {
         if (node.isEmbedded()) {
             return "restart the application on " + node.name();
         }
-        return "on " + node.name() + ": systemctl " + (node.legacy() ? "restart" : "reload") + " indexer-coordinator";
+        return "on " + node.name() + ": " + ServiceAdvice.of(node.legacy() ? "restart" : "reload");
     }
 
     private static Optional<SettingDigests.Difference> difference(Member node, String hash, Membership nodes) {

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.monitor.rules;
 
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.host.ServiceAdvice;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.fleet.members.Membership;
@@ -32,6 +33,6 @@ final class NoNodesRule extends NodeRule {
         }
         boolean hasCommands = fleet.configuration().indexers().values().stream().anyMatch(IndexerSettings::hasCommand);
         return (hasCommands ? "Start" : "If a Java application runs the jobs, start it. Otherwise, start")
-                + " a node: systemctl start indexer-coordinator";
+                + " a node: " + ServiceAdvice.of("start");
     }
 }

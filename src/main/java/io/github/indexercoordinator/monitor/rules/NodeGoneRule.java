@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.monitor.rules;
 
+import io.github.indexercoordinator.config.host.ServiceAdvice;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.fleet.members.Member;
@@ -23,7 +24,7 @@ final class NodeGoneRule extends NodeRule {
             boolean recent = node.seenAt().plus(Membership.GONE_AFTER).isAfter(fleet.at());
             String check = node.isEmbedded()
                     ? "Check the Java application on " + node.name()
-                    : "On " + node.name() + ": systemctl status indexer-coordinator";
+                    : "On " + node.name() + ": " + ServiceAdvice.of("status");
             findings.report(Problem.critical(
                             kind(),
                             node.name(),

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.monitor.rules;
 
+import io.github.indexercoordinator.config.host.ServiceAdvice;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.fleet.members.Membership;
@@ -42,7 +43,7 @@ final class TooFewNodesRule extends NodeRule {
         String names = departed.stream().map(Map.Entry::getKey).sorted().collect(Collectors.joining(", "));
         String check = areEmbedded(nodes)
                 ? "Check the Java application on the missing servers"
-                : "On the missing servers: systemctl status indexer-coordinator";
+                : "On the missing servers: " + ServiceAdvice.of("status");
         Problem problem = Problem.critical(
                 ProblemKind.TOO_FEW_NODES,
                 Subjects.FLEET,

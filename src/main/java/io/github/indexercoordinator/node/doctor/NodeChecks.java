@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.node.doctor;
 
+import io.github.indexercoordinator.config.host.ServiceAdvice;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.fleet.members.Member;
@@ -29,7 +30,7 @@ public final class NodeChecks {
             findings.add(Finding.warning(
                     NODES,
                     "this server's node, " + fleet.configuration().node() + ", is not running",
-                    "run sudo systemctl start indexer-coordinator, unless this server needs no node"));
+                    ServiceAdvice.instruction("start") + ", unless this server needs no node"));
         }
         HealthRules.evaluate(fleet).problems().forEach(problem -> findings.add(finding(problem, fleet)));
         return findings;

@@ -1,0 +1,42 @@
+package io.github.indexercoordinator.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.indexercoordinator.testing.Ports;
+import io.github.indexercoordinator.testing.RedisProcess;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The remedies of a process that has a container's environment. */
+@Tag("slow")
+@Timeout(60)
+final class ContainerAdviceIT {
+    @ParameterizedTest
+    @ValueSource(strings = {"status", "doctor"})
+    void remedyDoesNotNeedSystemd(String command, @TempDir Path folder) throws Exception {
+        try (RedisProcess redis = new RedisProcess().start()) {
+            Path file = Files.writeString(folder.resolve("coordinator.yaml"), """
+                    redis: { uris: ["%s"] }
+                    http: { port: %d }
+                    jobs: { feed: { command: ["true"] } }
+                    """.formatted(redis.uri(), Ports.free()));
+            String java = Path.of(System.getProperty("java.home"), "bin/java").toString();
+            ProcessBuilder call =
+                    new ProcessBuilder(java, "-jar", "target/indexer-coordinator.jar", "-c", file.toString(), command);
+            call.environment().put("container", "oci");
+
+            byte[] output =
+                    call.redirectErrorStream(true).start().getInputStream().readAllBytes();
+
+            assertThat(new String(output, UTF_8))
+                    .contains("start the container")
+                    .doesNotContain("systemctl");
+        }
+    }
+}
