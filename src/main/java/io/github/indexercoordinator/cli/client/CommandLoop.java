@@ -10,6 +10,7 @@ import io.vertx.core.dns.AddressResolverOptions;
 import io.vertx.core.file.FileSystemOptions;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -68,11 +69,21 @@ public final class CommandLoop implements AutoCloseable {
 
     @Override
     public void close() {
+        // Blocking work, such as the TLS setup of a reconnect, can end after the loop that awaits its result.
+        Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().startsWith("vert.x-"))
+                .forEach(thread -> thread.setUncaughtExceptionHandler(CommandLoop::ignoreLateResult));
         // What does not close in a server's client must not keep a command from ending.
         vertx.close()
                 .toCompletionStage()
                 .toCompletableFuture()
                 .completeOnTimeout(null, CLOSING.toSeconds(), TimeUnit.SECONDS)
                 .join();
+    }
+
+    private static void ignoreLateResult(Thread thread, Throwable failure) {
+        if (!(failure instanceof RejectedExecutionException)) {
+            thread.getThreadGroup().uncaughtException(thread, failure);
+        }
     }
 }
