@@ -1,8 +1,8 @@
 package io.github.indexercoordinator.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.indexercoordinator.testing.CoordinatorProcess;
 import io.github.indexercoordinator.testing.Ports;
 import io.github.indexercoordinator.testing.RedisProcess;
 import java.nio.file.Files;
@@ -26,17 +26,11 @@ final class ContainerAdviceIT {
                     http: { port: %d }
                     jobs: { feed: { command: ["true"] } }
                     """.formatted(redis.uri(), Ports.free()));
-            String java = Path.of(System.getProperty("java.home"), "bin/java").toString();
-            ProcessBuilder call =
-                    new ProcessBuilder(java, "-jar", "target/indexer-coordinator.jar", "-c", file.toString(), command);
-            call.environment().put("container", "oci");
-
-            byte[] output =
-                    call.redirectErrorStream(true).start().getInputStream().readAllBytes();
-
-            assertThat(new String(output, UTF_8))
-                    .contains("start the container")
-                    .doesNotContain("systemctl");
+            try (CoordinatorProcess call = CoordinatorProcess.start(
+                    folder, process -> process.environment().put("container", "oci"), "-c", file.toString(), command)) {
+                assertThat(call.exitCode()).isZero();
+                assertThat(call.out()).contains("start the container").doesNotContain("systemctl");
+            }
         }
     }
 }
