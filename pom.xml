@@ -63,6 +63,9 @@
     <!-- An RST makes an assertion in Vert.x's own close path fail and swallows the end handler; production runs without assertions. -->
     <!-- A node closes an idle connection after 10 s, and the JDK's client does not repeat a POST that meets that moment. -->
     <surefire.argLine>-Duser.timezone=UTC -XX:+UseSerialGC -Xmx512m -Djdk.httpclient.keepalive.timeout=2 -da:io.vertx.redis.client.impl.RedisStandaloneConnection</surefire.argLine>
+    <!-- These change the advice in messages, and are set if the build itself runs in a container. -->
+    <surefire.excludedEnvironmentVariables>container,KUBERNETES_SERVICE_HOST,ECS_CONTAINER_METADATA_URI_V4</surefire.excludedEnvironmentVariables>
+    <failsafe.excludedEnvironmentVariables>${surefire.excludedEnvironmentVariables}</failsafe.excludedEnvironmentVariables>
   </properties>
 
   <dependencyManagement>
