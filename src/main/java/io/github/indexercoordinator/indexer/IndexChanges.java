@@ -19,7 +19,8 @@ import java.util.stream.Stream;
  * @param purged the page cache no longer has pages from before their updates, including those of earlier runs
  * @param purgeHeld whether a search outage delays the purge; the job's own dependents then follow a later run
  */
-public record IndexChanges(Set<String> changed, Set<String> rebuilt, Set<String> updated, Set<String> purged, boolean purgeHeld) {
+public record IndexChanges(
+        Set<String> changed, Set<String> rebuilt, Set<String> updated, Set<String> purged, boolean purgeHeld) {
     public static final IndexChanges NONE = new IndexChanges(Set.of(), Set.of(), Set.of(), Set.of());
 
     public IndexChanges {

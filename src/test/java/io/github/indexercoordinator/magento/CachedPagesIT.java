@@ -314,7 +314,9 @@ final class CachedPagesIT extends PhpScriptFixture {
 
         survivingRun(0);
 
-        assertThat(shop.root().resolve("var/fault-caller")).as("the unused fault").doesNotExist();
+        assertThat(shop.root().resolve("var/fault-caller"))
+                .as("the unused fault")
+                .doesNotExist();
         assertThat(shop.cachedPages()).isEqualTo(BEFORE);
     }
 }

@@ -1,10 +1,10 @@
 package io.github.indexercoordinator.magento;
 
-import io.github.indexercoordinator.testing.PhpRun;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.magento.plan.PhpScript;
+import io.github.indexercoordinator.testing.PhpRun;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

@@ -51,7 +51,12 @@ final class ViewTracker implements RunPlan {
     @Override
     public Future<IndexChanges> indexChanges() {
         Passes passes = plan.passes();
-        return Future.succeededFuture(new IndexChanges(changed(passes), Set.of(), updated(passes), purged(passes), passes.results().held()));
+        return Future.succeededFuture(new IndexChanges(
+                changed(passes),
+                Set.of(),
+                updated(passes),
+                purged(passes),
+                passes.results().held()));
     }
 
     private Set<String> changed(Passes passes) {
