@@ -122,6 +122,22 @@ final class RolloutIT {
     }
 
     @Test
+    void addedJobIsNotifiedBeforeTheRolloutReachesTheSender() throws Exception {
+        Node old = start(targets("/shared", "/dropped") + "jobs: { early: {}, late: {} }");
+        run(old, "early").exit(1);
+        awaitMessage("/shared", "opened failing early");
+        Node next = start(targets("/shared") + "jobs: { early: {}, late: {}, added: {} }");
+
+        run(next, "added").exit(1);
+        awaitMessage("/shared", "opened failing added");
+        run(old, "late").exit(1);
+        awaitMessage("/shared", "opened failing late");
+        awaitMessage("/dropped", "opened failing late");
+
+        assertThat(messages("/shared")).hasSize(3);
+    }
+
+    @Test
     void removedJobIsNotifiedWhileTheDrainContinues() throws Exception {
         Node old = start(LONG_DRAIN + targets("/shared") + "jobs: { long: {}, removed: {} }");
         run(old, "long");

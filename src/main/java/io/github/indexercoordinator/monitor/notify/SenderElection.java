@@ -15,7 +15,7 @@ import java.util.UUID;
 /**
  * Elects the one node that sends to a target. A sender that cannot deliver offers its role, but keeps it until a
  * different node takes it, so that problems are observed without a gap. Two senders at once only cause a duplicate
- * message, so the election needs no fencing. A draining sender offers its role in the same way, but only to the nodes
+ * message, so the election needs no fencing. An outdated sender offers its role in the same way, but only to the nodes
  * that it names. Call one method at a time.
  */
 final class SenderElection {

@@ -20,7 +20,7 @@ import java.util.function.Function;
  * @param occurrences recent events that each deserve a message, whether or not they are still among the problems
  * @param resolutions explains why an earlier problem {@linkplain #isResolved is resolved}
  * @param cancelledBy names the operator who ended an earlier problem by cancelling its run
- * @param succession what the observer leaves to newer nodes, if it is draining
+ * @param succession what the observer leaves to newer nodes
  */
 public record HealthReport(
         Instant at,

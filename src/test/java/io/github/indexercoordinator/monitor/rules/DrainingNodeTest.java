@@ -92,6 +92,23 @@ final class DrainingNodeTest {
                 .isEqualTo(left);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        price: {}, added: {} | ready    | 1 | true
+        price: {}, added: {} | ready    | 6 | false
+        price: {}, added: {} | draining | 1 | false
+        price: {}            | ready    | 1 | false
+        other: {}, added: {} | ready    | 1 | false
+        """)
+    void beforeTheDrainOnlyTargetsArePassedToANewerNodeWithMoreJobs(
+            String jobs, String state, int hoursAgo, boolean passed) throws Exception {
+        fleet.observer = Optional.of(NodeReport.fromJson(new JsonFields(report("ready", 5))));
+        otherNode(jobs, report(state, hoursAgo));
+
+        assertThat(fleet.report().succession().nextSenders().contains("web2")).isEqualTo(passed);
+        assertThat(fleet.report().succession().rescheduled()).isEmpty();
+    }
+
     private void otherNode(String jobs, JsonObject report) throws Exception {
         fleet.node("web2", Duration.ZERO, Fleet.configuration("web2", "indexers: { " + jobs + " }"), report);
     }

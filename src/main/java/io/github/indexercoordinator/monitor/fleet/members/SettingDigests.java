@@ -110,6 +110,13 @@ public record SettingDigests(Map<String, String> byKey) {
                 .collect(Collectors.toSet());
     }
 
+    /** Whether this configuration has every job of the other one, and at least one more. */
+    boolean extendsJobsOf(SettingDigests other) {
+        Set<String> own = jobs();
+        Set<String> others = other.jobs();
+        return own.size() > others.size() && own.containsAll(others);
+    }
+
     private boolean differs(SettingDigests other, String key) {
         return !Objects.equals(byKey.get(key), other.byKey.get(key));
     }

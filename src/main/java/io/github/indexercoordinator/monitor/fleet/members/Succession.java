@@ -22,7 +22,7 @@ public record Succession(
         Set<String> rescheduled,
         Set<String> expectedDifferently,
         Set<String> ranHere) {
-    /** For a node that is not draining, or that no node replaces. */
+    /** For a node that leaves nothing to other nodes. */
     public static final Succession NONE = new Succession(List.of(), Set.of(), Set.of(), Set.of(), Set.of());
 
     private static final List<String> SCHEDULE = List.of("schedule", "scheduleZone", "enabled");
@@ -40,10 +40,7 @@ public record Succession(
      * @param configuredAt when it loaded that configuration
      */
     public static Succession of(Membership nodes, String hash, Instant configuredAt, Set<String> ranHere) {
-        List<Member> newer = Stream.concat(nodes.live().stream(), nodes.uncertain().stream())
-                .filter(node -> node.state().isReady() && node.configuredAt().isAfter(configuredAt))
-                .sorted(Comparator.comparing(Member::configuredAt).reversed())
-                .toList();
+        List<Member> newer = readyAndNewer(nodes, configuredAt);
         if (newer.isEmpty()) {
             return NONE;
         }
@@ -65,6 +62,32 @@ public record Succession(
                 own.jobsChangedIn(next, SCHEDULE),
                 own.jobsChangedIn(next, EXPECTATION),
                 ranHere);
+    }
+
+    /**
+     * For a node that is not draining. It cannot notify the problems of a job that it lacks, and a rollout may reach it
+     * late or stall. It therefore leaves its targets to the newer nodes that have all of its jobs and further ones.
+     */
+    public static Succession beforeDrain(Membership nodes, String hash, Instant configuredAt) {
+        SettingDigests own = nodes.settings().get(hash);
+        if (own == null) {
+            return NONE;
+        }
+        List<Member> withMoreJobs = readyAndNewer(nodes, configuredAt).stream()
+                .filter(node -> {
+                    SettingDigests other = nodes.settings().get(node.configuration());
+                    return other != null && other.extendsJobsOf(own);
+                })
+                .toList();
+        return ofTargetsOnly(withMoreJobs, Set.of());
+    }
+
+    /** The newest comes first. */
+    private static List<Member> readyAndNewer(Membership nodes, Instant configuredAt) {
+        return Stream.concat(nodes.live().stream(), nodes.uncertain().stream())
+                .filter(node -> node.state().isReady() && node.configuredAt().isAfter(configuredAt))
+                .sorted(Comparator.comparing(Member::configuredAt).reversed())
+                .toList();
     }
 
     private static Succession ofTargetsOnly(List<Member> nextSenders, Set<String> ranHere) {

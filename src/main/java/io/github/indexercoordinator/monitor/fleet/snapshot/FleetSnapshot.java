@@ -168,16 +168,20 @@ public record FleetSnapshot(
                 && skippedNames(MemberRegistry.KIND).isEmpty();
     }
 
-    /** What the reading node leaves to newer nodes, if it is draining. */
+    /** What the reading node leaves to newer nodes. */
     public Succession succession() {
-        if (nodes.isEmpty() || observer.isEmpty() || observer.get().state() != NodeState.DRAINING) {
+        if (nodes.isEmpty() || observer.isEmpty()) {
             return Succession.NONE;
+        }
+        Instant configuredAt = observer.get().configuredAt();
+        if (observer.get().state() != NodeState.DRAINING) {
+            return Succession.beforeDrain(nodes.get(), configuration.hash(), configuredAt);
         }
         Set<String> ranHere = jobs.stream()
                 .filter(job -> job.lastRun().node().equals(configuration.node()))
                 .map(JobStatus::name)
                 .collect(Collectors.toSet());
-        return Succession.of(nodes.get(), configuration.hash(), observer.get().configuredAt(), ranHere);
+        return Succession.of(nodes.get(), configuration.hash(), configuredAt, ranHere);
     }
 
     /** The live nodes; none if the membership is unknown. */
