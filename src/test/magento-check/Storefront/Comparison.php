@@ -12,8 +12,6 @@ use RuntimeException;
 /** Compares the pages that customers see during and after faults, under Magento's cron and under the nodes. */
 final class Comparison
 {
-    /** @var list<string> */
-    private array $sides;
     /** @var array<string, array{Fault, string}> the fault and cache of each trial, by name */
     private array $trials = [];
     /** @var array<string, Content> by page name */
@@ -24,7 +22,6 @@ final class Comparison
 
     public function __construct(private TestShop $shop, private Nodes $nodes, Varnish $varnish)
     {
-        $this->sides = self::selected('SIDES', ['cron', 'nodes']) ?? ['cron', 'nodes'];
         $caches = self::selected('CACHES', [PageCache::BUILT_IN, PageCache::VARNISH]);
         $faults = array_column(Fault::cases(), 'value');
         foreach (self::selected('FAULTS', $faults) ?? $faults as $name) {
@@ -81,9 +78,6 @@ final class Comparison
     /** @param callable(string, array<string, PageHistory>): void $report */
     private function runTrials(string $sideName, Indexing $side, callable $report): void
     {
-        if (!in_array($sideName, $this->sides, true)) {
-            return;
-        }
         foreach ($this->trials as $trialName => [$fault, $cache]) {
             $this->assortment->restore();
             $side->reset();

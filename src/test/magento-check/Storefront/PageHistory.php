@@ -8,6 +8,8 @@ namespace IndexerCoordinator\Check\Storefront;
 final class PageHistory
 {
     public Content $beforeChange;
+    public bool $wasEmptyDuringFault = false;
+    /** During the fault or the recovery. */
     public bool $wasEmpty = false;
     public Content $atEndOfFault;
     /** Through the cache, once no purge was pending. */
@@ -27,7 +29,7 @@ final class PageHistory
 
     public function isWorseThan(self $cron): bool
     {
-        if ($this->wasEmpty && !$cron->wasEmpty) {
+        if ($this->wasEmpty && !$cron->wasEmptyDuringFault) {
             return true;
         }
         return $this->wasOutdated() && !$cron->wasOutdated();

@@ -22,12 +22,9 @@ final class Report
     public function addNodes(string $trial, array $pages): void
     {
         self::summarize($pages);
-        if (!isset($this->underCron[$trial])) {
-            echo "  not compared with cron\n";
-        }
         foreach ($pages as $name => $page) {
-            $cron = $this->underCron[$trial][$name] ?? null;
-            if ($cron !== null && $page->isWorseThan($cron)) {
+            $cron = $this->underCron[$trial][$name];
+            if ($page->isWorseThan($cron)) {
                 $this->fail("WORSE THAN CRON: $name", ['nodes' => self::during($page), 'cron' => self::during($cron)]);
             }
             if ($page->isStale()) {
@@ -48,7 +45,7 @@ final class Report
     private static function summarize(array $pages): void
     {
         $groups = [
-            'empty during the fault' => fn (PageHistory $page): bool => $page->wasEmpty,
+            'empty during the fault' => fn (PageHistory $page): bool => $page->wasEmptyDuringFault,
             'stale afterwards' => fn (PageHistory $page): bool => $page->isStale(),
             'wrong even without the cache' => fn (PageHistory $page): bool => $page->hasWrongIndex(),
             'never purged by Magento' => fn (PageHistory $page): bool => $page->isExcused(),

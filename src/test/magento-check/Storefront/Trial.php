@@ -46,6 +46,7 @@ final class Trial
             $this->side->runScheduled($this->browse(...));
             foreach ($this->histories as $history) {
                 $history->atEndOfFault = $this->visit($history);
+                $history->wasEmptyDuringFault = $history->wasEmpty;
             }
         }
     }
