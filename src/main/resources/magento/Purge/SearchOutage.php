@@ -67,8 +67,17 @@ final class SearchOutage
             $this->since = null;
             $this->save();
             echo "search: available again\n";
+            $this->reportDelayedListings();
         } elseif (!$isAvailable) {
             $this->open();
+        }
+    }
+
+    private function reportDelayedListings(): void
+    {
+        $seconds = self::LISTING_INTERVAL - $this->secondsSince($this->listingsPurgedAt);
+        if ($seconds > 0) {
+            echo "search: listings may stay cached empty for $seconds s, because all were purged recently\n";
         }
     }
 

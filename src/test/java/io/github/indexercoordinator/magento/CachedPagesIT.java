@@ -129,7 +129,7 @@ final class CachedPagesIT extends PhpScriptFixture {
             shop.change(GRID, outage);
             watchRun();
             shop.set("search", "");
-            watchRun();
+            assertThat(watchRun()).contains(outage == 0 ? "purged all listings" : "cached empty for 600 s");
         }
         assertThat(purged()).containsOnlyOnce(UNCHANGED_LISTING, "grid_0", "grid_1", "grid_2");
 
