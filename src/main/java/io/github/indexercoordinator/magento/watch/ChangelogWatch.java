@@ -7,9 +7,12 @@ import io.github.indexercoordinator.event.TriggerOrigin;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.magento.install.ShopDatabase;
 import io.github.indexercoordinator.magento.plan.ShopJobs;
+import io.github.indexercoordinator.time.RepeatingTimer;
+import io.github.indexercoordinator.time.VertxTimers;
 import io.github.indexercoordinator.trigger.Trigger;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
@@ -20,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +39,8 @@ public final class ChangelogWatch extends VerticleBase {
     private final Changelogs changelogs;
     private final WatchPacing pacing = new WatchPacing();
     private String lastTrigger = "";
+    private @Nullable RepeatingTimer timer;
+    private Duration nextDelay = SLOW_POLL;
     private boolean failing;
     private boolean stopped;
 
@@ -51,33 +57,37 @@ public final class ChangelogWatch extends VerticleBase {
 
     @Override
     public Future<?> start() {
-        pollAfter(Duration.ofSeconds(1));
+        timer = new RepeatingTimer(new VertxTimers(vertx), "the changelog poll", () -> nextDelay, this::tick);
+        timer.startAfter(Duration.ofSeconds(1));
         return Future.succeededFuture();
     }
 
     @Override
     public Future<?> stop() {
         stopped = true;
+        if (timer != null) {
+            timer.cancel();
+        }
         return Future.succeededFuture();
     }
 
-    private void pollAfter(Duration delay) {
-        vertx.setTimer(
-                Math.max(1, delay.toMillis()),
-                due -> poll().onComplete(result -> context.runOnContext(back -> polled(result))));
+    private Future<?> tick() {
+        nextDelay = SLOW_POLL;
+        // The poll can complete on a store's context.
+        Promise<Duration> polled = Promise.promise();
+        poll().onComplete(result -> context.runOnContext(back -> polled.handle(result)));
+        return polled.future().andThen(this::polled).otherwiseEmpty();
     }
 
     private void polled(AsyncResult<Duration> result) {
-        if (stopped) {
-            return;
-        }
-        if (result.failed() && !failing) {
+        if (result.succeeded()) {
+            nextDelay = result.result();
+        } else if (!failing && !stopped) {
             LOG.warn(
                     "magento.watch cannot poll; changes wait for the scheduled run: {}",
                     result.cause().getMessage());
         }
         failing = result.failed();
-        pollAfter(failing ? SLOW_POLL : result.result());
     }
 
     /** Returns the time until the next poll. */
