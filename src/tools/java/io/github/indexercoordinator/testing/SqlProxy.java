@@ -22,6 +22,8 @@ public final class SqlProxy implements AutoCloseable {
     private static final int COM_QUIT = 0x01;
     private static final int COM_QUERY = 0x03;
     private static final int COM_STMT_EXECUTE = 0x17;
+    /** The server does not respond to it, so no client can wait before its next command. */
+    private static final int COM_STMT_CLOSE = 0x19;
 
     private final ServerSocket listener = new ServerSocket(Ports.free(), 50, InetAddress.getLoopbackAddress());
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -77,7 +79,8 @@ public final class SqlProxy implements AutoCloseable {
             DataInputStream in = new DataInputStream(client.getInputStream());
             while (true) {
                 byte[] packet = readPacket(in);
-                boolean command = packet[3] == 0 && packet[HEADER_BYTES] != COM_QUIT;
+                boolean command =
+                        packet[3] == 0 && packet[HEADER_BYTES] != COM_QUIT && packet[HEADER_BYTES] != COM_STMT_CLOSE;
                 if (command && awaitingResponse.getAndSet(true)) {
                     pipelined.incrementAndGet();
                     throw new IOException("the client has pipelined a statement");

@@ -32,6 +32,9 @@ final class MysqlClient {
     /** Enough for a statement about many locks, which would otherwise be prepared again for each use. */
     private static final int LONGEST_CACHED_STATEMENT = 16_384;
 
+    /** All clients of a server share its {@code max_prepared_stmt_count}, which is 16,382 by default. */
+    private static final int CACHED_STATEMENTS = 32;
+
     /** For an orderly logout, without which the server logs an aborted connection. */
     private static final Duration LOGOUT_LIMIT = Duration.ofMillis(100);
 
@@ -154,6 +157,7 @@ final class MysqlClient {
                 .setPipeliningLimit(1)
                 .setCharacterEncoding("UTF-8")
                 .setPreparedStatementCacheSqlLimit(LONGEST_CACHED_STATEMENT)
+                .setPreparedStatementCacheMaxSize(CACHED_STATEMENTS)
                 .setCachePreparedStatements(true)
                 .addProperty("program_name", address.name());
         return address.encrypted()

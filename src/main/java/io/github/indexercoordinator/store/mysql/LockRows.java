@@ -2,6 +2,7 @@ package io.github.indexercoordinator.store.mysql;
 
 import io.github.indexercoordinator.lock.LockStore.Lock;
 import io.github.indexercoordinator.lock.LockStore.View;
+import io.github.indexercoordinator.store.mysql.KnownLedgers.Known;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.sqlclient.Row;
 import io.vertx.sqlclient.RowSet;
@@ -13,16 +14,21 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** The rows of some locks, as one statement read them. */
 final class LockRows {
     private final List<String> locks;
     private final Map<String, Row> rows = new HashMap<>();
+    private final Map<String, String> ledgers = new HashMap<>();
     private final long clock;
     private final String inUse;
 
-    /** @param result of look.sql for these locks */
-    LockRows(List<String> locks, MysqlNames names, RowSet<Row> result) {
+    /**
+     * @param result of look.sql for these locks
+     * @param known by row name, the ledgers that the result may omit
+     */
+    LockRows(List<String> locks, MysqlNames names, RowSet<Row> result, Map<String, Known> known) {
         this.locks = locks;
         Row first = result.iterator().next();
         clock = first.getLong("clock");
@@ -31,9 +37,18 @@ final class LockRows {
         locks.forEach(lock -> lockOfRow.put(names.row(lock), lock));
         for (Row row : result) {
             if (row.getValue("name") != null) {
-                rows.put(lockOfRow.get(text(row, "name")), row);
+                String lock = lockOfRow.get(text(row, "name"));
+                rows.put(lock, row);
+                ledgers.put(lock, ledger(row, known.get(text(row, "name"))));
             }
         }
+    }
+
+    private static String ledger(Row row, @Nullable Known known) {
+        if (known != null && row.getValue("ledger") == null) {
+            return known.text();
+        }
+        return text(row, "ledger");
     }
 
     /** The server's time, in microseconds since 1970. */
@@ -48,7 +63,7 @@ final class LockRows {
 
     /** The locks that have no current owner although some session holds their GET_LOCK, if the statement asked. */
     List<String> freeButInUse() {
-        return IntStream.range(0, inUse.length())
+        return IntStream.range(0, Math.min(inUse.length(), locks.size()))
                 .filter(i -> inUse.charAt(i) == '1')
                 .mapToObj(locks::get)
                 .filter(name -> lock(name).equals(Lock.FREE))
@@ -72,8 +87,7 @@ final class LockRows {
             Lock lock = lock(name);
             shown.add(lock.equals(Lock.FREE) && external.contains(name) ? GetLocks.EXTERNAL : lock);
         }
-        Row first = rows.get(some.get(0));
-        return new View(applied, clock, first == null ? "" : text(first, "ledger"), shown);
+        return new View(applied, clock, ledgers.getOrDefault(some.get(0), ""), shown);
     }
 
     private long writeCount(String name) {

@@ -10,12 +10,16 @@ import io.github.indexercoordinator.store.link.MysqlAddress;
 import io.github.indexercoordinator.store.link.MysqlLink;
 import io.github.indexercoordinator.store.link.MysqlLink.Priority;
 import io.github.indexercoordinator.store.link.MysqlSession;
+import io.github.indexercoordinator.store.mysql.KnownLedgers.Known;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.sqlclient.Row;
+import io.vertx.sqlclient.RowSet;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -43,6 +47,7 @@ public final class MysqlLockStore implements LockStore {
     private final MysqlNames names;
     private final Statements statements;
     private final GetLocks getLocks;
+    private final KnownLedgers knownLedgers = new KnownLedgers();
 
     /** The server's clock minus this JVM's monotonic clock at the last read, in microseconds. */
     private volatile long clockOffset = System.currentTimeMillis() * 1000 - monotonicMicros();
@@ -87,12 +92,13 @@ public final class MysqlLockStore implements LockStore {
 
     @Override
     public Future<View> read(List<String> wanted) {
-        return observe(wanted).map(seen -> seen.view(wanted));
+        return observe(wanted, this::read).map(seen -> seen.view(wanted));
     }
 
+    /** Only the ledgers that have changed since the previous batch are transferred. */
     @Override
     public List<Future<View>> readEach(List<String> wanted) {
-        Future<Observation> all = observe(wanted);
+        Future<Observation> all = observe(wanted, this::readChanges);
         return wanted.stream()
                 .map(name -> all.map(seen -> seen.view(List.of(name))))
                 .toList();
@@ -105,10 +111,15 @@ public final class MysqlLockStore implements LockStore {
         }
     }
 
+    @FunctionalInterface
+    private interface RowReader {
+        Future<LockRows> read(MysqlSession session, List<String> wanted, List<String> getLockNames);
+    }
+
     /** Takes one statement, unless a session holds the GET_LOCK of a free row. */
-    private Future<Observation> observe(List<String> wanted) {
-        return reads.use(session -> read(session, wanted, getLocks.namesIfEnabled(wanted))
-                        .compose(rows -> withExternalLocks(session, wanted, rows)))
+    private Future<Observation> observe(List<String> wanted, RowReader reader) {
+        return reads.use(session -> reader.read(session, wanted, getLocks.namesIfEnabled(wanted))
+                        .compose(rows -> withExternalLocks(session, wanted, rows, reader)))
                 .onFailure(reads::verify);
     }
 
@@ -116,12 +127,13 @@ public final class MysqlLockStore implements LockStore {
      * An older node marks no session, and can take both row and GET_LOCK between our two statements. It takes the row
      * first and frees it last, so a GET_LOCK is external only if its row has stayed free throughout.
      */
-    private Future<Observation> withExternalLocks(MysqlSession session, List<String> wanted, LockRows before) {
+    private Future<Observation> withExternalLocks(
+            MysqlSession session, List<String> wanted, LockRows before, RowReader reader) {
         return getLocks.externalHolders(session, before.freeButInUse()).compose(suspected -> {
             if (suspected.isEmpty()) {
                 return Future.succeededFuture(new Observation(before, Set.of()));
             }
-            return read(session, wanted).map(after -> {
+            return reader.read(session, wanted, List.of()).map(after -> {
                 Set<String> external = new HashSet<>(suspected);
                 external.removeIf(name -> !after.unchangedSince(before, name));
                 return new Observation(after, external);
@@ -279,11 +291,29 @@ public final class MysqlLockStore implements LockStore {
     }
 
     private Future<LockRows> read(MysqlSession session, List<String> wanted, List<String> getLockNames) {
-        return session.run(statements.look(rowNames(wanted), getLockNames)).map(result -> {
-            LockRows rows = new LockRows(wanted, names, result);
-            clockOffset = rows.clock() - monotonicMicros();
-            return rows;
-        });
+        return session.run(statements.look(rowNames(wanted), getLockNames))
+                .map(result -> lockRows(wanted, result, Map.of()));
+    }
+
+    private Future<LockRows> readChanges(MysqlSession session, List<String> wanted, List<String> getLockNames) {
+        List<String> rows = rowNames(wanted);
+        Map<String, Known> known = knownLedgers.of(rows);
+        List<String> checksums = known.values().stream().map(Known::checksum).toList();
+        return session.run(statements.lookForChanges(rows, getLockNames, checksums))
+                .map(result -> {
+                    for (Row row : result) {
+                        if (row.getValue("ledger") != null) {
+                            knownLedgers.remember(LockRows.text(row, "name"), LockRows.text(row, "ledger"));
+                        }
+                    }
+                    return lockRows(wanted, result, known);
+                });
+    }
+
+    private LockRows lockRows(List<String> wanted, RowSet<Row> result, Map<String, Known> known) {
+        LockRows rows = new LockRows(wanted, names, result, known);
+        clockOffset = rows.clock() - monotonicMicros();
+        return rows;
     }
 
     private static long monotonicMicros() {

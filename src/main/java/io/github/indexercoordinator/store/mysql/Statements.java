@@ -13,6 +13,12 @@ import java.util.regex.Pattern;
 
 /** The statements of the store's SQL files for one table. Immutable. */
 final class Statements {
+    static final int CHECKSUM_DIGITS = 16;
+
+    /** The checksum includes the name, so it can match only the known ledger of the same row. */
+    private static final String CHANGED_LEDGER = "IF(LOCATE(CAST(LEFT(SHA2(CONCAT(name, ' ', ledger), 256), "
+            + CHECKSUM_DIGITS + ") AS BINARY), ?) > 0, NULL, ledger)";
+
     /** By no setting of the session: a proxy may give each statement to another one. */
     private static final String NOW = "TIMESTAMPDIFF(MICROSECOND, '1970-01-01', UTC_TIMESTAMP(6))";
 
@@ -60,12 +66,39 @@ final class Statements {
         return look(rows, List.of());
     }
 
-    /** Also returns the column {@code in_use}, with the digit 1 or 0 for each of these GET_LOCK names. */
+    /**
+     * Also returns the column {@code in_use}, with the digit 1 or 0 for each of these GET_LOCK names. Every row repeats
+     * that column, so it omits its trailing zeros.
+     */
     Statement look(List<String> rows, List<String> getLocks) {
-        String inUse = "CONCAT(''" + ", IS_USED_LOCK(?) IS NOT NULL".repeat(getLocks.size()) + ")";
-        List<Object> values = new ArrayList<>(getLocks);
+        return look("ledger", List.of(), rows, getLocks);
+    }
+
+    /**
+     * Like {@link #look(List, List)}, but a ledger is null if it has one of these checksums. The last name is repeated
+     * until the number of names is a power of two, so that batches of all sizes share a few prepared statements.
+     */
+    Statement lookForChanges(List<String> rows, List<String> getLocks, List<String> checksums) {
+        return look(CHANGED_LEDGER, List.of(String.join(",", checksums)), padded(rows), padded(getLocks));
+    }
+
+    private Statement look(String ledger, List<String> ledgerValues, List<String> rows, List<String> getLocks) {
+        String digits = "CONCAT(''" + ", IS_USED_LOCK(?) IS NOT NULL".repeat(getLocks.size()) + ")";
+        List<Object> values = new ArrayList<>(ledgerValues);
+        values.addAll(getLocks);
         values.addAll(rows);
-        return new Statement(forSo(look, rows).replace("{in_use}", inUse), Tuple.wrap(values));
+        String sql = forSo(look, rows)
+                .replace("{ledger}", ledger)
+                .replace("{in_use}", "TRIM(TRAILING '0' FROM " + digits + ")");
+        return new Statement(sql, Tuple.wrap(values));
+    }
+
+    private static List<String> padded(List<String> names) {
+        List<String> padded = new ArrayList<>(names);
+        while (Integer.bitCount(padded.size()) > 1) {
+            padded.add(names.get(names.size() - 1));
+        }
+        return padded;
     }
 
     /** Replaces a ledger by its decoded text, if it is unchanged. */

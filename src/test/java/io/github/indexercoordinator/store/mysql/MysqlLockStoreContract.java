@@ -103,6 +103,26 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
     }
 
     @Test
+    void batchNoticesALedgerThatABackupHasReplacedOrRemoved() throws Exception {
+        hold(List.of("price"), "", "{\"fence\":2}", "a", TTL);
+        hold(List.of("stock"), "", "{\"fence\":1}", "a", TTL);
+        assertThat(batchLedgers()).containsExactly("{\"fence\":2}", "{\"fence\":1}");
+        assertThat(batchLedgers()).containsExactly("{\"fence\":2}", "{\"fence\":1}");
+
+        // The write count and the length stay the same, and the text is that of another job.
+        probe().tell("UPDATE indexer_lock SET ledger = '{\"fence\":1}' WHERE name = 'indexer_lock:price'");
+        probe().tell("DELETE FROM indexer_lock WHERE name = 'indexer_lock:stock'");
+
+        assertThat(batchLedgers()).containsExactly("{\"fence\":1}", "");
+    }
+
+    private List<String> batchLedgers() {
+        return store().readEach(List.of("price", "stock")).stream()
+                .map(view -> answer(view).ledgerText())
+                .toList();
+    }
+
+    @Test
     void batchShowsAnExternalGetLockOnlyWhileItIsHeld() throws Exception {
         hold(List.of("stock"), "", "{}", "a", TTL);
         assertThat(batchOwners()).containsExactly("", "", "a");
