@@ -22,6 +22,8 @@
 # Words: "refused" (the first line had passed, nothing was started), or "started PID", and then, only when nothing of the run is
 # alive, "empty CODE [ended] [children]". "ended": the guard stopped the work. "children": it killed child processes that
 # outlived the command, which "lingering" announces shortly before. All words fit into the pipe, so no reader can block the guard.
+# "exited CODE [ended] [children]" is the result so far, once the command has exited by itself. It does not mean that the run
+# is over. It lets the reader keep the result if the guard dies, as a shell does when it cannot fork for its search.
 
 unset INDEXER_GUARD
 g_run=$1 g_grace=$2 g_cgroup=$3 g_fifos=$4 g_part='' g_over='' g_ends=0 g_tick=1 g_now=0 g_stop=0 g_kill=0 g_child=''
@@ -108,9 +110,8 @@ g_running() {
 g_search() { # the files $2... of processes in which one of the patterns $1 matches; what cannot be searched counts as found
     g_line=$1
     shift
-    # shellcheck disable=SC2046 # to be split
-    set -- $(echo "$g_line" | grep -lszE -f - "$@" || [ $? -le 2 ] || echo unknown)
-    g_paths=$*
+    # The status is tested outside the subshell, which exits if it cannot fork.
+    g_paths=$(echo "$g_line" | grep -lszE -f - "$@" || [ $? -le 2 ]) || g_paths="$g_paths unknown"
 }
 
 g_members() { # the pattern of a living process in one of the sessions $1, as its file "stat" shows it
@@ -157,6 +158,7 @@ g_send() { # signal $1 to all that was found outside the group: nobody hears TER
 
 g_ask() { # the group first, for that needs neither search nor fork; what is stopped hears TERM only when it goes on
     g_last=$((g_now + g_grace))
+    [ -z "$g_code" ] || echo "exited $g_code$g_how" >&9
     kill -s TERM -- "-$g_child"
     kill -s CONT -- "-$g_child"
     ! g_find || { g_send TERM && g_send CONT; }
@@ -236,6 +238,7 @@ if g_running; then
 else
     wait "$g_child"
     g_code=$?
+    echo "exited $g_code" >&9
 fi
 g_patience=$((g_now + ${g_linger:?}))
 # Until it has a session of its own the child is a shell that might lose a TERM.

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.guard;
 
+import java.util.Optional;
 import io.github.indexercoordinator.time.BootClock;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -61,6 +62,10 @@ final class GuardedRun implements GuardedProcess {
     private volatile boolean stopped;
     private volatile boolean signalled;
     private volatile @Nullable OutputCopy copy;
+    /** The result that the guard has reported before its search for remaining processes. */
+    private volatile @Nullable Ending reportedExit;
+
+    private volatile boolean killedByNode;
 
     GuardedRun(
             GuardedCommand command,
@@ -191,6 +196,8 @@ final class GuardedRun implements GuardedProcess {
             firstWord.complete("refused");
         } else if (words[0].equals("lingering")) {
             aboutToKillChildren.tryComplete();
+        } else if (words[0].equals("exited")) {
+            reportedExit = Ending.read(words);
         } else if (words[0].equals("empty")) {
             empty(Ending.read(words));
         }
@@ -229,8 +236,10 @@ final class GuardedRun implements GuardedProcess {
     private void guardGone() {
         if (concluding.compareAndSet(false, true)) {
             try {
+                Optional<Ending> completed = resultIfComplete();
                 processes
                         .end(guard, command.runId(), killBy())
+                        .map(killed -> completed.orElse(killed))
                         .onSuccess(this::endAfterOutput)
                         .onFailure(ended::tryFail);
             } catch (RuntimeException | Error unexpected) {
@@ -238,6 +247,14 @@ final class GuardedRun implements GuardedProcess {
             }
         }
         firstWord.complete("gone");
+    }
+
+    /** The reported result counts only if the node has nothing to kill, because a child's work may be incomplete. */
+    private Optional<Ending> resultIfComplete() {
+        if (reportedExit == null || killedByNode || !processes.areGone()) {
+            return Optional.empty();
+        }
+        return Optional.ofNullable(reportedExit);
     }
 
     private void readOutput(Consumer<String> output) {
@@ -334,6 +351,7 @@ final class GuardedRun implements GuardedProcess {
         }
         Duration left = giveUpAt().minus(clock.now());
         if (left.isNegative() || left.isZero()) {
+            killedByNode = true;
             processes.kill();
             after(PATIENCE, this::guardGone);
         } else {

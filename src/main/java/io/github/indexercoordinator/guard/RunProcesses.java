@@ -61,7 +61,7 @@ final class RunProcesses {
         addSession(guard.pid());
         while (clock.now().compareTo(limit) < 0) {
             kill();
-            if (!guard.isAlive() && nobody()) {
+            if (!guard.isAlive() && areGone()) {
                 cgroup.ifPresent(RunCgroups::remove);
                 return Future.succeededFuture(new GuardedProcess.Ending(KILLED, false));
             }
@@ -86,7 +86,7 @@ final class RunProcesses {
     }
 
     /** Looks three times, for in the midst of an exec a process shows no mark. */
-    private boolean nobody() {
+    boolean areGone() {
         for (int i = 0; i < SEARCHES; i++) {
             if (!nobodyNow()) {
                 return false;
