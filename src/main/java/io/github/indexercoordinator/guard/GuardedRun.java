@@ -1,6 +1,5 @@
 package io.github.indexercoordinator.guard;
 
-import java.util.Optional;
 import io.github.indexercoordinator.time.BootClock;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -12,8 +11,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -58,6 +59,7 @@ final class GuardedRun implements GuardedProcess {
     private final Promise<Ending> ended = Promise.promise();
     private final Promise<Void> aboutToKillChildren = Promise.promise();
     private final AtomicBoolean checkingGuard = new AtomicBoolean();
+    private final Set<CompletableFuture<Boolean>> timers = ConcurrentHashMap.newKeySet();
     private GuardTerm term;
     private volatile boolean stopped;
     private volatile boolean signalled;
@@ -90,6 +92,7 @@ final class GuardedRun implements GuardedProcess {
      * @throws CommandStartException if it has not, and nothing is alive
      */
     void begin(InputStream words, Consumer<String> output) throws CommandStartException {
+        ended.future().onComplete(over -> cancelTimers());
         if (command.streams() == GuardedCommand.Streams.COPIED) {
             OutputCopy started = new OutputCopy(guard, OutputLines.Receiver.of(output));
             copy = started;
@@ -359,9 +362,25 @@ final class GuardedRun implements GuardedProcess {
         }
     }
 
+    /** The timer ends with the run, which it would otherwise keep in memory until the end of the lease. */
     private void after(Duration delay, Runnable task) {
-        CompletableFuture.delayedExecutor(delay.toMillis() + 1, TimeUnit.MILLISECONDS, threads)
-                .execute(task);
+        CompletableFuture<Boolean> timer = new CompletableFuture<>();
+        timers.add(timer);
+        var unused = timer.completeOnTimeout(true, delay.toMillis() + 1, TimeUnit.MILLISECONDS)
+                .thenAccept(due -> {
+                    timers.remove(timer);
+                    if (due) {
+                        threads.execute(task);
+                    }
+                });
+        if (ended.future().isComplete()) {
+            cancelTimers();
+        }
+    }
+
+    /** Only a normal completion removes a timeout from the JDK's queue; {@code cancel} does not. */
+    private void cancelTimers() {
+        timers.forEach(timer -> timer.complete(false));
     }
 
     /** A busy node can need seconds to read what is left in the pipe, so this waits for as long as lines arrive. */

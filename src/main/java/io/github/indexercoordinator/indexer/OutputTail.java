@@ -4,42 +4,81 @@ import io.github.indexercoordinator.event.ErrorLine;
 import io.github.indexercoordinator.event.ShortOutput;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.Arrays;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.function.Consumer;
 
-/** The last lines of a command's output, within a number of bytes. Safe for several threads. */
+/**
+ * The last lines of a command's output, within a number of bytes. All lines share one array, so the limit also bounds
+ * the memory of very short lines. Safe for several threads.
+ */
 public final class OutputTail {
 
     private static final int MAX_BYTES_PER_CHARACTER = 3;
     private static final int MIN_BYTES_TO_SPLIT = 64;
     private static final String GAP = "…";
+    /** Never occurs in UTF-8, whereas a line may contain a newline. */
+    private static final byte END_OF_LINE = (byte) 0xFF;
 
     private final int limit;
-    private final Deque<Line> lines = new ArrayDeque<>();
-    private int bytes;
-    private long added;
+    /** Holds the kept lines in UTF-8 from {@link #start} to {@link #end}, each followed by {@link #END_OF_LINE}. */
+    private byte[] buffer = new byte[0];
 
-    /** @param bytes in UTF-8, with the newline */
-    private record Line(String text, int bytes) {
-        Line(String text) {
-            this(text, size(text));
-        }
-    }
+    private int start;
+    private int end;
+    private long added;
+    private long dropped;
 
     public OutputTail(int limit) {
         this.limit = limit;
     }
 
     public synchronized void add(String line) {
-        Line whole = new Line(line);
-        Line kept = whole.bytes() > limit ? new Line(shortened(line)) : whole;
-        lines.addLast(kept);
+        byte[] encoded = line.getBytes(StandardCharsets.UTF_8);
+        if (encoded.length >= limit) {
+            encoded = shortened(line).getBytes(StandardCharsets.UTF_8);
+        }
+        append(encoded);
+        while (bytes() > limit && dropped < added) {
+            start = endOfLine(start) + 1;
+            dropped++;
+        }
+    }
+
+    private void append(byte[] line) {
+        if (end + line.length >= buffer.length) {
+            int needed = bytes() + line.length + 1;
+            // The spare room keeps these copies rare.
+            buffer = Arrays.copyOfRange(buffer, start, start + needed + needed / 2);
+            end -= start;
+            start = 0;
+        }
+        System.arraycopy(line, 0, buffer, end, line.length);
+        end += line.length;
+        buffer[end++] = END_OF_LINE;
         added++;
-        bytes += kept.bytes();
-        while (bytes > limit && !lines.isEmpty()) {
-            bytes -= lines.removeFirst().bytes();
+    }
+
+    private int bytes() {
+        return end - start;
+    }
+
+    private int endOfLine(int lineStart) {
+        int position = lineStart;
+        while (buffer[position] != END_OF_LINE) {
+            position++;
+        }
+        return position;
+    }
+
+    private void forEachLine(long skipped, Consumer<String> action) {
+        int lineStart = start;
+        for (long line = 0; lineStart < end; line++) {
+            int lineEnd = endOfLine(lineStart);
+            if (line >= skipped) {
+                action.accept(new String(buffer, lineStart, lineEnd - lineStart, StandardCharsets.UTF_8));
+            }
+            lineStart = lineEnd + 1;
         }
     }
 
@@ -62,8 +101,8 @@ public final class OutputTail {
         }
         OutputTail error = new OutputTail(limit / 2);
         error.add(errorLine);
-        OutputTail rest = new OutputTail(limit - error.bytes - size(GAP));
-        lines.forEach(line -> rest.add(line.text()));
+        OutputTail rest = new OutputTail(limit - error.bytes() - size(GAP));
+        forEachLine(0, rest::add);
         return error.text() + GAP + "\n" + rest.text();
     }
 
@@ -73,12 +112,10 @@ public final class OutputTail {
      * @param silence how long ago the last one came
      */
     public synchronized OutputPart after(long seen, Duration silence) {
-        long from = Math.max(Math.min(seen, added), added - lines.size());
-        String text = lines.stream()
-                .skip(from - (added - lines.size()))
-                .map(line -> line.text() + "\n")
-                .collect(Collectors.joining());
-        return new OutputPart(from, added, text, Optional.of(silence));
+        long from = Math.max(Math.min(seen, added), dropped);
+        StringBuilder text = new StringBuilder();
+        forEachLine(from - dropped, line -> text.append(line).append('\n'));
+        return new OutputPart(from, added, text.toString(), Optional.of(silence));
     }
 
     private String shortened(String line) {

@@ -85,6 +85,12 @@ public final class RunOutputs {
             last = clock.now();
         }
 
+        /** The supplier refers to the whole run, which is no longer needed. */
+        private synchronized void detachFromRun() {
+            String line = unfinished.get();
+            unfinished = () -> line;
+        }
+
         private synchronized OutputPart after(long lines) {
             return tail.after(lines, clock.now().minus(last)).withUnfinished(unfinished.get());
         }
@@ -134,7 +140,9 @@ public final class RunOutputs {
     public synchronized void end(String runId, TriggerOrigin origin) {
         close(runId);
         archive.end(runId);
-        if (outputs.containsKey(runId)) {
+        Output output = outputs.get(runId);
+        if (output != null) {
+            output.detachFromRun();
             ended.add(runId);
             if (origin == TriggerOrigin.CHANGELOG) {
                 frequent.add(runId);

@@ -3,11 +3,11 @@ package io.github.indexercoordinator.guard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.util.Optional;
 import io.github.indexercoordinator.guard.GuardedProcess.Ending;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -58,8 +58,8 @@ final class GuardProcessLimitIT {
     @Test
     void failedSearchDoesNotEndTheRun(@TempDir Path folder) throws Exception {
         // Three empty searches would end the run.
-        String failThreeTimes = "for n in 1 2 3; do [ -e %1$s/$n ] || { : >%1$s/$n; %2$s; return; }; done; "
-                + "command grep \"$@\"";
+        String failThreeTimes =
+                "for n in 1 2 3; do [ -e %1$s/$n ] || { : >%1$s/$n; %2$s; return; }; done; " + "command grep \"$@\"";
         GuardedShell shell =
                 withGrep(failThreeTimes.formatted(folder, KILL_SUBSHELL)).sh("sleep 30 & exit 0");
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.event.ErrorLine;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 final class OutputTailTest {
@@ -41,6 +42,20 @@ final class OutputTailTest {
         }
 
         assertThat(ErrorLine.of(tail.textWithError("out of stock"))).isEqualTo("out of stock");
+    }
+
+    @Test
+    void linesAreCountedAsTheyWereAdded() {
+        for (int line = 0; line < 1000; line++) {
+            tail.add("é\n" + line);
+        }
+        tail.add("");
+
+        OutputPart part = tail.after(998, Duration.ZERO);
+
+        assertThat(part.text()).isEqualTo("é\n998\né\n999\n\n");
+        assertThat(part.next()).isEqualTo(1001);
+        assertThat(tail.after(0, Duration.ZERO).from()).isEqualTo(1000 - 14);
     }
 
     @Test
