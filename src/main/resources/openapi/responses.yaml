@@ -9,7 +9,7 @@ Error:
     title: { type: string }
     status: { type: integer, format: int64 }
     detail: { type: string }
-    reasons: { type: array, items: { type: string }, description: Why the node is not ready. }
+    reasons: { type: array, items: { type: string }, description: Why the node is not ready or not live. }
 
 Health:
   type: object

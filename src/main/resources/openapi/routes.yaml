@@ -466,12 +466,15 @@ paths:
   /health/live:
     get:
       operationId: checkLive
-      summary: Check that the process responds
+      summary: Check that the process needs no restart
       responses:
         "200":
           description: OK
           content:
             application/json: { schema: { $ref: "#/components/schemas/Health" } }
+        "503":
+          $ref: "#/components/responses/Error"
+          description: An event loop has ended, or the scheduler has not completed a tick for a minute.
         default: { $ref: "#/components/responses/Error" }
 
   /health/ready:

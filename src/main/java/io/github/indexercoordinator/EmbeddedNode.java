@@ -161,7 +161,8 @@ public final class EmbeddedNode {
     /**
      * Gives the answer of {@code /health/ready}, without HTTP and without blocking.
      *
-     * @return false while the node cannot use its lock stores or receive triggers, and once it is stopping
+     * @return false while the node cannot use its lock stores or receive triggers, if an event loop has ended or the
+     *     scheduler has not ticked for a minute, and once the node is stopping
      */
     public boolean isReady() {
         return closed == null && NodeExposure.isReady(verticle);

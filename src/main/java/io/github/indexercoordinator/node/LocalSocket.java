@@ -34,6 +34,10 @@ final class LocalSocket {
                 : nodeServers;
     }
 
+    Vertx vertx() {
+        return vertx;
+    }
+
     StoreConnections stores() {
         return servers.stores();
     }

@@ -77,6 +77,7 @@ final class Node implements StoreHealth.Listener {
     final FollowUpVerticle followUps;
     final EventRouter events;
     final TriggerSources triggers;
+    final NodeLiveness liveness;
     final NodeReadiness readiness;
     final Optional<EarlyTakeover> takeover;
 
@@ -168,8 +169,12 @@ final class Node implements StoreHealth.Listener {
                         pings,
                         failedRuns,
                         fleet.monitor()));
-        triggers = new TriggerSources(live, routers, events, fleet.foreignMessages(), json, host.wallClock());
-        readiness = new NodeReadiness(stores, triggers.subscriptions());
+        triggers = new TriggerSources(
+                live, routers, events, fleet.foreignMessages(), json, host, fleet::isScheduleOutdated);
+        List<Vertx> instances = new ArrayList<>(List.of(vertx));
+        socket.map(LocalSocket::vertx).ifPresent(instances::add);
+        liveness = new NodeLiveness(instances, triggers.scheduler()::timeWithoutTick);
+        readiness = new NodeReadiness(stores, triggers.subscriptions(), liveness);
 
         live.onChange(next -> {
             stores.ledgers().invalidateAll(); // Also drops the entries of removed jobs.
@@ -250,7 +255,7 @@ final class Node implements StoreHealth.Listener {
     }
 
     List<Deployable> triggerSources() {
-        List<Deployable> sources = new ArrayList<>(triggers.verticles(fleet::isScheduleOutdated));
+        List<Deployable> sources = new ArrayList<>(triggers.verticles());
         sources.addAll(magento.watches(
                 triggers.newIntake(),
                 fleet.localProblems(),

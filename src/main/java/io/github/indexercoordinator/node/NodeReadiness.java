@@ -10,12 +10,14 @@ import java.util.List;
 final class NodeReadiness implements Readiness {
     private final StoreConnections stores;
     private final List<RedisTriggerVerticle> subscriptions;
+    private final NodeLiveness liveness;
     private volatile NodePhase phase = NodePhase.RUNNING;
     private volatile boolean started;
 
-    NodeReadiness(StoreConnections stores, List<RedisTriggerVerticle> subscriptions) {
+    NodeReadiness(StoreConnections stores, List<RedisTriggerVerticle> subscriptions, NodeLiveness liveness) {
         this.stores = stores;
         this.subscriptions = subscriptions;
+        this.liveness = liveness;
     }
 
     /** Records that the node has published its first heartbeat, or has given up waiting for that. */
@@ -43,7 +45,16 @@ final class NodeReadiness implements Readiness {
     }
 
     @Override
+    public List<String> whyNotLive() {
+        return liveness.faults();
+    }
+
+    @Override
     public List<String> reasons() {
+        List<String> faults = whyNotLive();
+        if (!faults.isEmpty()) {
+            return faults;
+        }
         List<String> missing = stores.health().whyUnavailable(stores.locks());
         boolean subscribed = subscriptions.stream().anyMatch(RedisTriggerVerticle::isSubscribed);
         // With Redlock, one subscription suffices during an outage, but not while the others are still being opened.

@@ -208,6 +208,7 @@ public final class NodeVerticle extends VerticleBase {
                 .compose(deployed -> node.stores.checkLibraries())
                 .onSuccess(checked -> {
                     node.readiness.started();
+                    node.liveness.start();
                     registerInVertx();
                     // Not earlier, or a failed start would also be logged as an outage.
                     if (logsProblems) {
@@ -326,6 +327,7 @@ public final class NodeVerticle extends VerticleBase {
                 .eventually(() -> node.history.close(context))
                 .eventually(() -> node.evaluateLastRuns(context))
                 .eventually(() -> undeployAll(reporters))
+                .andThen(undeployed -> node.liveness.close())
                 .eventually(() -> withSocket(node, LocalSocket::close))
                 .eventually(node.events::close)
                 .andThen(closed -> node.magento.stop())

@@ -21,7 +21,6 @@ import io.github.indexercoordinator.trigger.redis.RedlockDeduplicator;
 import io.vertx.core.Deployable;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -41,28 +40,34 @@ final class TriggerSources {
     private final Function<Duration, TriggerRouter> routers;
     private final ForeignMessages foreignMessages;
     private final EventJson json;
-    private final InstantSource wallClock;
     private final KnownJobs jobs;
     private final TriggerParser parser;
     private final RejectionPublisher rejections;
+    private final ScheduleVerticle scheduler;
     private final List<RedisTriggerVerticle> subscriptions;
 
-    /** @param routers creates a router for each source, so that a flood from one does not delay the others */
+    /**
+     * Creates the sources without starting them.
+     *
+     * @param routers creates a router for each source, so that a flood from one does not delay the others
+     * @param outdated whether a job's schedule must not trigger it now
+     */
     TriggerSources(
             LiveConfiguration live,
             Function<Duration, TriggerRouter> routers,
             EventRouter events,
             ForeignMessages foreignMessages,
             EventJson json,
-            InstantSource wallClock) {
+            HostResources host,
+            Predicate<String> outdated) {
         this.live = live;
         this.routers = routers;
         this.foreignMessages = foreignMessages;
         this.json = json;
-        this.wallClock = wallClock;
         jobs = new KnownJobs(live);
         parser = new TriggerParser(jobs);
-        rejections = new RejectionPublisher(events, wallClock);
+        rejections = new RejectionPublisher(events, host.wallClock());
+        scheduler = new ScheduleVerticle(live, outdated, newIntake(DECISION_TIMEOUT), host.wallClock(), host.clock());
         RedlockDeduplicator duplicates = new RedlockDeduplicator();
         List<RedisServer> servers = new StoreAddresses(live.current()).everyRedis("triggers");
         subscriptions = IntStream.range(0, servers.size())
@@ -91,12 +96,11 @@ final class TriggerSources {
                 foreignMessages::accept);
     }
 
-    /** @param outdated whether a job's schedule must not trigger it now */
-    List<Deployable> verticles(Predicate<String> outdated) {
+    List<Deployable> verticles() {
         List<Deployable> verticles = new ArrayList<>();
         verticles.add(new EventBusTriggerVerticle(parser, newIntake(DECISION_TIMEOUT)));
         verticles.addAll(subscriptions);
-        verticles.add(new ScheduleVerticle(live, outdated, newIntake(DECISION_TIMEOUT), wallClock));
+        verticles.add(scheduler);
         return verticles;
     }
 
@@ -116,6 +120,10 @@ final class TriggerSources {
                 rejections,
                 readiness,
                 () -> UUID.randomUUID().toString());
+    }
+
+    ScheduleVerticle scheduler() {
+        return scheduler;
     }
 
     KnownJobs jobs() {

@@ -1,11 +1,17 @@
 package io.github.indexercoordinator.trigger;
 
 import io.github.indexercoordinator.config.LiveConfiguration;
+import io.github.indexercoordinator.time.BootClock;
+import io.github.indexercoordinator.time.RepeatingTimer;
+import io.github.indexercoordinator.time.VertxTimers;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,6 +23,11 @@ public final class ScheduleVerticle extends VerticleBase {
     private final Predicate<String> outdated;
     private final TriggerIntake intake;
     private final InstantSource wallClock;
+    private final BootClock clock;
+    /** Empty while this verticle is not deployed. */
+    private volatile Optional<Duration> lastTick = Optional.empty();
+
+    private @Nullable RepeatingTimer timer;
 
     /**
      * A source of triggers for the jobs that have a schedule.
@@ -24,25 +35,47 @@ public final class ScheduleVerticle extends VerticleBase {
      * @param outdated whether the slots of a job are skipped, because a newer node has changed or removed its schedule
      */
     public ScheduleVerticle(
-            LiveConfiguration live, Predicate<String> outdated, TriggerIntake intake, InstantSource wallClock) {
+            LiveConfiguration live,
+            Predicate<String> outdated,
+            TriggerIntake intake,
+            InstantSource wallClock,
+            BootClock clock) {
         this.live = live;
         this.outdated = outdated;
         this.intake = intake;
         this.wallClock = wallClock;
+        this.clock = clock;
     }
 
     @Override
     public Future<?> start() {
-        pollAtNextSecond(new SchedulePoller(live, this::send, wallClock.instant()));
+        SchedulePoller schedules = new SchedulePoller(live, this::send, wallClock.instant());
+        timer = RepeatingTimer.of(new VertxTimers(vertx), "the schedule poll", this::untilNextSecond, () -> {
+            schedules.poll(wallClock.instant());
+            lastTick = Optional.of(clock.now());
+        });
+        timer.start();
+        lastTick = Optional.of(clock.now());
         return Future.succeededFuture();
     }
 
+    @Override
+    public Future<?> stop() {
+        if (timer != null) {
+            timer.cancel();
+        }
+        lastTick = Optional.empty();
+        return Future.succeededFuture();
+    }
+
+    /** {@return the time since the last completed poll, or zero while this verticle is not deployed} Thread-safe. */
+    public Duration timeWithoutTick() {
+        return lastTick.map(tick -> clock.now().minus(tick)).orElse(Duration.ZERO);
+    }
+
     /** A timer for the next slot would not do: the wall clock may be set meanwhile, and Vert.x timers ignore it. */
-    private void pollAtNextSecond(SchedulePoller schedules) {
-        vertx.setTimer(1000 - wallClock.millis() % 1000, second -> {
-            schedules.poll(wallClock.instant());
-            pollAtNextSecond(schedules);
-        });
+    private Duration untilNextSecond() {
+        return Duration.ofMillis(1000 - wallClock.millis() % 1000);
     }
 
     private void send(Trigger trigger) {

@@ -6,19 +6,18 @@ import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import java.util.List;
 
-/** Probes: live says that the process answers, ready that the node can do its work. */
+/** Probes: live says that the process needs no restart, ready that the node can do its work. */
 public record HealthRoutes(Readiness readiness) implements HttpRoutes {
     @Override
     public void mount(Router router) {
-        // A store that is down is no reason to restart the process, so this asks nothing.
-        router.get("/health/live").handler(request -> request.json(new JsonObject().put("status", "live")));
-        router.get("/health/ready").handler(this::ready);
+        // A store that is down is no reason to restart the process, so it affects only readiness.
+        router.get("/health/live").handler(request -> respond(request, "live", readiness.whyNotLive()));
+        router.get("/health/ready").handler(request -> respond(request, "ready", readiness.whyNotReady()));
     }
 
-    private void ready(RoutingContext request) {
-        List<String> reasons = readiness.whyNotReady();
+    private static void respond(RoutingContext request, String status, List<String> reasons) {
         if (reasons.isEmpty()) {
-            request.json(new JsonObject().put("status", "ready"));
+            request.json(new JsonObject().put("status", status));
         } else {
             String detail = String.join("; ", reasons);
             ErrorResponses.send(request, 503, JsonObject.of("detail", detail, "reasons", new JsonArray(reasons)));

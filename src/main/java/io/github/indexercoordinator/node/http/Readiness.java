@@ -9,6 +9,9 @@ public interface Readiness {
     /** What is missing, for people, one reason each: a store that does not respond, a subscription not confirmed. */
     List<String> reasons();
 
+    /** The faults that call for a restart, such as an event loop that has ended. They are among the {@link #reasons}. */
+    List<String> whyNotLive();
+
     /** Whether the node is running or shutting down. */
     NodePhase phase();
 

@@ -105,6 +105,11 @@ final class TestNode implements Readiness {
     }
 
     @Override
+    public List<String> whyNotLive() {
+        return List.of();
+    }
+
+    @Override
     public NodePhase phase() {
         return stopping ? NodePhase.STOPPING : NodePhase.RUNNING;
     }

@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 public enum NodeState {
     /** The node's release does not report its state. */
     UNKNOWN,
-    /** It lacks a required lock store or its trigger subscription. */
+    /** It lacks a required lock store or its trigger subscription, or it is not live. */
     UNREADY,
     READY,
     /** It is ready, but has reached {@code maxRuns}. */
