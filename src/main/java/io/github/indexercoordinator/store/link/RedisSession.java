@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.store.link;
 
+import io.vertx.redis.client.ResponseType;
 import static io.github.indexercoordinator.store.link.ConnectionSettings.connectLimit;
 
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
@@ -25,6 +26,9 @@ import org.slf4j.LoggerFactory;
  * One connection to a Redis primary. Each reply must follow the last within the timeout. A timeout closes the
  * connection, because later replies are blocked too. So does demotion to a replica, because Redis keeps its clients
  * connected. Used on the link's context only.
+ *
+ * <p>Replies on a subscribed connection have no deadline, because messages can delay them. That connection is closed
+ * when it has received no bytes for two keep-alive intervals and the timeout.
  */
 final class RedisSession extends Link.Session {
     private static final Logger LOG = LoggerFactory.getLogger(RedisSession.class);
@@ -39,7 +43,9 @@ final class RedisSession extends Link.Session {
     private final RedisConnection connection;
     private final DeadlineQueue sent;
     private Handler<Response> onPush = push -> {};
-    private boolean receivedPush;
+    private Handler<LinkFailure> onError = error -> {};
+    private boolean subscribed;
+    private long receivedAtNanos;
     private boolean paused;
     private boolean clustered;
     private String version = "";
@@ -53,22 +59,18 @@ final class RedisSession extends Link.Session {
         this.sent = new DeadlineQueue(
                 vertx,
                 address.timeout(),
-                () -> lose(LinkFailure.unknown("no response from Redis at " + address.hostAndPort() + " within "
-                        + address.timeout().toMillis() + " ms")));
+                () -> lose(noResponse(address.timeout())));
         connection
-                .handler(this::pushed)
+                .handler(this::received)
                 .exceptionHandler(cause -> lose(LinkFailure.unknown("connection to " + address.hostAndPort() + " lost: "
                         + FailureText.describe(FailureText.rootCause(cause)))))
-                .endHandler(end -> lose(LinkFailure.unknown("connection closed by " + address.hostAndPort())));
+                .endHandler(end -> ended());
         this.keepAliveTimer = vertx.setTimer(KEEP_ALIVE_INTERVAL.toMillis(), id -> keepAlive());
     }
 
     /** Uses a dedicated client, because only closing it frees a stuck socket. Fails with a {@link LinkFailure}. */
     static Link.Opening<RedisSession> open(Vertx vertx, RedisAddress address) {
-        Future<Redis> client = ConnectionSettings.read(
-                        vertx,
-                        () -> RedisClient.options(
-                                address, KEEP_ALIVE_INTERVAL.multipliedBy(2).plus(address.timeout())))
+        Future<Redis> client = ConnectionSettings.read(vertx, () -> RedisClient.options(address, idleLimit(address)))
                 .compose(options -> address.connectable(vertx)
                         .timeout(connectLimit(address.timeout()).toMillis(), TimeUnit.MILLISECONDS)
                         .map(target ->
@@ -83,6 +85,10 @@ final class RedisSession extends Link.Session {
                     return Future.failedFuture(connectFailure(address, cause));
                 });
         return new Link.Opening<>(session, close);
+    }
+
+    private static Duration idleLimit(RedisAddress address) {
+        return KEEP_ALIVE_INTERVAL.multipliedBy(2).plus(address.timeout());
     }
 
     /** Runs an operation on a temporary connection. */
@@ -124,8 +130,24 @@ final class RedisSession extends Link.Session {
         return address.title();
     }
 
-    void onPush(Handler<Response> handler) {
-        onPush = handler;
+    private LinkFailure noResponse(Duration limit) {
+        return LinkFailure.unknown("no response from " + title() + " within " + limit.toMillis() + " ms");
+    }
+
+    /** Vert.x reports its own idle timeout as an ordinary end of the connection. */
+    private void ended() {
+        Duration idleLimit = idleLimit(address);
+        if (subscribed && System.nanoTime() - receivedAtNanos >= idleLimit.toNanos()) {
+            lose(noResponse(idleLimit));
+        } else {
+            lose(LinkFailure.unknown("connection closed by " + address.hostAndPort()));
+        }
+    }
+
+    /** @param onError receives the errors of a subscribed connection, which cannot be matched to their commands */
+    void onPush(Handler<Response> onPush, Handler<LinkFailure> onError) {
+        this.onPush = onPush;
+        this.onError = onError;
     }
 
     Future<@Nullable Response> send(Request request) {
@@ -146,6 +168,10 @@ final class RedisSession extends Link.Session {
 
     private void failed(Promise<?> answer, LinkFailure failure) {
         answer.tryFail(failure);
+        loseIfFatal(failure);
+    }
+
+    private void loseIfFatal(LinkFailure failure) {
         // A command can fail on a closed connection before its handlers are called, and they may never be.
         if (failure.code().isEmpty() || DEMOTED.contains(failure.code())) {
             lose(failure);
@@ -169,15 +195,33 @@ final class RedisSession extends Link.Session {
         return request;
     }
 
-    /** Sends a command whose answers come as pushes. */
+    /** Sends a command whose replies arrive as pushes. Do not call {@link #send} afterwards. */
     Future<Void> subscribe(Request request) {
+        subscribed = true;
+        receivedAtNanos = System.nanoTime();
         return connection.send(request).mapEmpty();
     }
 
-    private void pushed(Response push) {
-        receivedPush = true;
-        yieldEventLoop();
-        onPush.handle(push);
+    /**
+     * Handles everything that a subscribed connection receives. Vert.x discards the oldest waiting request for each
+     * push, so a reply can reach its own request, a later one, or the push handler.
+     */
+    private void received(Response response) {
+        receivedAtNanos = System.nanoTime();
+        if (response instanceof Throwable error) {
+            receivedError(error);
+        } else if (response.type() == ResponseType.PUSH) {
+            yieldEventLoop();
+            onPush.handle(response);
+        } else {
+            checkHello(response).onFailure(RedisSession::logFailedKeepAlive);
+        }
+    }
+
+    private void receivedError(Throwable error) {
+        LinkFailure failure = RedisErrors.of(error);
+        onError.handle(failure);
+        loseIfFatal(failure);
     }
 
     /** Yields between batches of messages, so that a flood cannot delay the heartbeat timers on this event loop. */
@@ -194,16 +238,25 @@ final class RedisSession extends Link.Session {
 
     private void keepAlive() {
         keepAliveTimer = vertx.setTimer(KEEP_ALIVE_INTERVAL.toMillis(), id -> keepAlive());
-        requirePrimary().onFailure(cause -> LOG.debug("a keep-alive failed", cause));
-        receivedPush = false;
+        if (subscribed) {
+            connection.send(hello()).onSuccess(this::received).onFailure(this::receivedError);
+        } else {
+            requirePrimary().onFailure(RedisSession::logFailedKeepAlive);
+        }
+    }
+
+    private static void logFailedKeepAlive(Throwable cause) {
+        LOG.debug("a keep-alive failed", cause);
     }
 
     /** Fails, and ends the connection, if the server is a replica. */
     Future<Void> requirePrimary() {
-        // HELLO needs no ACL permission.
-        Request hello = Request.cmd(Command.HELLO).arg("3");
-        // No timeout while messages arrive: they can delay the reply on a healthy connection.
-        return (receivedPush ? connection.send(hello) : send(hello)).compose(this::checkHello);
+        return send(hello()).compose(this::checkHello);
+    }
+
+    /** HELLO needs no ACL permission. */
+    private static Request hello() {
+        return Request.cmd(Command.HELLO).arg("3");
     }
 
     private Future<Void> checkHello(@Nullable Response server) {

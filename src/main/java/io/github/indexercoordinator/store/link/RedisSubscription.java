@@ -7,7 +7,6 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.redis.client.Command;
 import io.vertx.redis.client.Request;
 import io.vertx.redis.client.Response;
-import io.vertx.redis.client.ResponseType;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
@@ -83,7 +82,7 @@ public final class RedisSubscription {
 
     private Future<Void> subscribe(RedisSession session) {
         Confirmation confirmation = new Confirmation(channels.size());
-        session.onPush(push -> pushed(confirmation, push));
+        session.onPush(push -> pushed(confirmation, push), confirmation.all::tryFail);
         Future<Void> sent = Future.succeededFuture();
         for (Channel channel : channels) {
             Command command = channel.pattern() ? Command.PSUBSCRIBE : Command.SUBSCRIBE;
@@ -116,16 +115,11 @@ public final class RedisSubscription {
     }
 
     private void pushed(Confirmation confirmation, Response push) {
-        if (push.type() == ResponseType.ERROR) {
-            // SUBSCRIBE has no reply of its own that could fail: its error comes as a message does.
-            confirmation.all.tryFail(RedisErrors.of((Throwable) push));
-        } else if (push.isArray()) { // a late answer, for which nobody waits any more, comes here too
-            switch (push.get(0) + "/" + push.size()) {
-                case "subscribe/3", "psubscribe/3" -> confirmation.countDown();
-                case "message/3" -> deliver(false, push.get(1).toString(), push.get(1), push.get(2));
-                case "pmessage/4" -> deliver(true, push.get(1).toString(), push.get(2), push.get(3));
-                default -> {}
-            }
+        switch (push.get(0) + "/" + push.size()) {
+            case "subscribe/3", "psubscribe/3" -> confirmation.countDown();
+            case "message/3" -> deliver(false, push.get(1).toString(), push.get(1), push.get(2));
+            case "pmessage/4" -> deliver(true, push.get(1).toString(), push.get(2), push.get(3));
+            default -> {}
         }
     }
 
