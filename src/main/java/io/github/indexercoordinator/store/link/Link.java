@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.store.link;
 
+import io.github.indexercoordinator.time.RepeatingTimer;
+import io.github.indexercoordinator.time.VertxTimers;
 import io.github.indexercoordinator.store.link.LinkFailure.Kind;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
@@ -57,7 +59,6 @@ final class Link<S extends Link.Session> {
     private boolean down;
     private boolean closed;
     private volatile boolean up;
-    private long checkTimer = -1;
 
     /** Whether an operation has failed and no thorough health check has passed since. */
     private boolean suspect;
@@ -224,14 +225,17 @@ final class Link<S extends Link.Session> {
                         Future.failedFuture(server.failure().apply(cause).from(checked.title())));
     }
 
-    private void scheduleCheck(S checked) {
-        if (checked.lost == null) {
-            checkTimer = vertx.setTimer(
-                    checked.checkInterval().toMillis(),
-                    due -> check(checked)
-                            .onSuccess(passed -> scheduleCheck(checked))
-                            .onFailure(cause -> checked.lose(server.failure().apply(cause))));
-        }
+    private RepeatingTimer startChecks(S checked) {
+        RepeatingTimer checks = new RepeatingTimer(
+                new VertxTimers(vertx),
+                "the health check of " + checked.title(),
+                checked::checkInterval,
+                () -> check(checked).recover(cause -> {
+                    checked.lose(server.failure().apply(cause));
+                    return Future.succeededFuture();
+                }));
+        checks.start();
+        return checks;
     }
 
     private void connect() {
@@ -275,12 +279,14 @@ final class Link<S extends Link.Session> {
             opening = Promise.promise();
             opening.complete(opened);
         }
-        scheduleCheck(opened);
-        opened.onLost(this::lost);
+        RepeatingTimer checks = startChecks(opened);
+        opened.onLost(cause -> {
+            checks.cancel();
+            lost(cause);
+        });
     }
 
     private void lost(LinkFailure cause) {
-        vertx.cancelTimer(checkTimer);
         session = null;
         up = false;
         opening = Promise.promise();

@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.store.link;
 
+import io.github.indexercoordinator.time.RepeatingTimer;
+import io.github.indexercoordinator.time.VertxTimers;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -27,9 +29,9 @@ final class MysqlConnector implements LoginGate.Client {
     private final Duration statementLimit;
     private final AbandonedStatements abandoned;
     private final LoginGate gate;
+    private final RepeatingTimer lookups;
     private volatile Runnable retry = () -> {};
     private volatile Runnable cancelLongLogin = () -> {};
-    private long lookupTimer = -1;
     private boolean stopped;
     private boolean triedPasswordCache;
     private volatile Future<Void> closing = Future.succeededFuture();
@@ -41,6 +43,8 @@ final class MysqlConnector implements LoginGate.Client {
         this.statementLimit = statementLimit;
         this.gate = gate;
         abandoned = new AbandonedStatements(address);
+        lookups = RepeatingTimer.of(
+                new VertxTimers(vertx), "the lookup of MySQL's address", () -> LOOKUP_INTERVAL, this::lookUpAddress);
     }
 
     /** Sets the action that makes the link skip its pause. Any thread. */
@@ -105,16 +109,16 @@ final class MysqlConnector implements LoginGate.Client {
             return failure;
         }
         LinkFailure reported = gate.failed(this, handshake.classify(cause), failure);
-        watchAddress();
+        lookups.startNow();
         return reported;
     }
 
     /** A failover through DNS must not wait for the next probe. */
-    private void watchAddress() {
-        vertx.cancelTimer(lookupTimer);
+    private void lookUpAddress() {
         if (gate.isProber(this) && address.socket().isEmpty()) {
             Link.resolve(vertx, address.host()).onSuccess(gate::resolved);
-            lookupTimer = vertx.setTimer(LOOKUP_INTERVAL.toMillis(), due -> watchAddress());
+        } else {
+            lookups.cancel();
         }
     }
 

@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.store.link;
 
+import io.github.indexercoordinator.time.RepeatingTimer;
+import io.github.indexercoordinator.time.VertxTimers;
 import io.vertx.redis.client.ResponseType;
 import static io.github.indexercoordinator.store.link.ConnectionSettings.connectLimit;
 
@@ -42,6 +44,7 @@ final class RedisSession extends Link.Session {
     private final Redis client;
     private final RedisConnection connection;
     private final DeadlineQueue sent;
+    private final RepeatingTimer keepAlives;
     private Handler<Response> onPush = push -> {};
     private Handler<LinkFailure> onError = error -> {};
     private boolean subscribed;
@@ -49,7 +52,6 @@ final class RedisSession extends Link.Session {
     private boolean paused;
     private boolean clustered;
     private String version = "";
-    private long keepAliveTimer;
 
     private RedisSession(Vertx vertx, RedisAddress address, Redis client, RedisConnection connection) {
         this.vertx = vertx;
@@ -60,12 +62,14 @@ final class RedisSession extends Link.Session {
                 vertx,
                 address.timeout(),
                 () -> lose(noResponse(address.timeout())));
+        this.keepAlives = RepeatingTimer.of(
+                new VertxTimers(vertx), "the Redis keep-alive", () -> KEEP_ALIVE_INTERVAL, this::keepAlive);
+        keepAlives.start();
         connection
                 .handler(this::received)
                 .exceptionHandler(cause -> lose(LinkFailure.unknown("connection to " + address.hostAndPort() + " lost: "
                         + FailureText.describe(FailureText.rootCause(cause)))))
                 .endHandler(end -> ended());
-        this.keepAliveTimer = vertx.setTimer(KEEP_ALIVE_INTERVAL.toMillis(), id -> keepAlive());
     }
 
     /** Uses a dedicated client, because only closing it frees a stuck socket. Fails with a {@link LinkFailure}. */
@@ -237,7 +241,6 @@ final class RedisSession extends Link.Session {
     }
 
     private void keepAlive() {
-        keepAliveTimer = vertx.setTimer(KEEP_ALIVE_INTERVAL.toMillis(), id -> keepAlive());
         if (subscribed) {
             connection.send(hello()).onSuccess(this::received).onFailure(this::receivedError);
         } else {
@@ -316,7 +319,7 @@ final class RedisSession extends Link.Session {
 
     @Override
     void close(LinkFailure cause) {
-        vertx.cancelTimer(keepAliveTimer);
+        keepAlives.cancel();
         closeQuietly(client);
         sent.fail(LinkFailure.unknown(String.valueOf(cause.getMessage())));
     }
