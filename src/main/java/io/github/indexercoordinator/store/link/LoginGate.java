@@ -8,7 +8,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.Collections;
-import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -21,13 +21,22 @@ import org.jspecify.annotations.Nullable;
  * Limits this process's unfinished handshakes with one MySQL server. After {@code max_connect_errors} of them in a row,
  * the server blocks the whole host, including the application on it.
  *
- * <p>From the first unfinished handshake until a login succeeds, only one client probes. It keeps its own pace for a
- * minute, which covers a restart, and then slows down. Thread-safe.
+ * <p>From the first unfinished handshake until a login succeeds, only one client probes. It does so every few seconds
+ * for a minute, which covers a restart, and then slows down. The intervals depend on the age of the outage, so that any
+ * mix of failures causes about 85 handshakes on its first day. Thread-safe.
  */
 final class LoginGate {
     private static final Duration FULL_PACE = Duration.ofMinutes(1);
-    private static final Duration FIRST_INTERVAL = Duration.ofSeconds(15);
+    private static final Duration FULL_PACE_INTERVAL = Duration.ofSeconds(2);
+
+    /** A fifth of the outage leaves time for the link's own pause, so that logins resume within a quarter of it. */
+    private static final int INTERVALS_PER_OUTAGE = 5;
+
+    private static final Duration FIRST_INTERVAL = FULL_PACE.dividedBy(INTERVALS_PER_OUTAGE);
     private static final Duration LONGEST_INTERVAL = Duration.ofHours(1);
+
+    /** The probes for reloads and new addresses, which must fit into the rest of the budget. */
+    private static final int EXTRA_PROBES_PER_DAY = 10;
 
     /** With the first login of the store's other session, a waiting command leaves four handshakes unfinished. */
     private static final int LIMITED_LOGINS = 3;
@@ -64,28 +73,39 @@ final class LoginGate {
 
     private static final class Probing {
         private final Client prober;
-        private final Duration slowFrom;
-        /** Separate, so that one aborted handshake at the end of a long silence causes no long pause. */
-        private final Map<Failure, Duration> intervals = new EnumMap<>(Failure.class);
-
+        private final Duration startedAt;
+        private final Set<Failure> seenFailures = EnumSet.noneOf(Failure.class);
         private final Set<InetAddress> addresses = new HashSet<>();
         private LinkFailure lastFailure;
         private int unfinishedLogins;
-        private Duration admittedAt = Duration.ZERO;
+        private int extraProbes;
+        private Duration admittedAt;
         private Duration notBefore = Duration.ZERO;
 
-        Probing(Client prober, Duration slowFrom, LinkFailure lastFailure) {
+        Probing(Client prober, Duration startedAt, LinkFailure lastFailure) {
             this.prober = prober;
-            this.slowFrom = slowFrom;
+            this.startedAt = startedAt;
+            this.admittedAt = startedAt;
             this.lastFailure = lastFailure;
         }
 
-        boolean isSlow() {
-            return admittedAt.compareTo(slowFrom) >= 0;
+        /** The age of the outage at the start of the latest login. */
+        Duration age() {
+            return admittedAt.minus(startedAt);
         }
 
-        Duration interval(Failure kind) {
-            return intervals.getOrDefault(kind, FIRST_INTERVAL);
+        boolean isSlow() {
+            return age().compareTo(FULL_PACE) >= 0;
+        }
+
+        /** The least time from the start of the latest login to the next one, if it stays unfinished. */
+        Duration interval() {
+            Duration longest = isSlow() ? LONGEST_INTERVAL : FULL_PACE_INTERVAL;
+            return Collections.min(List.of(age().dividedBy(INTERVALS_PER_OUTAGE), longest));
+        }
+
+        boolean hasExtraProbe() {
+            return extraProbes < EXTRA_PROBES_PER_DAY * (age().toDays() + 1);
         }
     }
 
@@ -120,7 +140,7 @@ final class LoginGate {
         if (limitedWait != null) {
             return Optional.of(admitLimited(probing, limitedWait));
         }
-        return probing.isSlow() ? Optional.of(probing.interval(Failure.SILENT)) : Optional.empty();
+        return probing.isSlow() ? Optional.of(probing.interval()) : Optional.empty();
     }
 
     /** The last login stays open for the rest of the wait. */
@@ -157,7 +177,7 @@ final class LoginGate {
     /** Records a failed login. The result also names the time of the next one, if that is delayed. */
     synchronized LinkFailure failed(Client client, Failure kind, LinkFailure cause) {
         if (probing == null && kind != Failure.HARMLESS) {
-            probing = new Probing(client, clock.now().plus(FULL_PACE), cause);
+            probing = new Probing(client, clock.now(), cause);
         }
         if (probing == null) {
             return cause;
@@ -172,7 +192,7 @@ final class LoginGate {
         }
         if (limitedWait != null) {
             countUnfinished(probing, limitedWait);
-        } else if (probing.isSlow()) {
+        } else {
             probing.lastFailure = slowDown(probing, kind, cause);
         }
         return probing.lastFailure;
@@ -191,18 +211,22 @@ final class LoginGate {
     }
 
     private LinkFailure slowDown(Probing state, Failure kind, LinkFailure cause) {
-        Duration interval = state.interval(kind);
-        state.intervals.put(kind, Collections.min(List.of(interval.multipliedBy(2), LONGEST_INTERVAL)));
+        Duration interval = state.interval();
+        // One aborted handshake at the end of a long silence, as during a restart, must not cause a long pause.
+        if (state.seenFailures.add(kind)) {
+            interval = Collections.min(List.of(interval, FIRST_INTERVAL));
+        }
         state.notBefore = state.admittedAt.plus(interval);
         Duration pause = state.notBefore.minus(clock.now());
-        if (pause.toSeconds() <= 0) {
+        if (!state.isSlow() || pause.toSeconds() <= 0) {
             return cause;
         }
         Instant next = wallClock.instant().plus(pause).truncatedTo(ChronoUnit.SECONDS);
-        return cause.reworded(
-                cause.kind(),
-                cause.getMessage() + "; to stay below max_connect_errors, the next attempt is at " + next
-                        + " or on a reload");
+        String message = cause.getMessage() + "; to stay below max_connect_errors, the next attempt is at " + next;
+        if (state.hasExtraProbe()) {
+            message += " or on a reload";
+        }
+        return cause.reworded(cause.kind(), message);
     }
 
     /** A successful login resets the server's count, so all clients may log in again. */
@@ -233,9 +257,10 @@ final class LoginGate {
         }
     }
 
-    /** Allows one more probe at once. The intervals keep their length. */
+    /** Allows one more probe at once, if the budget permits. The intervals keep their length. */
     synchronized void probeNow() {
-        if (probing != null && probing.isSlow() && limitedWait == null) {
+        if (probing != null && probing.isSlow() && probing.hasExtraProbe() && limitedWait == null) {
+            probing.extraProbes++;
             probing.notBefore = Duration.ZERO;
             probing.prober.retryNow();
         }

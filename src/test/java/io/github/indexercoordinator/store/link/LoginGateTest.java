@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.store.link;
 
+import java.util.ArrayList;
+import java.util.Collections;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.store.link.LoginGate.Failure;
@@ -27,6 +29,7 @@ final class LoginGateTest {
     private Failure fault = Failure.ABORTED;
     private boolean healthy;
     private int logins;
+    private final List<Duration> loginTimes = new ArrayList<>();
 
     private final class Session implements LoginGate.Client {
         private final Backoff backoff = Link.backoff(random);
@@ -38,7 +41,8 @@ final class LoginGateTest {
             try {
                 Duration limit = gate.admit(this).orElse(MOMENT);
                 logins++;
-                next = time.after(fault == Failure.SILENT ? limit : Duration.ZERO, this::loginEnded);
+                loginTimes.add(time.now());
+                next = time.after(fault == Failure.SILENT && !healthy ? limit : Duration.ZERO, this::loginEnded);
             } catch (LinkFailure denied) {
                 failed(denied);
             }
@@ -96,10 +100,51 @@ final class LoginGateTest {
     }
 
     @Test
-    void recoveryInTheFirstMinuteIsNotDelayed() {
-        time.advance(Duration.ofSeconds(59));
-        healthy = true;
+    void mixedFailuresAndReloadsShareTheBudget() {
+        for (int minute = 0; minute < Duration.ofDays(1).toMinutes(); minute++) {
+            fault = random.nextBoolean() ? Failure.SILENT : Failure.ABORTED;
+            time.advance(Duration.ofMinutes(1));
+            if (minute % 10 == 0) {
+                gate.probeNow();
+            }
+        }
+
+        assertThat(logins).isLessThan(100);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SILENT", "ABORTED"})
+    void loginsAreAtMostFifteenSecondsOrAQuarterOfTheOutageApart(Failure kind) {
+        fault = kind;
+        Duration start = time.now();
+        time.advance(Duration.ofDays(1));
+
+        for (int i = 1; i < loginTimes.size(); i++) {
+            Duration outage = loginTimes.get(i - 1).minus(start);
+            assertThat(loginTimes.get(i).minus(loginTimes.get(i - 1)))
+                    .as("the delay after an outage of %s", outage)
+                    .isLessThanOrEqualTo(Collections.max(List.of(Duration.ofSeconds(15), outage.dividedBy(4))));
+        }
+    }
+
+    @Test
+    void oneAbortedHandshakeAfterALongSilenceCausesNoLongPause() {
+        fault = Failure.SILENT;
+        time.advance(Duration.ofHours(3));
+        fault = Failure.ABORTED;
+        gate.probeNow();
         time.advance(MOMENT);
+        healthy = true;
+        time.advance(Duration.ofSeconds(15));
+
+        assertThat(sessions).allMatch(session -> session.up);
+    }
+
+    @Test
+    void recoveryInTheFirstMinuteTakesSeconds() {
+        time.advance(Duration.ofSeconds(55));
+        healthy = true;
+        time.advance(MOMENT.multipliedBy(2));
 
         assertThat(sessions).allMatch(session -> session.up);
     }
@@ -117,11 +162,11 @@ final class LoginGateTest {
 
     @Test
     void reloadAllowsOneProbeAndEverySessionNamesTheNext() {
-        time.advance(Duration.ofHours(3));
+        time.advance(Duration.ofHours(6));
         gate.probeNow();
 
         assertThat(loginsDuring(Duration.ofMinutes(59))).isOne();
-        assertThat(sessions).allMatch(session -> session.error.contains("next attempt is at 1970-01-01T05:00:00Z"));
+        assertThat(sessions).allMatch(session -> session.error.contains("next attempt is at 1970-01-01T08:00:00Z"));
     }
 
     @Test
@@ -143,7 +188,7 @@ final class LoginGateTest {
         time.advance(Duration.ofHours(3));
         gate.succeeded(() -> {});
 
-        assertThat(loginsDuring(Duration.ofMinutes(1))).isGreaterThan(30);
+        assertThat(loginsDuring(Duration.ofMinutes(1))).isGreaterThan(20);
     }
 
     @Test
