@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.node;
 
+import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Configuration.DoorSettings;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.event.EventPublisher;
@@ -29,9 +30,12 @@ final class LocalSocket {
         this.live = live;
         this.settings = settings;
         this.host = host;
-        servers = StoreConnections.hasSharedStore(live.current())
-                ? Servers.ofCommand(vertx, live.current(), host.clock())
-                : nodeServers;
+        Configuration configuration = live.current();
+        if (StoreConnections.hasSharedStore(configuration)) {
+            servers = Servers.of(vertx, configuration, StoreConnections.ofSocket(vertx, configuration, host.clock()));
+        } else {
+            servers = nodeServers;
+        }
     }
 
     Vertx vertx() {

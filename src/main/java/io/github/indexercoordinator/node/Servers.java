@@ -31,7 +31,10 @@ public final class Servers {
 
     /** Starts to connect. Wait for {@link StoreConnections#connected} before the first request. */
     public static Servers ofCommand(Vertx vertx, Configuration configuration, BootClock clock) {
-        StoreConnections stores = StoreConnections.ofCommand(vertx, configuration, clock);
+        return of(vertx, configuration, StoreConnections.ofCommand(vertx, configuration, clock));
+    }
+
+    static Servers of(Vertx vertx, Configuration configuration, StoreConnections stores) {
         MagentoModule magento = new MagentoModule(vertx, () -> configuration, stores, InstantSource.system());
         return new Servers(vertx, configuration, stores, magento);
     }

@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.store;
 
+import io.vertx.core.Promise;
+import io.github.indexercoordinator.store.link.MysqlLink;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Configuration.MagentoSettings;
 import io.github.indexercoordinator.config.MysqlSettings;
@@ -48,6 +50,7 @@ public final class StoreConnections {
     private final LockStores locks;
     private final LedgerCache ledgers;
     private final SharedRecords records;
+    private final Promise<Void> closed = Promise.promise();
 
     /** A role is part of the client name under which the servers list a connection. */
     private StoreConnections(
@@ -74,10 +77,22 @@ public final class StoreConnections {
         return new StoreConnections(vertx, configuration, clock, "locks", "looks", health);
     }
 
-    /** Connects a command, with one connection to each Redis server. */
-    public static StoreConnections ofCommand(Vertx vertx, Configuration configuration, BootClock clock) {
+    /** Connects a node's local socket, with one connection to each Redis server. */
+    public static StoreConnections ofSocket(Vertx vertx, Configuration configuration, BootClock clock) {
         StoreHealth health = new StoreHealth(InstantSource.system(), StoreHealth.Listener.NONE);
         return new StoreConnections(vertx, configuration, clock, "cli", "cli", health);
+    }
+
+    /** Connects a command like {@link #ofSocket}, except that a TLS error ends its MySQL logins. */
+    public static StoreConnections ofCommand(Vertx vertx, Configuration configuration, BootClock clock) {
+        // Before the first login, which starts at construction.
+        Optional<Runnable> allowLogins = configuration
+                .mysql()
+                .map(settings -> new StoreAddresses(configuration).mysql(settings, "cli"))
+                .map(MysqlLink::stopAfterTlsError);
+        StoreConnections stores = ofSocket(vertx, configuration, clock);
+        allowLogins.ifPresent(action -> stores.closed.future().onComplete(done -> action.run()));
+        return stores;
     }
 
     /** Whether the configuration names a lock store that other processes can reach. */
@@ -242,6 +257,7 @@ public final class StoreConnections {
         Optional<MysqlLockStore> separate = mysql.filter(store -> addresses.redlock());
         return Future.join(locks.close(), separate.map(MysqlLockStore::close).orElseGet(Future::succeededFuture))
                 .otherwiseEmpty()
+                .andThen(done -> closed.tryComplete())
                 .mapEmpty();
     }
 }

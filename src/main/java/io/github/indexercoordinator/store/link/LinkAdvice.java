@@ -47,7 +47,7 @@ public enum LinkAdvice {
             case "1036", "1836", "1874" ->
                 "point mysql.uri at the writer; a server with innodb_read_only, such as an Aurora reader, cannot hold locks";
             case "1665" -> "set binlog_format=ROW on the server";
-            case "TLS", LinkFailure.TLS_INTERRUPTED ->
+            case LinkFailure.TLS, LinkFailure.TLS_INTERRUPTED ->
                 "check " + caKey + ", the host name in " + uriKey + " and the client certificate";
             case "FILE" -> "make sure the file exists and the node's user can read it";
             case LinkFailure.LINKAGE -> LINKAGE;

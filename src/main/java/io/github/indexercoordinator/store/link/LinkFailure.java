@@ -34,6 +34,9 @@ public final class LinkFailure extends Exception {
 
     static final String LINKAGE = "LINKAGE";
 
+    /** The TLS handshake failed for a lasting reason, such as an untrusted certificate. */
+    static final String TLS = "TLS";
+
     /** The connection ended or timed out during the TLS handshake, as it does at a proxy that has no server yet. */
     static final String TLS_INTERRUPTED = "TLS_INTERRUPTED";
 
@@ -106,7 +109,7 @@ public final class LinkFailure extends Exception {
         String words = FailureText.printable(FailureText.describe(root));
         if (cause instanceof SSLException || root instanceof SSLException || root instanceof GeneralSecurityException) {
             return new LinkFailure(
-                    Kind.FAULT, isInterruption(root) ? TLS_INTERRUPTED : "TLS", "the TLS handshake failed: " + words);
+                    Kind.FAULT, isInterruption(root) ? TLS_INTERRUPTED : TLS, "the TLS handshake failed: " + words);
         }
         return root instanceof FileContent.Unreadable
                 ? new LinkFailure(Kind.FAULT, "FILE", words)

@@ -54,6 +54,7 @@ final class LoginGate {
     private final Set<Client> waiting = new HashSet<>();
     private @Nullable Probing probing;
     private @Nullable Duration limitedWait;
+    private boolean retriesTlsErrors = true;
 
     /** One link, which repeats its login until it succeeds or {@link #leave leaves}. */
     interface Client {
@@ -132,7 +133,7 @@ final class LoginGate {
             return Optional.empty();
         }
         Duration now = clock.now();
-        if (!isProber(client) || now.compareTo(probing.notBefore) < 0) {
+        if (!isProber(client) || isFinal(probing.lastFailure) || now.compareTo(probing.notBefore) < 0) {
             waiting.add(client);
             throw probing.lastFailure;
         }
@@ -174,6 +175,20 @@ final class LoginGate {
         limitedWait = null;
     }
 
+    /** Makes a TLS error final. A command's retries would only use up the budget that its host's other commands need. */
+    synchronized void stopAfterTlsError() {
+        retriesTlsErrors = false;
+    }
+
+    /** Reverts {@link #stopAfterTlsError}. */
+    synchronized void retryTlsErrors() {
+        retriesTlsErrors = true;
+    }
+
+    private boolean isFinal(LinkFailure failure) {
+        return !retriesTlsErrors && failure.code().equals(LinkFailure.TLS);
+    }
+
     /** Records a failed login. The result also names the time of the next one, if that is delayed. */
     synchronized LinkFailure failed(Client client, Failure kind, LinkFailure cause) {
         if (probing == null && kind != Failure.HARMLESS) {
@@ -187,7 +202,7 @@ final class LoginGate {
             return cause;
         }
         probing.lastFailure = cause;
-        if (kind == Failure.HARMLESS) {
+        if (kind == Failure.HARMLESS || isFinal(cause)) {
             return cause;
         }
         if (limitedWait != null) {

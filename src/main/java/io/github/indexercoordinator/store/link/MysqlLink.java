@@ -129,6 +129,17 @@ public final class MysqlLink {
         return gate::endLimit;
     }
 
+    /**
+     * Keeps this process's sessions with the server from logging in again after a TLS error.
+     *
+     * @return allows their logins again
+     */
+    public static Runnable stopAfterTlsError(MysqlAddress address) {
+        LoginGate gate = LoginGate.of(address);
+        gate.stopAfterTlsError();
+        return gate::retryTlsErrors;
+    }
+
     /** Reports a failed operation. The link reconnects if the thorough health check fails too. */
     public void verify(Throwable cause) {
         link.verify(cause);
