@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.indexer;
 
+import java.util.Map;
+import io.github.indexercoordinator.store.link.DatabaseSessions.Peer;
 import io.github.indexercoordinator.guard.GuardedProcess;
 import io.github.indexercoordinator.guard.TcpConnection;
 import io.github.indexercoordinator.store.link.DatabaseSessions;
@@ -47,15 +49,23 @@ public final class RunConnections {
     /** Records the command's current connections in the background. */
     void record(GuardedProcess command) {
         database.ifPresent(server -> scan(command, server)
-                .compose(open -> identify(open, server))
+                .compose(found -> identify(found.open(), server))
                 .onFailure(cause -> LOG.debug("cannot read the connections of a command", cause)));
     }
 
-    private static Future<Set<TcpConnection>> scan(GuardedProcess command, DatabaseSessions server) {
-        return command.connections()
-                .map(found -> found.stream()
-                        .filter(connection -> server.isDatabase(connection.remote()))
-                        .collect(Collectors.toSet()));
+    /**
+     * @param open the connections to the database
+     * @param complete whether all other connections are known to lead elsewhere
+     */
+    private record Scan(Set<TcpConnection> open, boolean complete) {}
+
+    private static Future<Scan> scan(GuardedProcess command, DatabaseSessions server) {
+        return command.connections().map(found -> {
+            Map<Peer, Set<TcpConnection>> byPeer = found.stream()
+                    .collect(Collectors.groupingBy(
+                            connection -> server.classify(connection.remote()), Collectors.toSet()));
+            return new Scan(byPeer.getOrDefault(Peer.DATABASE, Set.of()), !byPeer.containsKey(Peer.UNKNOWN));
+        });
     }
 
     /** A port names a session only while its connection is open. Later, another client may have the same port. */
@@ -90,19 +100,19 @@ public final class RunConnections {
         Promise<Boolean> scanned = Promise.promise();
         timers.after(timeout, () -> scanned.tryComplete(false));
         try {
-            scan(command, database.get()).onComplete(open -> {
-                if (open.succeeded() && !open.result().isEmpty()) {
-                    unidentified.addAll(open.result());
+            scan(command, database.get()).onFailure(cause -> scanned.tryComplete(false)).onSuccess(found -> {
+                if (!found.open().isEmpty()) {
+                    unidentified.addAll(found.open());
                     markCutOff();
                 }
-                scanned.tryComplete(open.succeeded());
+                scanned.tryComplete(found.complete());
             });
         } catch (RuntimeException | Error noThread) {
             scanned.tryComplete(false); // stopping the command matters more
         }
         return scanned.future()
-                .andThen(inTime -> {
-                    if (!inTime.result()) {
+                .andThen(complete -> {
+                    if (!complete.result()) {
                         incomplete = true;
                     }
                 })

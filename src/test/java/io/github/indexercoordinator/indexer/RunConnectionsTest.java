@@ -101,6 +101,15 @@ final class RunConnectionsTest {
     }
 
     @Test
+    void failedLookupLeavesTheScanIncomplete() {
+        sessions.lookupFails = true;
+        var unused = connections.recordBeforeInterrupt(command, Duration.ofMillis(500));
+        command.has(CLIENT, DATABASE);
+        assertTrue(connections.areIncomplete());
+        assertEquals(Set.of(), connections.unidentified());
+    }
+
+    @Test
     void aLaterLookForgetsNothing() {
         connections.record(command);
         command.has(CLIENT, DATABASE);

@@ -23,10 +23,14 @@ public class FakeSessions implements DatabaseSessions {
     public boolean behindProxy;
     public boolean refusesKills;
     public boolean down;
+    public boolean lookupFails;
 
     @Override
-    public boolean isDatabase(InetSocketAddress remote) {
-        return remote.getPort() == 3306;
+    public Peer classify(InetSocketAddress remote) {
+        if (remote.getPort() != 3306) {
+            return Peer.OTHER;
+        }
+        return lookupFails ? Peer.UNKNOWN : Peer.DATABASE;
     }
 
     /** Each client has a session whose id is its port. */

@@ -20,8 +20,21 @@ public interface DatabaseSessions {
         return cause instanceof LinkFailure failure && Set.of("1095", "1227").contains(failure.code());
     }
 
-    /** Whether this is the database server's address. May block on a name lookup. */
-    boolean isDatabase(InetSocketAddress remote);
+    /** What is at the remote end of a connection. */
+    enum Peer {
+        DATABASE,
+        OTHER,
+        /** The port is the database's, but the lookup of the database's name has failed. */
+        UNKNOWN
+    }
+
+    /** Compares an address with the database server's. May block on a name lookup. */
+    Peer classify(InetSocketAddress remote);
+
+    /** Whether this is known to be the database server's address. May block on a name lookup. */
+    default boolean isDatabase(InetSocketAddress remote) {
+        return classify(remote) == Peer.DATABASE;
+    }
 
     /**
      * One session. A connection that reuses the client's port has a different id.

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.store.link;
 
+import java.util.Optional;
 import io.github.indexercoordinator.time.RepeatingTimer;
 import io.github.indexercoordinator.time.VertxTimers;
 import io.github.indexercoordinator.store.link.LinkFailure.Kind;
@@ -53,6 +54,7 @@ final class Link<S extends Link.Session> {
     private Promise<S> opening = Promise.promise();
     private Runnable abandon = () -> {};
     private @Nullable S session;
+    private volatile @Nullable S latestSession;
     private long connectedAtNanos;
     private long retryTimer = -1;
     private String reportedFault = "";
@@ -73,6 +75,9 @@ final class Link<S extends Link.Session> {
 
         /** The server's name in messages: {@code Redis at host:port}. */
         abstract String title();
+
+        /** The server's IP address; empty for a Unix socket. Any thread. */
+        abstract Optional<InetAddress> peer();
 
         /** The pause between routine health checks. */
         Duration checkInterval() {
@@ -155,6 +160,11 @@ final class Link<S extends Link.Session> {
 
     boolean isUp() {
         return up;
+    }
+
+    /** The server's IP address in the latest session, even if that is lost. Empty for a Unix socket. */
+    Optional<InetAddress> peer() {
+        return Optional.ofNullable(latestSession).flatMap(Session::peer);
     }
 
     /** Runs a command on the current session. */
@@ -270,6 +280,7 @@ final class Link<S extends Link.Session> {
             return;
         }
         session = opened;
+        latestSession = opened;
         connectedAtNanos = System.nanoTime();
         up = true;
         LOG.info("connected to {} as {}", opened.title(), server.name());

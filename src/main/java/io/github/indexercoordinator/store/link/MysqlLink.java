@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.store.link;
 
+import java.net.InetAddress;
+import java.util.Optional;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.sqlclient.Row;
@@ -86,6 +88,11 @@ public final class MysqlLink {
     /** Whether the session is open and has passed its health check. */
     public boolean isUp() {
         return link.isUp();
+    }
+
+    /** The server's IP address in the latest session, even if that is lost. Empty for a Unix socket. */
+    Optional<InetAddress> peer() {
+        return link.peer();
     }
 
     /** Sends one statement without parameters. */

@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.store.link;
 
+import java.net.InetAddress;
+import java.net.SocketAddress;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -38,6 +40,7 @@ public final class MysqlSession extends Link.Session {
     private final MysqlAddress address;
     private final Runnable disconnect;
     private final SqlConnection connection;
+    private final SocketAddress remote;
     private final String tag;
     private final OperationQueue operations;
     private final DeadlineQueue sent;
@@ -50,6 +53,7 @@ public final class MysqlSession extends Link.Session {
         this.address = address;
         this.disconnect = disconnect;
         this.connection = connection;
+        this.remote = MysqlClient.channel(connection).remoteAddress();
         this.tag = tag;
         operations = new OperationQueue(
                 task -> vertx.runOnContext(hop -> task.run()), System::nanoTime, address.timeout(), noResponse());
@@ -62,6 +66,11 @@ public final class MysqlSession extends Link.Session {
     @Override
     String title() {
         return address.title();
+    }
+
+    @Override
+    Optional<InetAddress> peer() {
+        return remote instanceof InetSocketAddress server ? Optional.of(server.getAddress()) : Optional.empty();
     }
 
     /** Health checks also keep the server from dropping the session as idle. */

@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.store.link;
 
+import java.util.function.Function;
+import java.util.stream.Stream;
 import static io.github.indexercoordinator.store.link.DatabaseSessions.isRefusal;
 
 import io.github.indexercoordinator.guard.TcpConnection;
@@ -38,21 +40,38 @@ public final class MysqlSessions implements DatabaseSessions {
     private final boolean sameUser;
     private final Vertx vertx;
     private final MysqlLink link;
+    private final Function<String, Stream<InetAddress>> resolver;
     private final TcpTable tcp = new TcpTable(Path.of("/proc"));
     private final AtomicBoolean missingRightsTold = new AtomicBoolean();
 
     /** @param clients the user that they have there; empty: nobody can say */
     public MysqlSessions(Vertx vertx, MysqlLink link, String clients) {
+        this(vertx, link, clients, ClientRoute::resolve);
+    }
+
+    /** @param resolver returns a host's addresses, or none if the lookup fails */
+    MysqlSessions(Vertx vertx, MysqlLink link, String clients, Function<String, Stream<InetAddress>> resolver) {
+        this.resolver = resolver;
         sameUser = clients.equals(link.address().user());
         this.vertx = vertx;
         this.link = link;
     }
 
     @Override
-    public boolean isDatabase(InetSocketAddress remote) {
+    public Peer classify(InetSocketAddress remote) {
         MysqlAddress server = link.address();
-        return remote.getPort() == server.port()
-                && ClientRoute.resolve(server.host()).anyMatch(address -> same(address, remote.getAddress()));
+        if (remote.getPort() != server.port()) {
+            return Peer.OTHER;
+        }
+        // First, because a lookup can fail or hang.
+        if (link.peer().filter(own -> same(own, remote.getAddress())).isPresent()) {
+            return Peer.DATABASE;
+        }
+        List<InetAddress> addresses = resolver.apply(server.host()).toList();
+        if (addresses.isEmpty()) {
+            return Peer.UNKNOWN;
+        }
+        return addresses.stream().anyMatch(address -> same(address, remote.getAddress())) ? Peer.DATABASE : Peer.OTHER;
     }
 
     private static boolean same(InetAddress one, InetAddress other) {

@@ -1,5 +1,10 @@
 package io.github.indexercoordinator.store.link;
 
+import java.util.Optional;
+import java.net.InetAddress;
+import io.netty.util.NetUtil;
+import io.vertx.core.net.SocketAddress;
+import io.vertx.redis.client.impl.PooledRedisConnection;
 import io.github.indexercoordinator.time.RepeatingTimer;
 import io.github.indexercoordinator.time.VertxTimers;
 import io.vertx.redis.client.ResponseType;
@@ -132,6 +137,15 @@ final class RedisSession extends Link.Session {
     @Override
     String title() {
         return address.title();
+    }
+
+    /** The client has no public way to read a connection's address. */
+    @Override
+    Optional<InetAddress> peer() {
+        SocketAddress remote = ((PooledRedisConnection) connection).actual().remoteAddress();
+        return Optional.ofNullable(remote)
+                .map(SocketAddress::hostAddress)
+                .map(NetUtil::createInetAddressFromIpAddressString);
     }
 
     private LinkFailure noResponse(Duration limit) {
