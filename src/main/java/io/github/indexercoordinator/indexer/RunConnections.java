@@ -1,16 +1,16 @@
 package io.github.indexercoordinator.indexer;
 
-import java.util.Map;
-import io.github.indexercoordinator.store.link.DatabaseSessions.Peer;
 import io.github.indexercoordinator.guard.GuardedProcess;
 import io.github.indexercoordinator.guard.TcpConnection;
 import io.github.indexercoordinator.store.link.DatabaseSessions;
+import io.github.indexercoordinator.store.link.DatabaseSessions.Peer;
 import io.github.indexercoordinator.store.link.DatabaseSessions.Session;
 import io.github.indexercoordinator.time.Timers;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -100,13 +100,15 @@ public final class RunConnections {
         Promise<Boolean> scanned = Promise.promise();
         timers.after(timeout, () -> scanned.tryComplete(false));
         try {
-            scan(command, database.get()).onFailure(cause -> scanned.tryComplete(false)).onSuccess(found -> {
-                if (!found.open().isEmpty()) {
-                    unidentified.addAll(found.open());
-                    markCutOff();
-                }
-                scanned.tryComplete(found.complete());
-            });
+            scan(command, database.get())
+                    .onFailure(cause -> scanned.tryComplete(false))
+                    .onSuccess(found -> {
+                        if (!found.open().isEmpty()) {
+                            unidentified.addAll(found.open());
+                            markCutOff();
+                        }
+                        scanned.tryComplete(found.complete());
+                    });
         } catch (RuntimeException | Error noThread) {
             scanned.tryComplete(false); // stopping the command matters more
         }

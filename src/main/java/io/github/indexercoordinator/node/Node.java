@@ -72,6 +72,7 @@ final class Node implements StoreHealth.Listener {
     final Optional<LocalSocket> socket;
     final NodeHistory history;
     final MagentoModule magento;
+    final MovedStores movedStores;
     final NodeMonitoring fleet;
     final NodeStatus status;
     final FollowUpVerticle followUps;
@@ -117,7 +118,9 @@ final class Node implements StoreHealth.Listener {
                 stateDirectory.flatMap(state -> EarlyTakeover.of(state, vertx.eventBus(), live, stores, host.clock()));
         metrics = new NodeMetrics(meters, heartbeatIntervals(), host.wallClock(), System::nanoTime);
         RunTraces traces = new RunTraces(host.wallClock());
-        fleet = new NodeMonitoring(vertx, live, servers, host, () -> jobs.get().retiring(), this::state);
+        movedStores = new MovedStores(stores.nameWatches(socket.map(LocalSocket::stores), host.clock()));
+        fleet = new NodeMonitoring(
+                vertx, live, servers, host, movedStores, () -> jobs.get().retiring(), this::state);
         LiveNodeReader liveNodes = new LiveNodeReader(configuration, FleetSources.of(servers.stores()));
         peers = JobPeers.of(
                 live, liveNodes::read, liveNodes::youngerNodeMayRun, this::recentNodes, this::nodesWithAllStores);

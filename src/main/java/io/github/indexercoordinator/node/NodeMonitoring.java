@@ -9,6 +9,7 @@ import io.github.indexercoordinator.guard.HandlerHost;
 import io.github.indexercoordinator.indexer.IndexerVerticle;
 import io.github.indexercoordinator.monitor.fleet.FleetSources;
 import io.github.indexercoordinator.monitor.fleet.LocalProblems;
+import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.fleet.ReloadProblems;
 import io.github.indexercoordinator.monitor.fleet.RemovedJob;
@@ -26,6 +27,7 @@ import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +56,7 @@ final class NodeMonitoring {
             LiveConfiguration live,
             Servers servers,
             HostResources host,
+            MovedStores movedStores,
             Supplier<List<RemovedJob>> retiring,
             Supplier<NodeState> state) {
         this.live = live;
@@ -78,15 +81,17 @@ final class NodeMonitoring {
         ReloadProblems.register(localProblems, live);
         foreignMessages =
                 new ForeignMessages(servers.stores().redis().eventNames().tag());
-        localProblems.register(
-                ProblemKind.DATABASE_MISMATCH,
-                () -> Optional.of(monitor.snapshot()
-                        .map(fleet -> foreignMessages.problems(fleet.at()))
-                        .orElse(List.of())));
+        localProblems.register(ProblemKind.DATABASE_MISMATCH, () -> Optional.of(databaseMismatches(movedStores)));
         localProblems.register(
                 ProblemKind.UNREADABLE_STATE,
                 () -> Optional.of(
                         SkippedRecordRule.problems(servers.stores().records().skipped())));
+    }
+
+    private List<Problem> databaseMismatches(MovedStores movedStores) {
+        List<Problem> problems = new ArrayList<>(movedStores.problems());
+        monitor.snapshot().ifPresent(fleet -> problems.addAll(foreignMessages.problems(fleet.at())));
+        return problems;
     }
 
     /** One thread for the monitor, and one for its file checks. */

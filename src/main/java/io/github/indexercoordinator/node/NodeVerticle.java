@@ -189,6 +189,7 @@ public final class NodeVerticle extends VerticleBase {
         registry = jobs;
         return deployAll(node.notifiers(), new DeploymentOptions(), reporters)
                 .compose(deployed -> jobs.start())
+                .compose(deployed -> deploy(node.movedStores, new DeploymentOptions(), reporters))
                 .compose(deployed -> deploy(node.followUps, new DeploymentOptions(), followUps))
                 .compose(deployed -> deployAll(rediscovery(), new DeploymentOptions(), sources))
                 .compose(deployed -> deployAll(node.triggerSources(), new DeploymentOptions(), sources))

@@ -30,6 +30,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,7 +48,7 @@ public final class RedisConnections {
     private final List<Server> servers = new ArrayList<>();
 
     /** @param reads the connection for everything except lock writes */
-    private record Server(LockStores.Member lockStore, RedisLink reads, ServerRun process) {
+    private record Server(LockStores.Member lockStore, RedisLink writes, RedisLink reads, ServerRun process) {
         String name() {
             return lockStore.name();
         }
@@ -106,7 +107,7 @@ public final class RedisConnections {
                 new Format1Redis(vertx, reads, keys()),
                 configuration.triggers().remember());
         boolean required = settings.required() && !addresses.redlock();
-        return new Server(new LockStores.Member(store, required, settings.commandTimeout()), reads, process);
+        return new Server(new LockStores.Member(store, required, settings.commandTimeout()), writes, reads, process);
     }
 
     private RedisLink link(
@@ -142,6 +143,12 @@ public final class RedisConnections {
 
     List<LockStores.Member> lockStores() {
         return servers.stream().map(Server::lockStore).toList();
+    }
+
+    /** All connections to the server at this index of {@link StoreAddresses#everyRedis}. */
+    Stream<RedisLink> links(int index) {
+        Server server = servers.get(index);
+        return Stream.of(server.writes(), server.reads()).distinct();
     }
 
     /** The read connection of each server, in the configured order. */

@@ -1,7 +1,5 @@
 package io.github.indexercoordinator.store;
 
-import io.vertx.core.Promise;
-import io.github.indexercoordinator.store.link.MysqlLink;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Configuration.MagentoSettings;
 import io.github.indexercoordinator.config.MysqlSettings;
@@ -13,7 +11,12 @@ import io.github.indexercoordinator.store.link.DatabaseSessions;
 import io.github.indexercoordinator.store.link.LinkAdvice;
 import io.github.indexercoordinator.store.link.LinkFailure;
 import io.github.indexercoordinator.store.link.MysqlAddress;
+import io.github.indexercoordinator.store.link.MysqlLink;
 import io.github.indexercoordinator.store.link.MysqlSessions;
+import io.github.indexercoordinator.store.link.NameWatch;
+import io.github.indexercoordinator.store.link.RedisAddress;
+import io.github.indexercoordinator.store.link.RedisLink;
+import io.github.indexercoordinator.store.link.RedisServer;
 import io.github.indexercoordinator.store.memory.MemoryLockStore;
 import io.github.indexercoordinator.store.migration.Format1Mysql;
 import io.github.indexercoordinator.store.migration.MigratingStore;
@@ -27,20 +30,26 @@ import io.github.indexercoordinator.store.records.RedisRecordStore;
 import io.github.indexercoordinator.store.records.SharedRecords;
 import io.github.indexercoordinator.time.BootClock;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The connections of one process to its lock stores: Redis, MySQL or both. Without either, locks are kept in memory.
  * Connecting starts at construction, and a lost connection is reopened until {@link #close}. Thread-safe.
  */
 public final class StoreConnections {
+    private static final String NAME_CHECK = "name-check";
+
     private final Vertx vertx;
     private final Configuration configuration;
     private final StoreAddresses addresses;
@@ -190,6 +199,39 @@ public final class StoreConnections {
     /** The connection to MySQL, if one is configured. With Redlock, it holds no locks. */
     public Optional<MysqlLockStore> mysql() {
         return mysql;
+    }
+
+    /**
+     * Creates a watch for the host name of each lock store. Sentinel and Cluster get none, because they announce their
+     * primary themselves.
+     *
+     * @param socket the further connections of the same node to the same stores
+     * @return by the name of the lock store
+     */
+    public Map<String, NameWatch> nameWatches(Optional<StoreConnections> socket, BootClock clock) {
+        List<StoreConnections> all =
+                Stream.concat(Stream.of(this), socket.stream()).toList();
+        Map<String, NameWatch> watches = new LinkedHashMap<>();
+        List<RedisServer> servers = addresses.everyRedis(NAME_CHECK);
+        String keyPrefix = redis.eventNames().stream() + ":" + NAME_CHECK + ":";
+        for (int i = 0; i < servers.size(); i++) {
+            int index = i;
+            if (servers.get(index) instanceof RedisAddress address) {
+                List<RedisLink> links =
+                        all.stream().flatMap(each -> each.redis.links(index)).toList();
+                watches.put(
+                        RedisConnections.storeName(index, servers.size()),
+                        NameWatch.ofRedis(vertx, address, keyPrefix, links));
+            }
+        }
+        if (mysql.isPresent() && !addresses.redlock()) {
+            MysqlAddress address = addresses.mysql(configuration.mysql().orElseThrow(), NAME_CHECK);
+            List<MysqlLink> links = all.stream()
+                    .flatMap(each -> each.mysql.orElseThrow().links().stream())
+                    .toList();
+            watches.put(MysqlLockStore.NAME, NameWatch.ofMysql(vertx, address, clock, links));
+        }
+        return watches;
     }
 
     /** Finds and kills the MySQL sessions that a killed command leaves behind. Empty without MySQL. */

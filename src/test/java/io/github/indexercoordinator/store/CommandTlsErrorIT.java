@@ -50,14 +50,17 @@ final class CommandTlsErrorIT {
                 FaultProxy ofNode = new FaultProxy("127.0.0.1", port)) {
             StoreConnections command = StoreConnections.ofCommand(vertx, through(ofCommand), clock);
             closedWith(vertx, command, StoreConnections::close);
-            eventually("the command has failed", () -> command.health().error(MysqlLockStore.NAME).isPresent());
+            eventually(
+                    "the command has failed",
+                    () -> command.health().error(MysqlLockStore.NAME).isPresent());
 
             StoreHealth health = new StoreHealth(InstantSource.system(), StoreHealth.Listener.NONE);
             closedWith(vertx, StoreConnections.ofNode(vertx, through(ofNode), clock, health), StoreConnections::close);
             eventually("the node has retried", () -> ofNode.connections() >= 6);
 
             assertThat(ofCommand.connections()).isBetween(1, 2);
-            assertThat(command.health().error(MysqlLockStore.NAME).orElseThrow()).contains("TLS");
+            assertThat(command.health().error(MysqlLockStore.NAME).orElseThrow())
+                    .contains("TLS");
         }
     }
 }

@@ -18,6 +18,7 @@ import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.lock.SlotCall;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.rules.HealthReport;
+import io.github.indexercoordinator.monitor.rules.Resolution;
 import io.github.indexercoordinator.store.records.SharedRecords;
 import io.github.indexercoordinator.time.Timers;
 import io.github.indexercoordinator.trigger.TriggerSlot;
@@ -97,6 +98,11 @@ public final class ObservedFleet {
     /** The current problems, as {@code KIND SUBJECT}. */
     public List<String> problems() {
         return report().problems().stream().map(VirtualMonitor::label).toList();
+    }
+
+    /** Why a problem that is no longer listed has ended. */
+    public Resolution resolution(Problem ended) {
+        return report().resolutions().apply(ended);
     }
 
     public List<String> summaries() {

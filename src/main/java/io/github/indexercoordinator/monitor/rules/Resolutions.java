@@ -76,13 +76,9 @@ record Resolutions(FleetSnapshot fleet, List<Problem> current) {
             // These are checked again in each round, but only while their subject exists.
             case LONG_PAUSE, RESTORED_RUN, MAGENTO_SETUP, INDEX_INVALID, VIEW_STUCK, SEARCH_REJECTED ->
                 recoveredOrRemoved(isConfigured(subject));
-            case NODE_GONE,
-                    OLD_NODE,
-                    DUPLICATE_NODE,
-                    DATABASE_MISMATCH,
-                    CONFIG_MISMATCH,
-                    RELOAD_FAILED,
-                    RESTART_REQUIRED -> recoveredOrRemoved(isLive(subject));
+            case NODE_GONE, OLD_NODE, DUPLICATE_NODE, CONFIG_MISMATCH, RELOAD_FAILED, RESTART_REQUIRED ->
+                recoveredOrRemoved(isLive(subject));
+            case DATABASE_MISMATCH -> recoveredOrRemoved(isLive(subject) || isUp(subject));
             case UNREADABLE_STATE ->
                 recoveredOrRemoved(subject.startsWith(Subjects.RECORDS_PREFIX) || isConfigured(subject));
             case STORE_DOWN -> recoveredOrRemoved(isUp(subject));

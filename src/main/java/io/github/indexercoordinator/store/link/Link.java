@@ -1,9 +1,8 @@
 package io.github.indexercoordinator.store.link;
 
-import java.util.Optional;
+import io.github.indexercoordinator.store.link.LinkFailure.Kind;
 import io.github.indexercoordinator.time.RepeatingTimer;
 import io.github.indexercoordinator.time.VertxTimers;
-import io.github.indexercoordinator.store.link.LinkFailure.Kind;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -15,8 +14,11 @@ import io.vertx.core.internal.CloseFuture;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -428,5 +430,14 @@ final class Link<S extends Link.Session> {
     /** Resolves a host name with the non-blocking resolver that Vert.x uses for its own connections. */
     static Future<InetAddress> resolve(Vertx vertx, String host) {
         return ((VertxInternal) vertx).nameResolver().resolve(host);
+    }
+
+    /** Like {@link #resolve}, with all of the name's answers. */
+    static Future<List<InetAddress>> resolveAll(Vertx vertx, String host) {
+        Promise<List<InetSocketAddress>> answers = Promise.promise();
+        // Vert.x 5.0 lacks the variant that returns a future.
+        ((VertxInternal) vertx).nameResolver().resolveAll(host, answers::handle);
+        return answers.future()
+                .map(all -> all.stream().map(InetSocketAddress::getAddress).toList());
     }
 }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>From the first unfinished handshake until a login succeeds, only one client probes. It does so every few seconds
  * for a minute, which covers a restart, and then slows down. The intervals depend on the age of the outage, so that any
- * mix of failures causes about 85 handshakes on its first day. Thread-safe.
+ * mix of failures causes about 80 handshakes on its first day. Thread-safe.
  */
 final class LoginGate {
     private static final Duration FULL_PACE = Duration.ofMinutes(1);

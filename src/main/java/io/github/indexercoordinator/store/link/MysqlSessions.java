@@ -1,7 +1,5 @@
 package io.github.indexercoordinator.store.link;
 
-import java.util.function.Function;
-import java.util.stream.Stream;
 import static io.github.indexercoordinator.store.link.DatabaseSessions.isRefusal;
 
 import io.github.indexercoordinator.guard.TcpConnection;
@@ -19,8 +17,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

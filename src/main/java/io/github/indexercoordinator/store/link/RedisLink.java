@@ -5,6 +5,7 @@ import io.vertx.core.Vertx;
 import io.vertx.redis.client.Command;
 import io.vertx.redis.client.Request;
 import io.vertx.redis.client.Response;
+import java.net.InetAddress;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -118,6 +119,11 @@ public final class RedisLink {
     public String hostAndPort() {
         RedisAddress newest = target;
         return newest == null ? "" : newest.hostAndPort();
+    }
+
+    /** The server's IP address in the latest connection, even if that is lost. Empty for a Unix socket. */
+    Optional<InetAddress> peer() {
+        return link.peer();
     }
 
     /** Whether the connection is open and has passed its health check. */

@@ -1,26 +1,26 @@
 package io.github.indexercoordinator.store.link;
 
-import java.util.Optional;
-import java.net.InetAddress;
-import io.netty.util.NetUtil;
-import io.vertx.core.net.SocketAddress;
-import io.vertx.redis.client.impl.PooledRedisConnection;
-import io.github.indexercoordinator.time.RepeatingTimer;
-import io.github.indexercoordinator.time.VertxTimers;
-import io.vertx.redis.client.ResponseType;
 import static io.github.indexercoordinator.store.link.ConnectionSettings.connectLimit;
 
+import io.github.indexercoordinator.time.RepeatingTimer;
+import io.github.indexercoordinator.time.VertxTimers;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
+import io.netty.util.NetUtil;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.net.SocketAddress;
 import io.vertx.redis.client.Command;
 import io.vertx.redis.client.Redis;
 import io.vertx.redis.client.RedisConnection;
 import io.vertx.redis.client.Request;
 import io.vertx.redis.client.Response;
+import io.vertx.redis.client.ResponseType;
+import io.vertx.redis.client.impl.PooledRedisConnection;
+import java.net.InetAddress;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -63,10 +63,7 @@ final class RedisSession extends Link.Session {
         this.address = address;
         this.client = client;
         this.connection = connection;
-        this.sent = new DeadlineQueue(
-                vertx,
-                address.timeout(),
-                () -> lose(noResponse(address.timeout())));
+        this.sent = new DeadlineQueue(vertx, address.timeout(), () -> lose(noResponse(address.timeout())));
         this.keepAlives = RepeatingTimer.of(
                 new VertxTimers(vertx), "the Redis keep-alive", () -> KEEP_ALIVE_INTERVAL, this::keepAlive);
         keepAlives.start();

@@ -338,6 +338,11 @@ public final class MysqlLockStore implements LockStore {
         return reads;
     }
 
+    /** Both of this store's sessions. */
+    public List<MysqlLink> links() {
+        return List.of(writes, reads);
+    }
+
     @Override
     public Future<Void> releaseSessionLocks(List<String> locks, String ownerToken) {
         return writes.use(session -> getLocks.release(session, locks, ownerToken));

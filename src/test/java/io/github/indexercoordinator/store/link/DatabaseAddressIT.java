@@ -1,11 +1,11 @@
 package io.github.indexercoordinator.store.link;
 
-import io.github.indexercoordinator.store.link.DatabaseSessions.Peer;
 import static io.github.indexercoordinator.testing.Eventually.answer;
 import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.config.TlsSettings;
+import io.github.indexercoordinator.store.link.DatabaseSessions.Peer;
 import io.github.indexercoordinator.testing.MariadbProcess;
 import io.github.indexercoordinator.testing.TestLinks;
 import io.vertx.core.Future;
@@ -31,7 +31,12 @@ final class DatabaseAddressIT {
 
     private MysqlSessions sessionsWithoutDns(MariadbProcess server) throws Exception {
         MysqlAddress address = new MysqlAddress(
-                server.uri("shop"), () -> "", TlsSettings.STANDARD, Duration.ofSeconds(5), Duration.ofMinutes(5), "test");
+                server.uri("shop"),
+                () -> "",
+                TlsSettings.STANDARD,
+                Duration.ofSeconds(5),
+                Duration.ofMinutes(5),
+                "test");
         MysqlLink link =
                 new MysqlLink(vertx, address, new Random(1), LinkListener.NONE, session -> Future.succeededFuture());
         TestLinks.closedWith(vertx, link, MysqlLink::close);
@@ -58,7 +63,8 @@ final class DatabaseAddressIT {
         MysqlSessions sessions = sessionsWithoutDns(server);
         InetAddress other = InetAddress.getByAddress(new byte[] {10, 0, 0, 2});
 
-        assertThat(sessions.classify(new InetSocketAddress(other, server.port()))).isEqualTo(Peer.UNKNOWN);
+        assertThat(sessions.classify(new InetSocketAddress(other, server.port())))
+                .isEqualTo(Peer.UNKNOWN);
         assertThat(sessions.classify(new InetSocketAddress(other, 443))).isEqualTo(Peer.OTHER);
     }
 }

@@ -1,7 +1,5 @@
 package io.github.indexercoordinator.store.link;
 
-import java.util.ArrayList;
-import java.util.Collections;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.store.link.LoginGate.Failure;
@@ -10,6 +8,8 @@ import io.github.indexercoordinator.time.Timers;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;

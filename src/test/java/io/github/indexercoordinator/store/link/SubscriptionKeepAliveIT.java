@@ -1,6 +1,5 @@
 package io.github.indexercoordinator.store.link;
 
-import org.junit.jupiter.api.Tag;
 import static io.github.indexercoordinator.testing.Eventually.answer;
 import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static io.github.indexercoordinator.testing.TestLinks.closedWith;
@@ -22,6 +21,7 @@ import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -93,11 +93,14 @@ final class SubscriptionKeepAliveIT {
     @Tag("slow")
     void messageKeepsTheSubscriptionToACluster(@TempDir Path folder) throws Exception {
         try (RedisProcess redis = new RedisProcess(
-                        "--cluster-enabled", "yes",
-                        "--cluster-config-file", folder.resolve("nodes.conf").toString())
+                        "--cluster-enabled",
+                        "yes",
+                        "--cluster-config-file",
+                        folder.resolve("nodes.conf").toString())
                 .start()) {
             redis.ask("CLUSTER", "ADDSLOTS", redis.ask("CLUSTER", "KEYSLOT", "key"));
-            try (Subscriber subscriber = new Subscriber(redis.port(), "a", node -> new ClusterSlot(List.of(node), "key"))) {
+            try (Subscriber subscriber =
+                    new Subscriber(redis.port(), "a", node -> new ClusterSlot(List.of(node), "key"))) {
                 subscriber.assertSurvives(() -> redis.ask("PUBLISH", "a", "trigger"));
             }
         }

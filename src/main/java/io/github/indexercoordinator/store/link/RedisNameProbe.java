@@ -1,0 +1,52 @@
+package io.github.indexercoordinator.store.link;
+
+import io.github.indexercoordinator.config.ServerUri;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.redis.client.Command;
+import io.vertx.redis.client.Request;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.function.Supplier;
+
+/** Marks the Redis server that a name leads to with a temporary key. */
+record RedisNameProbe(Vertx vertx, RedisAddress address, String keyPrefix) implements NameWatch.Probe {
+    /** Removes a marker whose connection was lost. */
+    private static final Duration MARKER_TTL = Duration.ofMinutes(1);
+
+    NameWatch.Connection connection(RedisLink link) {
+        return new NameWatch.Connection(
+                () -> link.peer().filter(peer -> link.isUp()),
+                marker -> link.send(request(Command.GET, marker)).map(Objects::nonNull));
+    }
+
+    @Override
+    public String host() {
+        return ServerUri.parse(address.uri()).host();
+    }
+
+    @Override
+    public <T> Future<T> withMarker(String marker, Supplier<Future<T>> read) {
+        Request set = request(Command.SET, marker).arg("1").arg("PX").arg(MARKER_TTL.toMillis());
+        return RedisSession.once(
+                vertx,
+                address,
+                session -> session.requirePrimary()
+                        .compose(primary -> session.send(set))
+                        .compose(marked -> read.get())
+                        .compose(result -> remove(session, marker).map(result)));
+    }
+
+    private Future<Void> remove(RedisSession session, String marker) {
+        return session.send(request(Command.DEL, marker)).compose(deleted -> {
+            if (deleted == null || deleted.toInteger() != 1) {
+                return Future.failedFuture("the server has lost the marker");
+            }
+            return Future.succeededFuture();
+        });
+    }
+
+    private Request request(Command command, String marker) {
+        return Request.cmd(command).arg(keyPrefix + marker);
+    }
+}

@@ -1,0 +1,177 @@
+package io.github.indexercoordinator.store.link;
+
+import static io.github.indexercoordinator.testing.Eventually.answer;
+import static io.github.indexercoordinator.testing.Eventually.eventually;
+import static io.github.indexercoordinator.testing.TestLinks.closedWith;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.indexercoordinator.config.TlsSettings;
+import io.github.indexercoordinator.testing.DocumentedRights;
+import io.github.indexercoordinator.testing.MariadbProcess;
+import io.github.indexercoordinator.testing.MockServer;
+import io.github.indexercoordinator.testing.MovableName;
+import io.github.indexercoordinator.testing.MysqlProbe;
+import io.github.indexercoordinator.testing.RedisProcess;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A store's host name gets a new address while the connections to the old one stay open. */
+final class NameWatchIT {
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final NameWatch.Move MOVE = new NameWatch.Move(MovableName.HOST, InetAddress.getLoopbackAddress());
+
+    private MovableName name;
+    private Context context;
+    private volatile Duration now = Duration.ofHours(1);
+
+    @BeforeEach
+    void start(@TempDir Path folder) throws Exception {
+        name = new MovableName(folder);
+        context = name.vertx().getOrCreateContext();
+    }
+
+    @AfterEach
+    void close() {
+        name.close();
+    }
+
+    private Optional<NameWatch.Move> check(NameWatch watch) {
+        answer(Future.<Void>future(
+                done -> context.runOnContext(hop -> watch.check().onComplete(done))));
+        return watch.move();
+    }
+
+    private NameWatch watch(RedisProcess server) throws Exception {
+        server.ask(DocumentedRights.read());
+        RedisAddress address = RedisAddress.of(
+                "redis://coordinator:pw@" + MovableName.HOST + ":" + server.port() + "/3", TIMEOUT, "test");
+        RedisLink link = new RedisLink(name.vertx(), address, new Random(1), LinkListener.NONE);
+        closedWith(name.vertx(), link, RedisLink::close);
+        eventually("it has connected", link::isUp);
+        return NameWatch.ofRedis(name.vertx(), address, "indexer:history:name-check:", List.of(link));
+    }
+
+    private NameWatch watch(MariadbProcess server) throws Exception {
+        String uri = server.uri("shop").replace("127.0.0.1", MovableName.HOST);
+        MysqlAddress address = new MysqlAddress(uri, () -> "", TlsSettings.STANDARD, TIMEOUT, TIMEOUT, "test");
+        MysqlLink link = new MysqlLink(
+                name.vertx(), address, new Random(1), LinkListener.NONE, session -> Future.succeededFuture());
+        closedWith(name.vertx(), link, MysqlLink::close);
+        eventually("it has connected", link::isUp);
+        return NameWatch.ofMysql(name.vertx(), address, () -> now, List.of(link));
+    }
+
+    @Test
+    void differentRedisIsReportedOnceItIsWritableAndUntilTheNameIsBack() throws Exception {
+        try (RedisProcess old = new RedisProcess().start();
+                RedisProcess other = new RedisProcess().start()) {
+            NameWatch watch = watch(old);
+            other.ask(DocumentedRights.read());
+            other.follow(old);
+            name.forward(old.port(), other.port());
+            name.move();
+            assertThat(check(watch)).isEmpty();
+
+            other.ask("REPLICAOF", "NO", "ONE");
+            assertThat(check(watch)).contains(MOVE);
+            assertThat(other.ask("INFO", "keyspace")).doesNotContain("db3");
+
+            name.remove();
+            for (int i = 0; i < 4; i++) {
+                assertThat(check(watch)).contains(MOVE);
+            }
+            name.moveBack();
+            assertThat(check(watch)).contains(MOVE);
+            eventually("it is resolved", () -> check(watch).isEmpty());
+        }
+    }
+
+    @Test
+    void moveEndsWhenTheOldServerStops() throws Exception {
+        try (RedisProcess old = new RedisProcess().start();
+                RedisProcess other = new RedisProcess().start()) {
+            NameWatch watch = watch(old);
+            other.ask(DocumentedRights.read());
+            name.forward(old.port(), other.port());
+            name.move();
+            assertThat(check(watch)).contains(MOVE);
+
+            old.kill();
+            eventually("it has reconnected", () -> name.forwarded() == 2);
+
+            assertThat(check(watch)).isEmpty();
+        }
+    }
+
+    @Test
+    void failedLookupAndSecondAddressOfOneRedisAreNoMove() throws Exception {
+        try (RedisProcess redis = new RedisProcess().start()) {
+            NameWatch watch = watch(redis);
+            name.forward(redis.port(), redis.port());
+            assertThat(check(watch)).isEmpty();
+            name.remove();
+            assertThat(check(watch)).isEmpty();
+
+            name.move();
+            assertThat(check(watch)).isEmpty();
+            assertThat(name.forwarded()).isOne();
+        }
+    }
+
+    @Test
+    void differentMysqlIsReportedOnceItIsWritable() throws Exception {
+        MariadbProcess old = MariadbProcess.shared();
+        try (MariadbProcess other = new MariadbProcess("--read-only").start();
+                MysqlProbe admin = new MysqlProbe(name.vertx(), other.uri("shop"))) {
+            NameWatch watch = watch(old);
+            name.forward(old.port(), other.port());
+            name.move();
+            assertThat(check(watch)).isEmpty();
+
+            admin.tell("SET GLOBAL read_only = 0");
+            assertThat(check(watch)).contains(MOVE);
+        }
+    }
+
+    @Test
+    void secondAddressOfOneMysqlIsNoMove() throws Exception {
+        MariadbProcess server = MariadbProcess.shared();
+        NameWatch watch = watch(server);
+        name.forward(server.port(), server.port());
+        name.move();
+
+        assertThat(check(watch)).isEmpty();
+        assertThat(name.forwarded()).isOne();
+    }
+
+    @Test
+    void newMysqlThatAbortsHandshakesGetsFewLogins() throws Exception {
+        MariadbProcess server = MariadbProcess.shared();
+        NameWatch watch = watch(server);
+        try (MockServer aborting = new MockServer("127.0.0.1", NameWatchIT::startGreeting)) {
+            name.forward(server.port(), aborting.port());
+            name.move();
+            for (int i = 0; i < 24 * 6; i++) {
+                assertThat(check(watch)).isEmpty();
+                now = now.plusMinutes(10);
+            }
+
+            assertThat(name.forwarded()).isBetween(2, 7);
+        }
+    }
+
+    private static void startGreeting(Socket client) throws Exception {
+        client.getOutputStream().write(new byte[] {80, 0, 0, 0, 10});
+    }
+}
