@@ -1,7 +1,7 @@
 package io.github.indexercoordinator.indexer;
 
 import io.github.indexercoordinator.lock.Reservation;
-import io.github.indexercoordinator.time.Timers;
+import io.github.indexercoordinator.time.RepeatingTimer;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.Collections;
@@ -13,40 +13,29 @@ final class DeploymentReservation {
     private static final Duration MAX_TTL = Duration.ofSeconds(5);
 
     private final Reservation reservation;
-    private final Timers timers;
-    private final Duration ttl;
-    private boolean started;
+    private final RepeatingTimer renewals;
     private boolean stopped;
 
     DeploymentReservation(WorkHost host, String owner, Duration lockTtl) {
         reservation = Reservation.ofFleet(host.stores(), owner);
-        timers = host.timers();
-        ttl = Collections.min(List.of(MAX_TTL, lockTtl.dividedBy(2)));
+        Duration ttl = Collections.min(List.of(MAX_TTL, lockTtl.dividedBy(2)));
+        // If another deployment has the reservation, a renewal takes it over as soon as it is free.
+        renewals = new RepeatingTimer(
+                host.timers(), "the deployment's reservation", () -> ttl.dividedBy(4), () -> reservation.hold(ttl));
     }
 
     /** Takes the reservation and keeps renewing it. Completes after the first try, and never fails. */
     Future<?> start() {
-        if (started) {
+        if (renewals.isActive() || stopped) {
             return Future.succeededFuture();
         }
-        started = true;
-        return renew();
-    }
-
-    /** If another deployment has the reservation, this takes it over as soon as it is free. */
-    private Future<?> renew() {
-        return stopped
-                ? Future.succeededFuture()
-                : reservation
-                        .hold(ttl)
-                        .onComplete(tried -> timers.after(ttl.dividedBy(4), () -> {
-                            var unused = renew();
-                        }));
+        return renewals.startNow();
     }
 
     /** Never fails. */
     Future<Void> stop() {
-        boolean held = started && !stopped;
+        boolean held = renewals.isActive();
+        renewals.cancel();
         stopped = true;
         return held ? reservation.free() : Future.succeededFuture();
     }

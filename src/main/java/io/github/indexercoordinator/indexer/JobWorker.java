@@ -70,7 +70,6 @@ import org.slf4j.event.Level;
  */
 public final class JobWorker {
     private static final Logger LOG = LoggerFactory.getLogger(JobWorker.class);
-    private static final Duration RETRY_AFTER_ERROR = Duration.ofSeconds(1);
 
     /** A worker has one race at a time. */
     private enum RaceState {
@@ -208,7 +207,7 @@ public final class JobWorker {
                 .addKeyValue("indexer", id)
                 .setCause(cause)
                 .log("internal error in the job's worker; please report it");
-        polls.schedule(policy -> policy.afterUndecidedRace(RETRY_AFTER_ERROR));
+        polls.schedule(policy -> policy.afterUndecidedRace(PollTimer.RETRY_AFTER_ERROR));
         if (!racing()) {
             if (run == null) {
                 slots.release(id);

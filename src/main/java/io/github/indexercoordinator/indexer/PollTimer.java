@@ -2,22 +2,24 @@ package io.github.indexercoordinator.indexer;
 
 import io.github.indexercoordinator.indexer.PollPolicy.Poll;
 import io.github.indexercoordinator.time.BootClock;
+import io.github.indexercoordinator.time.RepeatingTimer;
 import io.github.indexercoordinator.time.Timers;
 import java.time.Duration;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /** The one timer for a job's next poll, set as {@link PollPolicy} decides. Used from the job's context. */
 final class PollTimer {
+    static final Duration RETRY_AFTER_ERROR = Duration.ofSeconds(1);
+
     private final Supplier<PollPolicy> policy;
     private final Runnable onDue;
-    private final Timers timers;
+    private final RepeatingTimer timer;
     private final BootClock clock;
     private final RandomGenerator random;
 
-    private Timers.@Nullable Timer timer;
+    private boolean scheduled;
     private Duration dueAt = Duration.ZERO;
     private Duration lastPoll = Duration.ZERO;
     private Duration turnAt = Duration.ZERO;
@@ -27,7 +29,7 @@ final class PollTimer {
     PollTimer(Supplier<PollPolicy> policy, Runnable onDue, Timers timers, BootClock clock, RandomGenerator random) {
         this.policy = policy;
         this.onDue = onDue;
-        this.timers = timers;
+        timer = RepeatingTimer.of(timers, "a job's poll", () -> RETRY_AFTER_ERROR, this::poll);
         this.clock = clock;
         this.random = random;
     }
@@ -38,17 +40,23 @@ final class PollTimer {
         Poll poll = choice.apply(current);
         Duration now = clock.now();
         boolean earlierPollStays =
-                timer != null && !poll.mayPostpone() && now.plus(poll.delay()).compareTo(dueAt) >= 0;
+                scheduled && !poll.mayPostpone() && now.plus(poll.delay()).compareTo(dueAt) >= 0;
         if (stopped || earlierPollStays) {
             return;
         }
-        cancel();
         Duration jitter = Duration.ofMillis(poll.jitterMs() == 0 ? 0 : random.nextInt(poll.jitterMs()));
         dueAt = current.dueAt(poll, jitter, now, lastPoll);
-        timer = timers.after(dueAt.minus(now), () -> {
-            timer = null;
-            onDue.run();
-        });
+        timer.startAfter(dueAt.minus(now));
+        scheduled = true;
+    }
+
+    /** The result of a poll decides on the next one, so the timer repeats by itself only after an exception. */
+    private void poll() {
+        scheduled = false;
+        onDue.run();
+        if (!scheduled) {
+            timer.cancel();
+        }
     }
 
     /** Polls after this wait, during which {@link #waitForTurn} also holds back new triggers. */
@@ -76,13 +84,6 @@ final class PollTimer {
     /** Cancels the next poll and ignores further requests. */
     void stop() {
         stopped = true;
-        cancel();
-    }
-
-    private void cancel() {
-        if (timer != null) {
-            timer.cancel();
-            timer = null;
-        }
+        timer.cancel();
     }
 }

@@ -7,11 +7,15 @@ import io.github.indexercoordinator.monitor.history.ExecLossRecord;
 import io.github.indexercoordinator.monitor.history.History;
 import io.github.indexercoordinator.monitor.history.redis.LossReporter;
 import io.github.indexercoordinator.store.link.RedisLink;
+import io.github.indexercoordinator.time.RepeatingTimer;
+import io.github.indexercoordinator.time.VertxTimers;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -31,7 +35,8 @@ final class LossReporters {
     private final Map<String, RedisLink> links;
     private final Map<RedisLink, LossReporter> reporters = new HashMap<>();
     private final Set<String> unpublishedExecs = ConcurrentHashMap.newKeySet();
-    private volatile boolean left;
+    private final List<RepeatingTimer> timers = new ArrayList<>();
+    private boolean left;
 
     /** @param links the connection to each Redis server, by store name */
     LossReporters(Vertx vertx, Map<String, RedisLink> links, Function<RedisLink, LossReporter> reporter) {
@@ -66,17 +71,19 @@ final class LossReporters {
         reporters.values().forEach(LossReporter::observeLoss);
     }
 
-    private void repeat(Supplier<Future<?>> step, Duration interval) {
+    private synchronized void repeat(Supplier<Future<?>> step, Duration interval) {
         if (left) {
             return;
         }
-        step.get()
-                .onFailure(cause -> LOG.debug("could not report on lost events: {}", cause.getMessage()))
-                .onComplete(done -> {
-                    if (!left) {
-                        vertx.setTimer(interval.toMillis(), due -> repeat(step, interval));
-                    }
-                });
+        RepeatingTimer timer = new RepeatingTimer(
+                new VertxTimers(vertx),
+                "the report of lost events",
+                () -> interval,
+                () -> step.get()
+                        .onFailure(cause -> LOG.debug("could not report on lost events: {}", cause.getMessage()))
+                        .otherwiseEmpty());
+        timers.add(timer);
+        timer.startNow();
     }
 
     /** Reports the newest run on disk from before the node's start, in the background. */
@@ -110,8 +117,13 @@ final class LossReporters {
 
     /** Reports that this node has no more events to publish. Never fails. */
     Future<?> leave() {
-        left = true;
+        stopRepeating();
         return Future.join(reporters.values().stream().map(LossReporter::leave).toList())
                 .otherwiseEmpty();
+    }
+
+    private synchronized void stopRepeating() {
+        left = true;
+        timers.forEach(RepeatingTimer::cancel);
     }
 }

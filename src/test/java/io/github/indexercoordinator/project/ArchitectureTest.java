@@ -1,9 +1,11 @@
 package io.github.indexercoordinator.project;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
@@ -105,6 +107,12 @@ final class ArchitectureTest {
             .dependOnClassesThat()
             .haveNameMatching("io\\.vertx\\.(my)?sqlclient\\..*(Pool|Builder|Driver|Factory|Options|MySQLConnection).*")
             .because("MysqlClient installs the guard against file requests");
+
+    @ArchTest
+    static final ArchRule oneWayOfRepeating = noClasses()
+            .should()
+            .callMethodWhere(target(nameMatching("setPeriodic|scheduleAtFixedRate|scheduleWithFixedDelay")))
+            .because("RepeatingTimer logs a failed tick and continues");
 
     @ArchTest
     static final ArchRule oneWayOfLogging =

@@ -3,6 +3,8 @@ package io.github.indexercoordinator.cli.exec;
 import io.github.indexercoordinator.indexer.Exec;
 import io.github.indexercoordinator.monitor.poll.FleetReader;
 import io.github.indexercoordinator.time.BootClock;
+import io.github.indexercoordinator.time.RepeatingTimer;
+import io.github.indexercoordinator.time.VertxTimers;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -40,8 +42,10 @@ final class DeploymentScope {
     /** Waits for the lock stores if they are down. The returned order has the time that is left. */
     Future<Exec.Order> extend(Exec.Order order) {
         Duration deadline = clock.now().plus(order.patience());
-        read(deadline);
-        return jobs.future().map(names -> {
+        RepeatingTimer reads = new RepeatingTimer(
+                new VertxTimers(vertx), "the read of the nodes", () -> POLL_INTERVAL, () -> read(deadline));
+        reads.startNow();
+        return jobs.future().andThen(ended -> reads.cancel()).map(names -> {
             Duration left = Collections.max(List.of(Duration.ZERO, deadline.minus(clock.now())));
             return new Exec.Order(order.target().withJobs(names), left, left, order.info(), order.resumes());
         });
@@ -52,22 +56,24 @@ final class DeploymentScope {
         return incomplete;
     }
 
-    private void read(Duration deadline) {
-        fleet.read(List.of()).onFailure(jobs::fail).onSuccess(snapshot -> {
-            boolean timeIsUp = clock.now().compareTo(deadline) >= 0;
-            if (snapshot.nodes().isPresent()) {
-                jobs.complete(fleet.unconfiguredJobs(snapshot.nodes().get()));
-            } else if (snapshot.canLock() || timeIsUp || cancelled.getAsBoolean()) {
-                // A user who may lock, but may not read the nodes' heartbeats, must still be able to deploy.
-                incomplete = true;
-                jobs.complete(List.of());
-            } else {
-                if (!waiting) {
-                    hints.accept("waiting for the lock stores");
-                }
-                waiting = true;
-                vertx.setTimer(POLL_INTERVAL.toMillis(), timer -> read(deadline));
-            }
-        });
+    private Future<?> read(Duration deadline) {
+        return fleet.read(List.of())
+                .onFailure(jobs::fail)
+                .onSuccess(snapshot -> {
+                    boolean timeIsUp = clock.now().compareTo(deadline) >= 0;
+                    if (snapshot.nodes().isPresent()) {
+                        jobs.complete(fleet.unconfiguredJobs(snapshot.nodes().get()));
+                    } else if (snapshot.canLock() || timeIsUp || cancelled.getAsBoolean()) {
+                        // A user who may lock, but may not read the nodes' heartbeats, must still be able to deploy.
+                        incomplete = true;
+                        jobs.complete(List.of());
+                    } else {
+                        if (!waiting) {
+                            hints.accept("waiting for the lock stores");
+                        }
+                        waiting = true;
+                    }
+                })
+                .otherwiseEmpty();
     }
 }

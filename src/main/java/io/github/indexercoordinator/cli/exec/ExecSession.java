@@ -36,6 +36,7 @@ import io.github.indexercoordinator.monitor.notify.PingVerticle;
 import io.github.indexercoordinator.monitor.poll.FleetReader;
 import io.github.indexercoordinator.node.Servers;
 import io.github.indexercoordinator.time.BootClock;
+import io.github.indexercoordinator.time.RepeatingTimer;
 import io.github.indexercoordinator.time.VertxTimers;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -192,8 +193,16 @@ public final class ExecSession implements Exec.Workload {
             hints.accept("waiting for the lock stores");
         }
         Promise<Duration> left = Promise.promise();
-        pollConnection(clock.now().plus(order.patience()), left);
-        return left.future().map(time -> new Exec.Order(order.target(), time, time, order.info(), order.resumes()));
+        Duration deadline = clock.now().plus(order.patience());
+        RepeatingTimer polls = RepeatingTimer.of(
+                new VertxTimers(loop.vertx()),
+                "the wait for the lock stores",
+                () -> CONNECTION_POLL_INTERVAL,
+                () -> pollConnection(deadline, left));
+        polls.startNow();
+        return left.future()
+                .andThen(ended -> polls.cancel())
+                .map(time -> new Exec.Order(order.target(), time, time, order.info(), order.resumes()));
     }
 
     private void pollConnection(Duration deadline, Promise<Duration> result) {
@@ -202,8 +211,6 @@ public final class ExecSession implements Exec.Workload {
             result.complete(Duration.ZERO);
         } else if (isConnected()) {
             result.complete(left);
-        } else {
-            loop.vertx().setTimer(CONNECTION_POLL_INTERVAL.toMillis(), due -> pollConnection(deadline, result));
         }
     }
 

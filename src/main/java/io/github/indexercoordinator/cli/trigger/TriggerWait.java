@@ -12,6 +12,7 @@ import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.monitor.history.FleetHistory;
 import io.github.indexercoordinator.monitor.history.History;
 import io.github.indexercoordinator.time.BootClock;
+import io.github.indexercoordinator.time.RepeatingTimer;
 import io.github.indexercoordinator.time.Timers;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -66,6 +67,7 @@ final class TriggerWait {
     private final TriggerRequest request;
     private final Source source;
     private final Timers timers;
+    private final RepeatingTimer polls;
     private final BootClock clock;
     private final Consumer<PublishedEvent> listener;
     private final TriggerAnswers answers;
@@ -90,6 +92,8 @@ final class TriggerWait {
         this.request = request;
         this.source = source;
         this.timers = timers;
+        polls = RepeatingTimer.of(
+                timers, "the poll of the trigger's state", () -> POLL_INTERVAL, this::pollUnlessDecided);
         this.clock = clock;
         this.listener = listener;
         answers = new TriggerAnswers(job, request.id());
@@ -161,7 +165,7 @@ final class TriggerWait {
                                         ? Verdict.result(
                                                 ExitCode.ELAPSED, "did not finish within " + TimeText.fine(limit))
                                         : Verdict.refusal(ExitCode.ELAPSED, unanswered(limit)))));
-        pollLater();
+        polls.start();
     }
 
     /** Takes any event of the fleet. */
@@ -206,13 +210,12 @@ final class TriggerWait {
         return answers.confirmed() || run.following() || stored;
     }
 
-    private void pollLater() {
-        timers.after(POLL_INTERVAL, () -> {
-            if (!decided()) {
-                poll();
-                pollLater();
-            }
-        });
+    private void pollUnlessDecided() {
+        if (decided()) {
+            polls.cancel();
+        } else {
+            poll();
+        }
     }
 
     private void poll() {
@@ -220,12 +223,15 @@ final class TriggerWait {
             return;
         }
         requestInFlight = true;
-        source.state().compose(state -> learn(state).map(state)).onComplete(polled -> {
-            requestInFlight = false;
-            if (!decided()) {
-                evaluate(Optional.ofNullable(polled.result()));
-            }
-        });
+        Future.succeededFuture()
+                .compose(now -> source.state())
+                .compose(state -> learn(state).map(state))
+                .onComplete(polled -> {
+                    requestInFlight = false;
+                    if (!decided()) {
+                        evaluate(Optional.ofNullable(polled.result()));
+                    }
+                });
     }
 
     private Future<Void> learn(TriggerState state) {

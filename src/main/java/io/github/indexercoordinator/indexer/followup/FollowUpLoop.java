@@ -14,6 +14,7 @@ import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.store.LedgerCache;
 import io.github.indexercoordinator.store.LedgerCache.Entry;
+import io.github.indexercoordinator.time.RepeatingTimer;
 import io.github.indexercoordinator.time.Timers;
 import io.github.indexercoordinator.trigger.Trigger;
 import io.vertx.core.AsyncResult;
@@ -52,14 +53,13 @@ public final class FollowUpLoop {
     private final Consumer<Trigger> triggers;
     private final Timers timers;
     private final InstantSource wallClock;
-    private final Duration pollInterval;
     private final Map<String, WatchedJob> jobs = new LinkedHashMap<>();
     private final Set<String> due = new LinkedHashSet<>();
     /** The jobs that the next poll checks. */
     private final Set<String> polled = new LinkedHashSet<>();
 
     private final Map<String, Timers.Timer> retryTimers = new HashMap<>();
-    private Optional<Timers.Timer> nextPoll = Optional.empty();
+    private final RepeatingTimer pollTimer;
 
     /** The jobs that can change Magento's indexes. */
     private Set<String> indexJobs = Set.of();
@@ -90,7 +90,7 @@ public final class FollowUpLoop {
         this.triggers = triggers;
         this.timers = timers;
         this.wallClock = wallClock;
-        this.pollInterval = pollInterval;
+        pollTimer = RepeatingTimer.of(timers, "the poll for follow-ups", () -> pollInterval, this::poll);
     }
 
     /** Replaces the set of jobs. Each old and new job is checked once, for state from an earlier configuration. */
@@ -143,7 +143,7 @@ public final class FollowUpLoop {
     /** Sends no more triggers and leaves the stored state as it is. */
     public void stop() {
         stopped = true;
-        nextPoll.ifPresent(Timers.Timer::cancel);
+        pollTimer.cancel();
         retryTimers.values().forEach(Timers.Timer::cancel);
     }
 
@@ -154,7 +154,8 @@ public final class FollowUpLoop {
         List<String> ids = List.copyOf(due);
         due.clear();
         checking = true;
-        ledgers.refresh(withUpstreamJobs(ids))
+        Future.succeededFuture()
+                .compose(now -> ledgers.refresh(withUpstreamJobs(ids)))
                 .compose(entries -> checkAll(ids, entries))
                 .onComplete(checked -> {
                     if (checked.failed()) {
@@ -251,13 +252,18 @@ public final class FollowUpLoop {
     /** One timer serves all jobs, so that they stay in the same batches. */
     private void includeInNextPoll(String id) {
         polled.add(id);
-        if (nextPoll.isEmpty() && !stopped) {
-            nextPoll = Optional.of(timers.after(pollInterval, () -> {
-                List<String> ids = List.copyOf(polled);
-                polled.clear();
-                nextPoll = Optional.empty();
-                checkSoon(ids);
-            }));
+        if (!pollTimer.isActive() && !stopped) {
+            pollTimer.start();
+        }
+    }
+
+    /** The check of a job decides whether it is polled again. */
+    private void poll() {
+        due.addAll(polled);
+        polled.clear();
+        checkDueJobs();
+        if (polled.isEmpty()) {
+            pollTimer.cancel();
         }
     }
 

@@ -4,6 +4,7 @@ import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.NodeProfile;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.store.LedgerCache;
+import io.github.indexercoordinator.time.RepeatingTimer;
 import io.github.indexercoordinator.time.Timers;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -42,13 +43,15 @@ public final class PendingRunWatch {
 
     /** Polls for as long as the timers fire, which in a verticle is until it is undeployed. */
     public void start() {
-        timers.after(INTERVAL, () -> {
-            start();
-            if (reading.isComplete()) {
-                reading = ledgers.refresh(restrictedJobs())
-                        .onSuccess(entries -> entries.values().forEach(this::wakeIfPending));
-            }
-        });
+        RepeatingTimer.of(timers, "the poll for pending runs", () -> INTERVAL, this::poll)
+                .start();
+    }
+
+    private void poll() {
+        if (reading.isComplete()) {
+            reading = ledgers.refresh(restrictedJobs())
+                    .onSuccess(entries -> entries.values().forEach(this::wakeIfPending));
+        }
     }
 
     private List<String> restrictedJobs() {

@@ -4,6 +4,7 @@ import io.github.indexercoordinator.event.LogLine;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.status.ViewBacklog;
 import io.github.indexercoordinator.monitor.status.ViewBacklog.Fault;
+import io.github.indexercoordinator.time.RepeatingTimer;
 import io.github.indexercoordinator.time.Timers;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -43,7 +43,7 @@ public final class BacklogWatch {
     private record Stall(long version, int minutes) {}
 
     private final Source source;
-    private final Timers timers;
+    private final RepeatingTimer timer;
     /** At how many looks in a row a fault was there. */
     private final Map<String, Integer> seen = new ConcurrentHashMap<>();
 
@@ -52,36 +52,32 @@ public final class BacklogWatch {
     private volatile Map<String, ViewBacklog> latest = Map.of();
     private SliceProgress slices = SliceProgress.NONE;
     private long polls;
-    private Timers.@Nullable Timer next;
-    private boolean closed;
 
     public BacklogWatch(Source source, Timers timers) {
         this.source = source;
-        this.timers = timers;
+        timer = new RepeatingTimer(timers, "the backlog poll", () -> POLL_INTERVAL, this::poll);
     }
 
     /** Polls now, and from then on. */
     public void start() {
+        timer.startNow();
+    }
+
+    private Future<?> poll() {
         boolean isMinute = polls++ % POLLS_PER_MINUTE == 0;
-        source.slices()
+        return source.slices()
                 .compose(found -> {
                     boolean changed = !found.equals(slices);
                     slices = found;
                     return isMinute || changed ? read(isMinute) : Future.succeededFuture();
                 })
-                .onComplete(polled -> {
-                    if (polled.failed()) {
-                        // An outdated number is worse than none.
-                        latest = Map.of();
-                        stalls.clear();
-                        LOG.debug(
-                                "the changelogs cannot be read: {}",
-                                polled.cause().getMessage());
-                    }
-                    if (!closed) {
-                        next = timers.after(POLL_INTERVAL, this::start);
-                    }
-                });
+                .onFailure(cause -> {
+                    // An outdated number is worse than none.
+                    latest = Map.of();
+                    stalls.clear();
+                    LOG.debug("the changelogs cannot be read: {}", cause.getMessage());
+                })
+                .otherwiseEmpty();
     }
 
     private Future<Void> read(boolean isMinute) {
@@ -156,9 +152,6 @@ public final class BacklogWatch {
 
     /** Looks no more. */
     public void close() {
-        closed = true;
-        if (next != null) {
-            next.cancel();
-        }
+        timer.cancel();
     }
 }

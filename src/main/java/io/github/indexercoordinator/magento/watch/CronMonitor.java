@@ -10,6 +10,8 @@ import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.store.link.LinkFailure;
 import io.github.indexercoordinator.store.records.SharedRecord;
 import io.github.indexercoordinator.store.records.SharedRecords;
+import io.github.indexercoordinator.time.RepeatingTimer;
+import io.github.indexercoordinator.time.VertxTimers;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import java.nio.file.Files;
@@ -37,9 +39,9 @@ public final class CronMonitor extends VerticleBase {
     private static final String ACTIVITY = "magento-cron";
     private static final String ACTIVITY_NAME = "activity";
     private static final String JOBS = "magento-cron-job";
-    private static final long INTERVAL_MS = 60_000;
+    private static final Duration INTERVAL = Duration.ofMinutes(1);
     /** Leaves time for the stores to connect. */
-    private static final long FIRST_POLL_MS = 3_000;
+    private static final Duration FIRST_POLL = Duration.ofSeconds(3);
     /** MySQL's errors for a missing column, a denied table, a denied column and a missing table. */
     private static final Set<String> SETUP_ERRORS = Set.of("1054", "1142", "1143", "1146");
 
@@ -88,15 +90,10 @@ public final class CronMonitor extends VerticleBase {
 
     @Override
     public Future<?> start() {
-        pollAfter(FIRST_POLL_MS);
+        Runnable tick = () -> poll().onFailure(cause -> LOG.debug("cannot check Magento's cron", cause));
+        RepeatingTimer.of(new VertxTimers(vertx), "the check of Magento's cron", () -> INTERVAL, tick)
+                .startAfter(FIRST_POLL);
         return Future.succeededFuture();
-    }
-
-    private void pollAfter(long delayMs) {
-        vertx.setTimer(delayMs, due -> {
-            pollAfter(INTERVAL_MS);
-            poll().onFailure(cause -> LOG.debug("cannot check Magento's cron", cause));
-        });
     }
 
     Future<?> poll() {

@@ -10,6 +10,8 @@ import io.github.indexercoordinator.magento.plan.StatesInDatabase;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.store.link.LinkFailure;
+import io.github.indexercoordinator.time.RepeatingTimer;
+import io.github.indexercoordinator.time.VertxTimers;
 import io.github.indexercoordinator.trigger.Trigger;
 import io.github.indexercoordinator.trigger.TriggerDecisions;
 import io.github.indexercoordinator.trigger.TriggerSlot;
@@ -88,24 +90,27 @@ public final class ShopMonitor extends VerticleBase {
 
     @Override
     public Future<?> start() {
+        RepeatingTimer timer =
+                RepeatingTimer.of(new VertxTimers(vertx), "the check of the shop", this::untilNextPoll, this::tick);
         vertx.setTimer(FIRST_POLL_MS, due -> {
+            timer.start();
             poll();
-            scheduleNextPoll();
         });
         return vertx.eventBus().localConsumer(REPORTED, message -> poll()).completion();
     }
 
-    private void scheduleNextPoll() {
+    private Duration untilNextPoll() {
         // Slightly late, so that the timer cannot fire before the minute has begun.
-        vertx.setTimer(INTERVAL_MS - clock.millis() % INTERVAL_MS + 50, due -> {
-            scheduleNextPoll();
-            // On the minute, a full reindex would compete with the scheduled view update.
-            if (clock.millis() / INTERVAL_MS % 2 == 0) {
-                followReport(jobs.get());
-            } else {
-                poll();
-            }
-        });
+        return Duration.ofMillis(INTERVAL_MS - clock.millis() % INTERVAL_MS + 50);
+    }
+
+    private void tick() {
+        // On the minute, a full reindex would compete with the scheduled view update.
+        if (clock.millis() / INTERVAL_MS % 2 == 0) {
+            followReport(jobs.get());
+        } else {
+            poll();
+        }
     }
 
     private void poll() {

@@ -3,6 +3,8 @@ package io.github.indexercoordinator.monitor.history;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.event.EventEntry;
 import io.github.indexercoordinator.event.PublishedEvent;
+import io.github.indexercoordinator.time.RepeatingTimer;
+import io.github.indexercoordinator.time.VertxTimers;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
@@ -22,7 +24,7 @@ public final class PolledEvents {
     /** Allows for a node whose clock is behind. Older events would be taken for news if the source changes. */
     private static final Duration CLOCK_MARGIN = Duration.ofMinutes(10);
 
-    private final Vertx vertx;
+    private final RepeatingTimer timer;
     private final FleetHistory history;
     private final History.Query query;
     private final int jobs;
@@ -37,7 +39,7 @@ public final class PolledEvents {
     /** @param jobs the number of configured jobs */
     public PolledEvents(
             Vertx vertx, FleetHistory history, int jobs, Consumer<JsonObject> listener, Consumer<String> notes) {
-        this.vertx = vertx;
+        timer = new RepeatingTimer(new VertxTimers(vertx), "the poll for events", () -> INTERVAL, this::reportNews);
         this.history = history;
         this.query = new History.Query(
                 Optional.empty(), Instant.now().minus(CLOCK_MARGIN), Limits.HISTORY_EVENTS, /* skips= */ true);
@@ -48,21 +50,19 @@ public final class PolledEvents {
 
     /** Fails if the first poll does. Events up to that poll are not reported. */
     public Future<Void> start() {
-        return poll().onSuccess(past -> pollLater()).mapEmpty();
+        return poll().onSuccess(past -> timer.start()).mapEmpty();
     }
 
-    private void pollLater() {
-        vertx.setTimer(
-                INTERVAL.toMillis(),
-                timer -> poll().onComplete(news -> {
-                    if (news.succeeded()) {
-                        news.result().forEach(event -> listener.accept(event.json()));
-                    } else if (!failing) {
-                        notes.accept("not receiving events: " + news.cause().getMessage());
-                    }
-                    failing = news.failed();
-                    pollLater();
-                }));
+    private Future<?> reportNews() {
+        return poll().transform(news -> {
+            if (news.succeeded()) {
+                news.result().forEach(event -> listener.accept(event.json()));
+            } else if (!failing) {
+                notes.accept("not receiving events: " + news.cause().getMessage());
+            }
+            failing = news.failed();
+            return Future.succeededFuture();
+        });
     }
 
     private Future<List<PublishedEvent>> poll() {

@@ -9,6 +9,8 @@ import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.poll.HealthFeed;
 import io.github.indexercoordinator.monitor.rules.HealthReport;
 import io.github.indexercoordinator.monitor.rules.Resolution;
+import io.github.indexercoordinator.time.RepeatingTimer;
+import io.github.indexercoordinator.time.VertxTimers;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import java.time.Duration;
@@ -46,7 +48,7 @@ public final class NotifyVerticle extends VerticleBase {
     private List<NotifySettings.Target> targets = List.of();
     private Instant faultyTargetRemovedAt = Instant.EPOCH;
     private Runnable unsubscribe = () -> {};
-    private long timer = -1;
+    private Optional<RepeatingTimer> updates = Optional.empty();
     private boolean stopped;
 
     public NotifyVerticle(
@@ -65,22 +67,35 @@ public final class NotifyVerticle extends VerticleBase {
     @Override
     public Future<?> start() {
         localProblems.register(ProblemKind.NOTIFY_FAILED, () -> Optional.of(deliveryProblems()));
-        unsubscribe = health.subscribe(report -> context.runOnContext(now -> update(report)));
-        health.latest().ifPresent(this::update);
+        unsubscribe = health.subscribe(report -> context.runOnContext(now -> follow(report)));
+        health.latest().ifPresent(this::follow);
         return Future.succeededFuture();
     }
 
-    private void update(HealthReport report) {
+    /** Updates the notifiers with this report now, and at intervals until the next report arrives. */
+    private void follow(HealthReport report) {
         if (stopped) {
             return;
         }
+        stopUpdates();
+        RepeatingTimer timer = RepeatingTimer.of(
+                new VertxTimers(vertx), "the update of notifications", () -> TICK, () -> update(report));
+        updates = Optional.of(timer);
+        timer.startNow();
+    }
+
+    private void stopUpdates() {
+        updates.ifPresent(RepeatingTimer::cancel);
+    }
+
+    private void update(HealthReport report) {
         Configuration current = configuration.current();
         if (!current.notifications().targets().equals(targets)) {
             reconcile(current.notifications().targets());
         }
-        vertx.cancelTimer(timer);
-        if (!notifiers.isEmpty()) {
-            timer = vertx.setTimer(TICK.toMillis(), due -> update(report));
+        if (notifiers.isEmpty()) {
+            stopUpdates();
+        } else {
             notifiers.forEach((target, notifier) -> notifier.update(
                     report.withResolutions(ended -> resolution(ended, report)),
                     new Routing(target.filter(), current),
@@ -144,6 +159,7 @@ public final class NotifyVerticle extends VerticleBase {
     @Override
     public Future<?> stop() {
         stopped = true;
+        stopUpdates();
         unsubscribe.run();
         Optional<HealthReport> last =
                 health.latest().filter(report -> !report.succession().ranHere().isEmpty());

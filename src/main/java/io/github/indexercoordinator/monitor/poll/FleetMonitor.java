@@ -13,6 +13,7 @@ import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.monitor.rules.HealthReport;
 import io.github.indexercoordinator.monitor.rules.HealthRules;
 import io.github.indexercoordinator.time.BootClock;
+import io.github.indexercoordinator.time.RepeatingTimer;
 import io.github.indexercoordinator.time.Timers;
 import io.github.indexercoordinator.time.VertxTimers;
 import io.vertx.core.Context;
@@ -52,6 +53,7 @@ public final class FleetMonitor extends VerticleBase implements HealthFeed, Even
     private final FleetSources sources;
     private final FleetPoller poller;
     private final BootClock clock;
+    private final RepeatingTimer timer;
     private final List<Consumer<HealthReport>> listeners = new CopyOnWriteArrayList<>();
     private final AtomicBoolean woken = new AtomicBoolean();
     private final AtomicReference<@Nullable CompletableFuture<Evaluation>> requested = new AtomicReference<>();
@@ -59,7 +61,6 @@ public final class FleetMonitor extends VerticleBase implements HealthFeed, Even
     private volatile boolean running;
 
     private Future<?> round = Future.succeededFuture();
-    private Timers.Timer timer = () -> {};
     private Duration earliestRound = Duration.ZERO;
     private boolean skipsPause;
 
@@ -70,6 +71,9 @@ public final class FleetMonitor extends VerticleBase implements HealthFeed, Even
         this.sources = sources;
         this.clock = clock;
         poller = new FleetPoller(configuration, sources, node, clock);
+        // The Vert.x instance is not known before the deployment.
+        Timers timers = (delay, action) -> new VertxTimers(vertx).after(delay, action);
+        timer = new RepeatingTimer(timers, "the fleet poll", this::untilNextRound, this::runRound);
         configuration.onChange(next -> wake());
     }
 
@@ -197,16 +201,18 @@ public final class FleetMonitor extends VerticleBase implements HealthFeed, Even
 
     private void schedule() {
         if (running && round.isComplete()) {
-            timer.cancel();
-            Duration delay = woken.get() ? earliestRound.minus(clock.now()) : INTERVAL;
-            timer = new VertxTimers(vertx).after(skipsPause ? Duration.ZERO : delay, this::runRound);
+            timer.start();
         }
     }
 
-    private void runRound() {
-        if (!running || !round.isComplete()) {
-            return;
+    private Duration untilNextRound() {
+        if (skipsPause) {
+            return Duration.ZERO;
         }
+        return woken.get() ? earliestRound.minus(clock.now()) : INTERVAL;
+    }
+
+    private Future<?> runRound() {
         woken.set(false);
         skipsPause = false;
         Optional<CompletableFuture<Evaluation>> client = Optional.ofNullable(requested.getAndSet(null));
@@ -222,11 +228,11 @@ public final class FleetMonitor extends VerticleBase implements HealthFeed, Even
                     LOG.error("could not evaluate the fleet's health", cause);
                     client.ifPresent(waiting -> waiting.completeExceptionally(cause));
                 });
-        round.onComplete(finished -> {
+        return round.transform(finished -> {
             // However many events and clients ask for rounds, the monitor rests most of the time.
             Duration pause = MIN_PAUSE.plus(clock.now().minus(started).multipliedBy(4));
             earliestRound = clock.now().plus(Collections.min(List.of(pause, INTERVAL)));
-            schedule();
+            return Future.succeededFuture();
         });
     }
 

@@ -4,6 +4,7 @@ import io.github.indexercoordinator.config.Secret;
 import io.github.indexercoordinator.store.records.SharedRecord;
 import io.github.indexercoordinator.store.records.SharedRecords;
 import io.github.indexercoordinator.time.BootClock;
+import io.github.indexercoordinator.time.RepeatingTimer;
 import io.github.indexercoordinator.time.Timers;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -73,8 +74,11 @@ public final class ChallengeKeys {
 
     /** Reads the keys now and at intervals, until the calling verticle is undeployed. */
     void poll() {
-        var unused = lookUp();
-        timers.after(POLL_INTERVAL, this::poll);
+        Runnable tick = () -> {
+            var unused = lookUp();
+        };
+        RepeatingTimer.of(timers, "the poll of the challenge keys", () -> POLL_INTERVAL, tick)
+                .startNow();
     }
 
     /** The key for new challenges. Until a store has responded, only this node knows it. */
@@ -107,14 +111,17 @@ public final class ChallengeKeys {
             return nextLookup.future();
         }
         throttled = true;
-        lastLookup = read().compose(this::rotateIfDue).transform(ended -> {
-            if (ended.failed()) {
-                // A store's error may quote the statement, and with it a key.
-                LOG.debug("could not update the challenge keys; keeping the known ones");
-            }
-            timers.after(LOOKUP_SPACING, this::endThrottling);
-            return Future.succeededFuture();
-        });
+        lastLookup = Future.succeededFuture()
+                .compose(now -> read())
+                .compose(this::rotateIfDue)
+                .transform(ended -> {
+                    if (ended.failed()) {
+                        // A store's error may quote the statement, and with it a key.
+                        LOG.debug("could not update the challenge keys; keeping the known ones");
+                    }
+                    timers.after(LOOKUP_SPACING, this::endThrottling);
+                    return Future.succeededFuture();
+                });
         return lastLookup;
     }
 

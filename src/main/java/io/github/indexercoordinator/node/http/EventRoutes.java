@@ -6,6 +6,8 @@ import io.github.indexercoordinator.event.EventJournal;
 import io.github.indexercoordinator.event.PrintableText;
 import io.github.indexercoordinator.event.RecentEvents;
 import io.github.indexercoordinator.event.RecentEvents.EncodedEvent;
+import io.github.indexercoordinator.time.RepeatingTimer;
+import io.github.indexercoordinator.time.VertxTimers;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
@@ -55,11 +57,14 @@ public final class EventRoutes implements HttpRoutes {
         Context here = vertx.getOrCreateContext();
         unfollow = events.subscribe(event -> told(event, here));
         // Ends with the verticle on whose context this is called.
-        vertx.setPeriodic(KEEP_ALIVE.toMillis(), due -> {
-            clients.keySet().forEach(EventStream::keepAlive);
-            // The journal may have grown while the subscription to Redis was down.
-            clients.values().forEach(SubscriberFeed::send);
-        });
+        RepeatingTimer.of(new VertxTimers(vertx), "the keep-alive of event streams", () -> KEEP_ALIVE, this::keepAlive)
+                .start();
+    }
+
+    private void keepAlive() {
+        clients.keySet().forEach(EventStream::keepAlive);
+        // The journal may have grown while the subscription to Redis was down.
+        clients.values().forEach(SubscriberFeed::send);
     }
 
     @Override

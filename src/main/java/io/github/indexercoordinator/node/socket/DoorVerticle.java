@@ -17,6 +17,7 @@ import io.github.indexercoordinator.monitor.fleet.LockJson;
 import io.github.indexercoordinator.store.StoreHealth;
 import io.github.indexercoordinator.store.link.DatabaseSessions;
 import io.github.indexercoordinator.time.BootClock;
+import io.github.indexercoordinator.time.RepeatingTimer;
 import io.github.indexercoordinator.time.VertxTimers;
 import io.github.indexercoordinator.trigger.KnownJobs;
 import io.github.indexercoordinator.trigger.ParsedTriggers;
@@ -145,7 +146,8 @@ public final class DoorVerticle extends VerticleBase {
         OrphanedLocks orphans = new OrphanedLocks(vertx, clock, lifelines);
         orphans.resumeAll(files, locks);
         stores.health().onRecovery(() -> host.context().execute(locks::renewAll));
-        vertx.setPeriodic(SWEEP_INTERVAL.toMillis(), due -> sweep());
+        RepeatingTimer.of(host.timers(), "the removal of expired locks", () -> SWEEP_INTERVAL, this::sweep)
+                .start();
         // A private folder keeps clients out until the mode is set.
         Path draft = Files.createTempDirectory(folder, "door");
         Path socket = draft.resolve("s");

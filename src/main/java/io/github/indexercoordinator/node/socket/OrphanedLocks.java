@@ -3,6 +3,8 @@ package io.github.indexercoordinator.node.socket;
 import io.github.indexercoordinator.config.host.FileAccess;
 import io.github.indexercoordinator.node.socket.Lifelines.Liveness;
 import io.github.indexercoordinator.time.BootClock;
+import io.github.indexercoordinator.time.RepeatingTimer;
+import io.github.indexercoordinator.time.VertxTimers;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -28,9 +30,11 @@ final class OrphanedLocks {
     private final Lifelines lifelines;
     private final Set<Orphan> orphans = new HashSet<>();
 
-    private static final class Orphan {
+    private final class Orphan {
         private final ClientLock lock;
         private final ClientIdentity client;
+        private final RepeatingTimer checks = new RepeatingTimer(
+                new VertxTimers(vertx), "the check of a socket client", () -> CHECK_INTERVAL, () -> check(this));
         /** Without a sign of life, the locks are kept until then. Never before the time promised to the client. */
         private Duration keepUntil;
         /** Until the client is seen alive, a free lifeline may only mean that the client never locked it. */
@@ -67,7 +71,7 @@ final class OrphanedLocks {
         try {
             Orphan orphan = new Orphan(locks.resume(entry), entry);
             orphans.add(orphan);
-            check(orphan);
+            orphan.checks.startNow();
         } catch (IllegalArgumentException badNames) {
             LOG.warn("the hold file of {} is corrupt: {}", entry.token(), badNames.getMessage());
         }
@@ -78,15 +82,21 @@ final class OrphanedLocks {
         Optional<Orphan> found = orphans.stream()
                 .filter(orphan -> orphan.client.sameClient(client))
                 .findFirst();
-        found.ifPresent(orphans::remove);
+        found.ifPresent(this::stopWatching);
         return found.map(orphan -> orphan.lock);
     }
 
-    private void check(Orphan orphan) {
-        liveness(orphan.client).onSuccess(liveness -> {
+    private void stopWatching(Orphan orphan) {
+        orphans.remove(orphan);
+        orphan.checks.cancel();
+    }
+
+    private Future<?> check(Orphan orphan) {
+        return liveness(orphan.client).map(liveness -> {
             if (orphans.contains(orphan)) {
                 checked(orphan, liveness);
             }
+            return null;
         });
     }
 
@@ -106,9 +116,7 @@ final class OrphanedLocks {
                             ? "does not hold its lifeline"
                             : "its lifeline cannot be checked (is flock installed?)");
             release(orphan);
-            return;
         }
-        vertx.setTimer(CHECK_INTERVAL.toMillis(), due -> check(orphan));
     }
 
     private Future<Liveness> liveness(ClientIdentity client) {
@@ -122,7 +130,7 @@ final class OrphanedLocks {
     }
 
     private void release(Orphan orphan) {
-        orphans.remove(orphan);
+        stopWatching(orphan);
         orphan.lock.releaseWithoutResult().onSuccess(free -> lifelines.remove(orphan.client.lifeline()));
     }
 }

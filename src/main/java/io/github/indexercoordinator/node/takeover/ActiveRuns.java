@@ -10,6 +10,8 @@ import io.github.indexercoordinator.indexer.RunTracker;
 import io.github.indexercoordinator.store.link.DatabaseSessions;
 import io.github.indexercoordinator.store.link.DatabaseSessions.Session;
 import io.github.indexercoordinator.time.BootClock;
+import io.github.indexercoordinator.time.ExecutorTimers;
+import io.github.indexercoordinator.time.RepeatingTimer;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
@@ -24,8 +26,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -52,11 +52,12 @@ final class ActiveRuns implements RunTracker {
     private final Predicate<InetSocketAddress> isLockStore;
     private final BootClock clock;
     private final ScheduledExecutorService thread;
+    private final RepeatingTimer samples;
     private final Map<String, Entry> runs = new HashMap<>();
     /** By job, a doubtful connection of any of its runs. The next run may connect just before a crash, unseen. */
     private final Map<String, String> doubtfulConnections = new HashMap<>();
 
-    private @Nullable ScheduledFuture<?> nextSample;
+    private boolean sampleScheduled;
     private Duration newestStart = Duration.ZERO;
     private Duration pausedUntil = Duration.ZERO;
     private Duration nextSampleAt = Duration.ZERO;
@@ -91,6 +92,8 @@ final class ActiveRuns implements RunTracker {
         this.isLockStore = isLockStore;
         this.clock = clock;
         this.thread = thread;
+        samples = RepeatingTimer.of(
+                new ExecutorTimers(thread), "the sampling of active runs", () -> USUAL_INTERVAL, this::sample);
     }
 
     @Override
@@ -138,16 +141,18 @@ final class ActiveRuns implements RunTracker {
         Duration now = clock.now();
         Duration interval = Collections.min(List.of(now.minus(newestStart), USUAL_INTERVAL));
         Duration delay = Collections.max(List.of(SHORTEST_INTERVAL, interval, pausedUntil.minus(now)));
-        if (nextSample == null || (now.plus(delay).compareTo(nextSampleAt) < 0 && nextSample.cancel(false))) {
+        if (!sampleScheduled || now.plus(delay).compareTo(nextSampleAt) < 0) {
             nextSampleAt = now.plus(delay);
-            nextSample = thread.schedule(this::sample, delay.toMillis(), TimeUnit.MILLISECONDS);
+            samples.startAfter(delay);
+            sampleScheduled = true;
         }
     }
 
     private void sample() {
-        nextSample = null;
+        sampleScheduled = false;
         List<Entry> sampled = runs.values().stream().filter(this::needsSamples).toList();
         if (sampled.isEmpty()) {
+            samples.cancel();
             return;
         }
         ThreadMXBean cpu = ManagementFactory.getThreadMXBean();

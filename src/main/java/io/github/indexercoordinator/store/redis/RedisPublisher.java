@@ -222,8 +222,15 @@ public final class RedisPublisher implements EventPublisher {
     }
 
     private void sendLate(Numbered oldest) {
-        send(oldest.event(), true)
-                .onSuccess(sent -> {
+        Future<?> sending;
+        try {
+            sending = send(oldest.event(), true);
+        } catch (RuntimeException | Error thrown) {
+            // Only a failed attempt schedules the next one.
+            LOG.error("could not publish a buffered event; will retry", thrown);
+            sending = Future.failedFuture(thrown);
+        }
+        sending.onSuccess(sent -> {
                     sentLate.incrementAndGet();
                     next(oldest);
                 })

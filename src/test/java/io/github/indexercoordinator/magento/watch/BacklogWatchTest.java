@@ -22,9 +22,13 @@ final class BacklogWatchTest implements BacklogWatch.Source {
     private long version = 1;
     private boolean expected = true;
     private int counts;
+    private boolean throwing;
 
     @Override
     public Future<SliceProgress> slices() {
+        if (throwing) {
+            throw new IllegalStateException("simulated");
+        }
         return Future.succeededFuture(slices);
     }
 
@@ -47,6 +51,17 @@ final class BacklogWatchTest implements BacklogWatch.Source {
     @BeforeEach
     void start() {
         watch.start();
+    }
+
+    @Test
+    void watchContinuesAfterAPollHasThrown() {
+        throwing = true;
+        time.advance(Duration.ofSeconds(5));
+        throwing = false;
+
+        time.advance(Duration.ofMinutes(1));
+
+        assertThat(counts).isEqualTo(2);
     }
 
     @Test

@@ -38,6 +38,7 @@ class RedisPublisherTest {
     private final Deque<Runnable> later = new ArrayDeque<>();
     private final AtomicInteger discarded = new AtomicInteger();
     private Future<?> answer = Future.succeededFuture();
+    private Runnable beforeRun = () -> {};
     private final RedisPublisher publisher = new RedisPublisher(
             this::run,
             NAMES,
@@ -78,6 +79,19 @@ class RedisPublisherTest {
                                 "50000",
                                 "604800000")),
                 calls);
+    }
+
+    @Test
+    void bufferedEventIsRetriedAfterAnAttemptHasThrown() {
+        answer = SILENCE;
+        publisher.publish(SampleEvents.released(), false);
+        beforeRun = () -> {
+            throw new IllegalStateException("simulated");
+        };
+
+        later.remove().run();
+
+        assertEquals(1, later.size());
     }
 
     @Test
@@ -229,6 +243,7 @@ class RedisPublisherTest {
     }
 
     private Future<?> run(RedisScript script, List<String> keys, List<String> arguments) {
+        beforeRun.run();
         calls.add(keys);
         calls.add(arguments);
         return answer;

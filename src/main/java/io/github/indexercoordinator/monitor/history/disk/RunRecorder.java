@@ -11,6 +11,8 @@ import io.github.indexercoordinator.event.EventPublisher;
 import io.github.indexercoordinator.event.TriggerOrigin;
 import io.github.indexercoordinator.indexer.OutputChunk;
 import io.github.indexercoordinator.indexer.RunOutputs;
+import io.github.indexercoordinator.time.ExecutorTimers;
+import io.github.indexercoordinator.time.RepeatingTimer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -98,7 +100,8 @@ public final class RunRecorder implements EventPublisher, RunOutputs.Archive {
 
     /** Applies the retention limits in the background, now and then periodically. */
     public void start() {
-        var unused = writer.scheduleWithFixedDelay(this::sweep, 0, SWEEP_INTERVAL.toSeconds(), TimeUnit.SECONDS);
+        RepeatingTimer.of(new ExecutorTimers(writer), "the deletion of old runs", () -> SWEEP_INTERVAL, this::sweep)
+                .startAfter(Duration.ZERO);
     }
 
     private void sweep() {
