@@ -27,6 +27,10 @@ JobContention:
   required: [indexer, wonAfterWaiting, reasons, hosts, waits, perHour, intervalMs, runs, intoRun, verdicts, lastSkips]
   properties:
     indexer: { type: string }
+    skippedWithoutNode:
+      type: integer
+      format: int64
+      description: The part of `skipped` that `hosts` and `waits` omit, because it was counted only for the job.
     wonAfterWaiting: { type: integer, format: int64 }
     reasons: { type: object, additionalProperties: { type: integer, format: int64 } }
     hosts: { type: array, items: { $ref: "#/components/schemas/NodeContention" } }

@@ -5,7 +5,7 @@ import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.monitor.fleet.FleetSources;
 import io.github.indexercoordinator.monitor.history.FleetHistory;
 import io.github.indexercoordinator.monitor.history.History;
-import io.github.indexercoordinator.monitor.history.SkipCount;
+import io.github.indexercoordinator.monitor.history.SkipCounts;
 import io.github.indexercoordinator.monitor.status.JobOutputs;
 import io.github.indexercoordinator.monitor.status.StatusDetails;
 import io.github.indexercoordinator.monitor.status.StatusReport;
@@ -14,11 +14,12 @@ import io.github.indexercoordinator.monitor.status.ViewBacklog;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.function.Consumer;
 
 /** Reads what {@code status} shows besides the jobs: skip counts, socket locks, Magento backlogs and job output. */
 public record StatusDetailsReader(Configuration configuration, Servers servers) implements StatusDetails {
@@ -38,9 +39,11 @@ public record StatusDetailsReader(Configuration configuration, Servers servers) 
     }
 
     private static Future<Map<String, Long>> skips(History history, Instant now) {
-        return history.skipCounts(now.minus(HOURS_BEFORE), now)
-                .map(counts -> counts.stream()
-                        .collect(Collectors.groupingBy(SkipCount::indexer, Collectors.summingLong(SkipCount::count))));
+        Map<String, Long> byJob = new HashMap<>();
+        Consumer<SkipCounts> sum =
+                hour -> hour.totals().forEach((cause, count) -> byJob.merge(cause.job(), count, Long::sum));
+        return SkipCounts.read(history, now.minus(HOURS_BEFORE), now, /* maxDetails= */ 0, sum)
+                .map(byJob);
     }
 
     @Override

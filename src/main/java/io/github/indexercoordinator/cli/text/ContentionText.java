@@ -96,6 +96,10 @@ public record ContentionText(JsonObject contention, boolean coloured) {
         lines.add(Terminal.text("  Runs: " + runs(indexer)));
         into(indexer).map(text -> "  Time into the holder's run: " + text).forEach(lines::add);
         lines.addAll(hosts(indexer));
+        long withoutNode = indexer.getLong("skippedWithoutNode", 0L);
+        if (withoutNode > 0) {
+            lines.add("  Further skips that were counted without their node: " + withoutNode);
+        }
         lines.addAll(
                 section("  Skips by node and reason:", objects(indexer, "waits").map(ContentionText::wait)));
         lines.addAll(section("  Latest skips:", objects(indexer, "lastSkips").map(ContentionText::skip)));

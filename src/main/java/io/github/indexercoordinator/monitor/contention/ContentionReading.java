@@ -2,7 +2,7 @@ package io.github.indexercoordinator.monitor.contention;
 
 import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.monitor.history.History;
-import io.github.indexercoordinator.monitor.history.SkipCount;
+import io.github.indexercoordinator.monitor.history.SkipCounts;
 import io.vertx.core.Future;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -18,7 +18,10 @@ public record ContentionReading(Collection<String> indexers, History history, In
         indexers = List.copyOf(indexers);
     }
 
-    /** Covers the period from this time until now. Fails if the history is unreachable. */
+    /**
+     * Covers the period from this time until now. Without Redis, the report has only one node's recent events and says
+     * so. Fails if there are none either, or if Redis returns the events but not the skip counters.
+     */
     public Future<Contention> read(Instant since) {
         TimelineCollector timelines = new TimelineCollector(indexers, since);
         Instant until = clock.instant();
@@ -27,19 +30,23 @@ public record ContentionReading(Collection<String> indexers, History history, In
             events.incrementAndGet();
             timelines.accept(event.json());
         });
-        Future<List<SkipCount>> counted = history.skipCounts(since, until).otherwise(List.of());
-        return Future.all(replayed, counted).map(both -> {
-            Map<String, JobTimeline> all = timelines.build(until, counted.result());
-            List<String> partial = replayed.result()
-                    .outage()
-                    .map(outage -> List.of("%s: only this node's recent events (%,d) are available"
-                            .formatted(outage.reason(), events.get())))
-                    .orElseGet(() -> partial(replayed.result(), since, all.values()));
-            return new Contention(since, until, partial, all);
+        return replayed.compose(coverage -> {
+            if (coverage.outage().isPresent()) {
+                String partial = "%s: only this node's recent events (%,d) are available"
+                        .formatted(coverage.outage().get().reason(), events.get());
+                return Future.succeededFuture(new Contention(since, until, List.of(partial), timelines.build(until)));
+            }
+            return SkipCounts.read(history, since, until, SkipCounts.MAX_DETAILS, timelines::count)
+                    .map(counted -> {
+                        Map<String, JobTimeline> all = timelines.build(until);
+                        List<String> partial = partial(coverage, since, all.values(), timelines.skipsWithoutJob());
+                        return new Contention(since, until, partial, all);
+                    });
         });
     }
 
-    private static List<String> partial(History.Coverage coverage, Instant since, Collection<JobTimeline> timelines) {
+    private static List<String> partial(
+            History.Coverage coverage, Instant since, Collection<JobTimeline> timelines, long withoutJob) {
         List<String> partial = new ArrayList<>();
         coverage.warning(since, EventJson::timestamp).ifPresent(partial::add);
         long known = timelines.stream()
@@ -50,6 +57,9 @@ public record ContentionReading(Collection<String> indexers, History history, In
                 .sum();
         if (single < known) {
             partial.add("of %,d skips, the history has details for only the newest %,d".formatted(known, single));
+        }
+        if (withoutJob > 0) {
+            partial.add("%,d further skips were counted without their job".formatted(withoutJob));
         }
         return partial;
     }

@@ -3,7 +3,6 @@ package io.github.indexercoordinator.monitor.contention;
 import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.event.SkipReason;
 import io.github.indexercoordinator.lock.OwnerToken;
-import io.github.indexercoordinator.monitor.history.SkipCount;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
@@ -13,7 +12,7 @@ import java.util.Optional;
 /**
  * One job's events between {@code since} and {@code until}, oldest first unless noted. Immutable.
  *
- * @param counted the hourly skip counts, which are retained longer than the skip events
+ * @param counted the skip counters of the hours that start within the period
  * @param newestRuns the latest run events as published, newest first
  * @param newestSkips the latest skip events as published, newest first
  */
@@ -26,7 +25,7 @@ public record JobTimeline(
         List<Loss> losses,
         List<Wait> waits,
         List<Skip> skips,
-        List<SkipCount> counted,
+        CountedSkips counted,
         List<JsonObject> newestRuns,
         List<JsonObject> newestSkips) {
     public JobTimeline {
@@ -35,7 +34,6 @@ public record JobTimeline(
         losses = List.copyOf(losses);
         waits = List.copyOf(waits);
         skips = List.copyOf(skips);
-        counted = List.copyOf(counted);
         newestRuns = List.copyOf(newestRuns);
         newestSkips = List.copyOf(newestSkips);
     }

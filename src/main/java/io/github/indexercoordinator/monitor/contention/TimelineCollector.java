@@ -11,12 +11,13 @@ import io.github.indexercoordinator.event.EventReader;
 import io.github.indexercoordinator.event.PublishedEvent;
 import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.lock.OwnerToken;
+import io.github.indexercoordinator.monitor.contention.CountedSkips.Pair;
 import io.github.indexercoordinator.monitor.contention.JobTimeline.Begin;
 import io.github.indexercoordinator.monitor.contention.JobTimeline.End;
 import io.github.indexercoordinator.monitor.contention.JobTimeline.Loss;
 import io.github.indexercoordinator.monitor.contention.JobTimeline.Skip;
 import io.github.indexercoordinator.monitor.contention.JobTimeline.Wait;
-import io.github.indexercoordinator.monitor.history.SkipCount;
+import io.github.indexercoordinator.monitor.history.SkipCounts;
 import io.github.indexercoordinator.trigger.SchedulePoller;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
@@ -28,6 +29,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -40,19 +42,28 @@ final class TimelineCollector implements Consumer<JsonObject> {
     /** The limit for all jobs together, because an event takes about 3 kB of memory. */
     private static final int MAX_TOTAL_RUNS = 4_000;
 
+    /** For all jobs together. Further combinations of node, reason and holder count only towards their job's total. */
+    private static final int MAX_TOTAL_PAIRS = 10_000;
+
+    private static final int MIN_PAIRS = 20;
+
     /** Any client can write to the history, and extreme timestamps would overflow the calculations. */
     private static final Duration MAX_RANGE = Duration.ofDays(400);
 
     private final Instant since;
     private final Map<String, JobEvents> byJob;
     private final int newestRuns;
+    private final int maxPairs;
     // Interned, because thousands of skips contain the same few names.
     private final Map<String, String> strings = new HashMap<>();
+    private final Map<Optional<String>, Optional<String>> optionals = new HashMap<>();
     private final Map<RunOutcome, RunOutcome> outcomes = new HashMap<>();
+    private long skipsWithoutJob;
 
     TimelineCollector(Collection<String> indexers, Instant since) {
         this.since = since;
         newestRuns = Math.min(NEWEST_RUNS, Math.max(5, MAX_TOTAL_RUNS / Math.max(1, indexers.size())));
+        maxPairs = Math.max(MIN_PAIRS, MAX_TOTAL_PAIRS / Math.max(1, indexers.size()));
         byJob = indexers.stream().collect(Collectors.toMap(Function.identity(), indexer -> new JobEvents()));
     }
 
@@ -66,6 +77,9 @@ final class TimelineCollector implements Consumer<JsonObject> {
         private final List<JsonObject> newestSkips = new ArrayList<>();
         private final Set<String> scheduledRuns = new HashSet<>();
         private final Set<String> queuedTriggers = new HashSet<>();
+        private final Map<Instant, Long> countedByHour = new HashMap<>();
+        private final Map<String, Long> countedByReason = new HashMap<>();
+        private final Map<Pair, Long> countedByNode = new HashMap<>();
 
         /** A busy node stores a slot for the others, so its run has the reason "queued" without having waited. */
         private Begin corrected(Begin begin) {
@@ -119,6 +133,37 @@ final class TimelineCollector implements Consumer<JsonObject> {
         }
     }
 
+    /** Adds an hour's counters, unless the period includes only the end of that hour. */
+    void count(SkipCounts counts) {
+        if (counts.hour().isBefore(since)) {
+            return;
+        }
+        skipsWithoutJob += counts.withoutJob();
+        counts.totals().forEach((cause, count) -> {
+            JobEvents job = byJob.get(cause.job());
+            if (job != null) {
+                job.countedByHour.merge(counts.hour(), count, Long::sum);
+                job.countedByReason.merge(cause.reason(), count, Long::sum);
+            }
+        });
+        counts.details().forEach(this::countDetail);
+    }
+
+    private void countDetail(SkipCounts.Detail detail, long count) {
+        JobEvents job = byJob.get(detail.cause().job());
+        if (job == null) {
+            return;
+        }
+        Pair pair = Totals.pair(detail.node(), detail.cause().reason(), detail.holder());
+        if (job.countedByNode.size() < maxPairs || job.countedByNode.containsKey(pair)) {
+            job.countedByNode.merge(pair, count, Long::sum);
+        }
+    }
+
+    long skipsWithoutJob() {
+        return skipsWithoutJob;
+    }
+
     private static void keep(JsonObject event, List<JsonObject> newest, int limit) {
         if (newest.size() < limit) {
             newest.add(event);
@@ -141,10 +186,10 @@ final class TimelineCollector implements Consumer<JsonObject> {
                 skipped.at(),
                 node,
                 skipped.reason(),
-                skipped.holder().map(this::intern),
-                skipped.holderOwner()
-                        .map(owner -> OwnerToken.revoked(owner) ? OwnerToken.REVOKED : OwnerToken.runId(owner)),
-                skipped.triggerId(),
+                intern(skipped.holder()),
+                intern(skipped.holderOwner()
+                        .map(owner -> OwnerToken.revoked(owner) ? OwnerToken.REVOKED : OwnerToken.runId(owner))),
+                intern(skipped.triggerId()),
                 skipped.intoRun());
     }
 
@@ -152,20 +197,18 @@ final class TimelineCollector implements Consumer<JsonObject> {
         return strings.computeIfAbsent(text, same -> same);
     }
 
-    /** The timelines by job name. */
-    Map<String, JobTimeline> build(Instant until, List<SkipCount> counted) {
-        Map<String, List<SkipCount>> counts = counted.stream().collect(Collectors.groupingBy(SkipCount::indexer));
-        return byJob.entrySet().stream()
-                .collect(Collectors.toMap(
-                        Map.Entry::getKey,
-                        entry -> timeline(
-                                entry.getKey(),
-                                entry.getValue(),
-                                until,
-                                counts.getOrDefault(entry.getKey(), List.of()))));
+    private Optional<String> intern(Optional<String> text) {
+        return optionals.computeIfAbsent(text, same -> same);
     }
 
-    private JobTimeline timeline(String indexer, JobEvents job, Instant until, List<SkipCount> counts) {
+    /** The timelines by job name. */
+    Map<String, JobTimeline> build(Instant until) {
+        return byJob.entrySet().stream()
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, entry -> timeline(entry.getKey(), entry.getValue(), until)));
+    }
+
+    private JobTimeline timeline(String indexer, JobEvents job, Instant until) {
         return new JobTimeline(
                 indexer,
                 since,
@@ -175,7 +218,7 @@ final class TimelineCollector implements Consumer<JsonObject> {
                 inOrder(job.losses, Loss::at),
                 inOrder(job.waits, Wait::at),
                 inOrder(job.skips, Skip::at),
-                counts,
+                new CountedSkips(job.countedByHour, job.countedByReason, job.countedByNode),
                 job.newestRuns,
                 job.newestSkips);
     }

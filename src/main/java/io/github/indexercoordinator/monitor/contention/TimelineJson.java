@@ -1,9 +1,8 @@
 package io.github.indexercoordinator.monitor.contention;
 
+import io.github.indexercoordinator.monitor.contention.CountedSkips.Pair;
 import io.github.indexercoordinator.monitor.contention.JobTimeline.Begin;
 import io.github.indexercoordinator.monitor.contention.JobTimeline.Skip;
-import io.github.indexercoordinator.monitor.contention.Totals.Pair;
-import io.github.indexercoordinator.monitor.history.SkipCount;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
@@ -48,12 +47,13 @@ final class TimelineJson {
                 .put("tries", totals.tries())
                 .put("won", sum(totals.won()))
                 .put("skipped", totals.skipped())
+                .put("skippedWithoutNode", totals.skippedWithoutNode())
                 .put("queued", sum(totals.queued()))
                 .put(
                         "wonAfterWaiting",
                         timeline.begins().stream().filter(Begin::waited).count())
                 .put("share", share(totals.skipped(), totals.tries()))
-                .put("reasons", counts(totals.skippedBy(Pair::reason)))
+                .put("reasons", counts(totals.reasons()))
                 .put("hosts", hosts())
                 .put("waits", waits())
                 .put("perHour", perHour())
@@ -77,7 +77,7 @@ final class TimelineJson {
     }
 
     private JsonArray hosts() {
-        Map<String, Long> skipped = totals.skippedBy(Pair::node);
+        Map<String, Long> skipped = totals.skippedByNode();
         TreeSet<String> nodes = new TreeSet<>(skipped.keySet());
         nodes.addAll(totals.won().keySet());
         nodes.addAll(totals.queued().keySet());
@@ -147,9 +147,7 @@ final class TimelineJson {
     private Map<Instant, Long> skippedByHour() {
         Map<Instant, Long> told = timeline.skips().stream()
                 .collect(Collectors.groupingBy(skip -> hourOf(skip.at()), Collectors.counting()));
-        Totals.counted(timeline)
-                .collect(Collectors.groupingBy(SkipCount::hour, Collectors.summingLong(SkipCount::count)))
-                .forEach((hour, count) -> told.merge(hour, count, Math::max));
+        timeline.counted().byHour().forEach((hour, count) -> told.merge(hour, count, Math::max));
         return told;
     }
 

@@ -1,9 +1,9 @@
 package io.github.indexercoordinator.monitor.contention;
 
+import io.github.indexercoordinator.monitor.contention.CountedSkips.Pair;
 import io.github.indexercoordinator.monitor.contention.JobTimeline.Begin;
 import io.github.indexercoordinator.monitor.contention.JobTimeline.Skip;
 import io.github.indexercoordinator.monitor.contention.JobTimeline.Wait;
-import io.github.indexercoordinator.monitor.history.SkipCount;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -18,16 +18,14 @@ import java.util.stream.Stream;
  * @param won by node: triggers that led to a run at once, and takeovers
  * @param queued by node: triggers that waited
  * @param skips by who was skipped, why, and because of whom
+ * @param reasons all skips by their reason, including those whose node is unknown
  */
-record Totals(Map<String, Long> won, Map<String, Long> queued, Map<Pair, Long> skips) {
+record Totals(Map<String, Long> won, Map<String, Long> queued, Map<Pair, Long> skips, Map<String, Long> reasons) {
     /** Stands for the holder of a skip that another program caused. */
     static final String FOREIGN = "foreign";
 
     /** Stands for the holder of a lock that somebody has taken away. */
     static final String REVOKED = "revoked";
-
-    /** Who was skipped, and because of whom. */
-    record Pair(String node, String reason, Optional<String> holder) {}
 
     static Totals of(JobTimeline timeline) {
         Map<String, Long> won = timeline.begins().stream()
@@ -35,14 +33,17 @@ record Totals(Map<String, Long> won, Map<String, Long> queued, Map<Pair, Long> s
                 .collect(Collectors.groupingBy(Begin::node, TreeMap::new, Collectors.counting()));
         Map<String, Long> queued = timeline.waits().stream()
                 .collect(Collectors.groupingBy(Wait::node, TreeMap::new, Collectors.counting()));
-        return new Totals(won, queued, skips(timeline));
+        Map<Pair, Long> skips = skips(timeline);
+        Map<String, Long> reasons = sumBy(skips, Pair::reason);
+        timeline.counted().byReason().forEach((reason, count) -> reasons.merge(reason, count, Math::max));
+        return new Totals(won, queued, skips, reasons);
     }
 
     private static Map<Pair, Long> skips(JobTimeline timeline) {
         Map<Pair, Long> told =
                 timeline.skips().stream().collect(Collectors.groupingBy(Totals::pair, Collectors.counting()));
-        counted(timeline)
-                .collect(Collectors.groupingBy(Totals::pair, Collectors.summingLong(SkipCount::count)))
+        timeline.counted()
+                .byNode()
                 .forEach((pair, count) -> told.merge(pair, unlessRevoked(pair, count, told), Math::max));
         told.values().removeIf(count -> count == 0);
         return told;
@@ -63,31 +64,29 @@ record Totals(Map<String, Long> won, Map<String, Long> queued, Map<Pair, Long> s
         return pair(skip.node(), skip.reason().label(), skip.holder());
     }
 
-    private static Pair pair(SkipCount count) {
-        return pair(count.node(), count.reason(), count.holder());
-    }
-
     /** Only of another program's lock is it not known whose it is. */
-    private static Pair pair(String node, String reason, Optional<String> holder) {
+    static Pair pair(String node, String reason, Optional<String> holder) {
         boolean foreign = reason.equals("held") && holder.isEmpty();
         return new Pair(node, reason, foreign ? Optional.of(FOREIGN) : holder);
     }
 
-    /** The counters of hours that lie in the time looked at as a whole; of the first hour nobody knows which part. */
-    static Stream<SkipCount> counted(JobTimeline timeline) {
-        return timeline.counted().stream().filter(count -> !count.hour().isBefore(timeline.since()));
+    long skipped() {
+        return sum(reasons.values().stream());
     }
 
-    long skipped() {
-        return sum(skips.values().stream());
+    long skippedWithoutNode() {
+        return skipped() - sum(skips.values().stream());
     }
 
     long tries() {
         return sum(won.values().stream()) + sum(queued.values().stream()) + skipped();
     }
 
-    /** The skips, added up by one part of who and why. */
-    Map<String, Long> skippedBy(Function<Pair, String> part) {
+    Map<String, Long> skippedByNode() {
+        return sumBy(skips, Pair::node);
+    }
+
+    private static Map<String, Long> sumBy(Map<Pair, Long> skips, Function<Pair, String> part) {
         return skips.entrySet().stream()
                 .collect(Collectors.groupingBy(
                         entry -> part.apply(entry.getKey()),

@@ -17,10 +17,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -282,19 +280,12 @@ public final class FleetHistory implements History {
                 || (last.outcome().succeeded() && last.kind().countsAsResult());
     }
 
-    /** Every server counts every skip, so the largest count is the best one. */
+    /** Fails with {@link HistoryUnavailable} if no Redis server responds. */
     @Override
-    public Future<List<SkipCount>> skipCounts(Instant since, Instant until) {
-        return askRedis(server -> server.skipCounts(since, until)).map(servers -> {
-            Map<List<Object>, SkipCount> largest = new LinkedHashMap<>();
-            servers.stream()
-                    .flatMap(List::stream)
-                    .forEach(count -> largest.merge(
-                            List.of(count.hour(), count.indexer(), count.node(), count.reason(), count.holder()),
-                            count,
-                            (one, other) -> one.count() >= other.count() ? one : other));
-            return List.copyOf(largest.values());
-        });
+    public Future<SkipCounts> skipCounts(Instant hour, int maxDetails) {
+        return askRedis(server -> server.skipCounts(hour, maxDetails))
+                .recover(cause -> Future.failedFuture(new HistoryUnavailable("cannot read the skip counters", cause)))
+                .map(servers -> servers.stream().reduce(SkipCounts::merge).orElseThrow());
     }
 
     /** Replays one server after the other, and leaves out what an earlier one had. */

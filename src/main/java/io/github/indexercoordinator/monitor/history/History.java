@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -43,9 +44,13 @@ public interface History {
         return Future.failedFuture(MissingOutput.notHere());
     }
 
-    /** The hourly counts of skipped triggers. They are kept longer than the events, but only in Redis. */
-    default Future<List<SkipCount>> skipCounts(Instant since, Instant until) {
-        return Future.succeededFuture(List.of());
+    /**
+     * One hour's counts of skipped triggers. They are kept longer than the events, but only in Redis.
+     *
+     * @param maxDetails limits the details from each server, but not the totals
+     */
+    default Future<SkipCounts> skipCounts(Instant hour, int maxDetails) {
+        return Future.succeededFuture(new SkipCounts(hour, Map.of(), Map.of(), 0));
     }
 
     /**

@@ -11,7 +11,7 @@ public final class HistoryUnavailable extends Exception {
         this.redisOutage = redisOutage;
     }
 
-    /** Why Redis was not used. */
+    /** Why Redis was not used, or what could not be read from it. */
     public String redisOutage() {
         return redisOutage;
     }

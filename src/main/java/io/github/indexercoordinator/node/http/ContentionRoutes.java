@@ -61,7 +61,7 @@ public final class ContentionRoutes implements HttpRoutes {
                     return known.json(wanted.stream().filter(known::covers).toList(), skips);
                 })
                 .onSuccess(request::json)
-                .onFailure(request::fail);
+                .onFailure(cause -> ErrorResponses.failHistoryRead(request, cause));
     }
 
     private Instant since(RoutingContext request) {

@@ -2,6 +2,7 @@ package io.github.indexercoordinator.node.http;
 
 import io.github.indexercoordinator.event.PrintableText;
 import io.github.indexercoordinator.lock.LockOperations;
+import io.github.indexercoordinator.monitor.history.HistoryUnavailable;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerResponse;
@@ -68,6 +69,15 @@ final class ErrorResponses {
                 .put("status", status)
                 .mergeIn(extraFields)
                 .toBuffer());
+    }
+
+    /** Fails a request after a read of the history: with 503 if its sources failed, and otherwise as usual. */
+    static void failHistoryRead(RoutingContext request, Throwable failure) {
+        if (failure instanceof HistoryUnavailable) {
+            request.fail(new HttpException(503, failure.getMessage()));
+        } else {
+            request.fail(failure);
+        }
     }
 
     static HttpException storesUnavailable(Throwable failure) {

@@ -98,7 +98,7 @@ public final class OverviewRoutes implements HttpRoutes {
                 .get(firstHour + " " + jobs.get().keySet().hashCode(), () -> past.apply(firstHour))
                 .map(known -> overview(known, request))
                 .onSuccess(request::json)
-                .onFailure(request::fail);
+                .onFailure(cause -> ErrorResponses.failHistoryRead(request, cause));
     }
 
     private JsonObject overview(Contention known, RoutingContext request) {

@@ -25,6 +25,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +42,9 @@ public final class RedisPublisher implements EventPublisher {
     private static final Logger LOG = LoggerFactory.getLogger(RedisPublisher.class);
     private static final RedisScript PUBLISH = RedisScript.ofResource("/lua/publish.lua");
     private static final RedisScript PUBLISH_RUN = RedisScript.ofResource("/lua/publish-run.lua");
+    /** Replaces the node and the holder in a job's own skip counter. Earlier releases read it as a node's name. */
+    private static final String OTHER = "(other)";
+
     private static final Set<String> TRANSIENT_ERRORS = Set.of(
             "LOADING",
             "BUSY",
@@ -157,7 +161,13 @@ public final class RedisPublisher implements EventPublisher {
             return redis.run(
                     PUBLISH,
                     List.of(stream(event, text, names.skips()), names.skipCounts(event.at())),
-                    List.of(channel, encode(text), limits.get(0), limits.get(1), counted(text)));
+                    List.of(
+                            channel,
+                            encode(text),
+                            limits.get(0),
+                            limits.get(1),
+                            counter(text, text.getString("node"), text.getString("holder")),
+                            counter(text, OTHER, OTHER)));
         }
         // Any Redis client can cause rejections, so they do not belong among the runs either.
         String stream = event instanceof TriggerRejected ? names.skips() : stream(event, text, names.stream());
@@ -182,12 +192,12 @@ public final class RedisPublisher implements EventPublisher {
                 .orElse(regular);
     }
 
-    private static String counted(JsonObject skipped) {
+    private static String counter(JsonObject skipped, String node, @Nullable String holder) {
         return new JsonArray()
                 .add(skipped.getString("indexer"))
-                .add(skipped.getString("node"))
+                .add(node)
                 .add(skipped.getString("reason"))
-                .add(skipped.getString("holder"))
+                .add(holder)
                 .encode();
     }
 

@@ -1,11 +1,14 @@
 package io.github.indexercoordinator.monitor.contention;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.github.indexercoordinator.monitor.history.SkipCounts;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 
 /** Makes up the history of the indexer {@code price}, from the events that nodes would have told. */
 final class Sketch {
@@ -19,6 +22,13 @@ final class Sketch {
     @CanIgnoreReturnValue
     String won(Duration at, String node) {
         return began(at, node, event().put("reason", "trigger"));
+    }
+
+    /** An hour's counter of the skips on one node because the lock was held. */
+    void countedHeld(Duration hour, String node, Optional<String> holder, long count) {
+        SkipCounts.Cause held = new SkipCounts.Cause("price", "held");
+        SkipCounts.Detail detail = new SkipCounts.Detail(held, node, holder);
+        timelines.count(new SkipCounts(START.plus(hour), Map.of(held, count), Map.of(detail, count), 0));
     }
 
     /** A trigger that waits for its turn. */
@@ -121,7 +131,7 @@ final class Sketch {
     }
 
     JobTimeline timeline() {
-        return Objects.requireNonNull(timelines.build(END, List.of()).get("price"));
+        return Objects.requireNonNull(timelines.build(END).get("price"));
     }
 
     List<Verdict> verdicts() {

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.github.indexercoordinator.monitor.history.SkipCount;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
@@ -96,8 +95,8 @@ class TimelineJsonTest {
     @Test
     void aRevokedLockIsNotForeign() {
         sketch.held(ofMinutes(61), "web1", Sketch.event().put("holderOwner", "revoked:web3:7:0123456789abcdef"));
-        JobTimeline timeline = counted(
-                new SkipCount(Sketch.START.plus(Duration.ofHours(1)), "price", "web1", "held", Optional.empty(), 1));
+        sketch.countedHeld(Duration.ofHours(1), "web1", Optional.empty(), 1);
+        JobTimeline timeline = sketch.timeline();
         JsonObject json = json(timeline);
         assertEquals(1, json.getLong("skipped"));
         assertEquals("revoked", json.getJsonArray("waits").getJsonObject(0).getString("holder"));
@@ -116,11 +115,10 @@ class TimelineJsonTest {
     @Test
     void countersSpeakForSkipsThatTheHistoryHasDropped() {
         sketch.held(ofMinutes(61), "web2", "web1", ofSeconds(1));
-        JobTimeline timeline = counted(
-                new SkipCount(Sketch.START, "price", "web2", "held", Optional.of("web1"), 7),
-                new SkipCount(
-                        Sketch.START.minus(Duration.ofHours(1)), "price", "web2", "held", Optional.of("web1"), 100),
-                new SkipCount(Sketch.START, "price", "web3", "held", Optional.empty(), 2));
+        sketch.countedHeld(Duration.ZERO, "web2", Optional.of("web1"), 7);
+        sketch.countedHeld(Duration.ofHours(-1), "web2", Optional.of("web1"), 100);
+        sketch.countedHeld(Duration.ZERO, "web3", Optional.empty(), 2);
+        JobTimeline timeline = sketch.timeline();
 
         JsonArray waits = json(timeline).getJsonArray("waits");
         assertEquals(
@@ -147,22 +145,6 @@ class TimelineJsonTest {
                 "run0000000000000", past.getJsonArray("events").getJsonObject(0).getString("runId"));
         assertEquals(1L, past.getJsonArray("skips").getLong(1));
         assertEquals("web2", past.getJsonObject("lastSkip").getString("node"));
-    }
-
-    private JobTimeline counted(SkipCount... counters) {
-        JobTimeline told = sketch.timeline();
-        return new JobTimeline(
-                told.indexer(),
-                told.since(),
-                told.until(),
-                told.begins(),
-                told.ends(),
-                told.losses(),
-                told.waits(),
-                told.skips(),
-                List.of(counters),
-                told.newestRuns(),
-                told.newestSkips());
     }
 
     private static JsonObject json(JobTimeline timeline) {

@@ -127,13 +127,13 @@ class RedisPublisherIT {
     }
 
     @Test
-    void anHourCountsNoMoreThanFiveThousandKinds() throws Exception {
+    void hourHasALimitEvenForTheCountersOfJobs() throws Exception {
         String counts = NAMES.skipCounts(SampleEvents.AT);
-        redis.tell("EVAL", "for i = 1, 5000 do redis.call('HSET', KEYS[1], i, 1) end", 1, counts);
+        redis.tell("EVAL", "for i = 1, 20000 do redis.call('HSET', KEYS[1], i, 1) end", 1, counts);
 
         publish(SampleEvents.skipped(), 1);
 
-        assertEquals("5001", redis.tell("HLEN", counts));
+        assertEquals("20001", redis.tell("HLEN", counts));
         assertEquals("1", redis.tell("HGET", counts, "others"));
     }
 

@@ -10,22 +10,20 @@ import io.github.indexercoordinator.indexer.OutputPart;
 import io.github.indexercoordinator.monitor.history.History;
 import io.github.indexercoordinator.monitor.history.MissingOutput;
 import io.github.indexercoordinator.monitor.history.RunReference;
-import io.github.indexercoordinator.monitor.history.SkipCount;
+import io.github.indexercoordinator.monitor.history.SkipCounts;
 import io.github.indexercoordinator.store.link.RedisScript;
 import io.github.indexercoordinator.store.redis.DatabaseTag;
 import io.github.indexercoordinator.store.redis.EventNames;
 import io.vertx.core.Future;
 import io.vertx.core.json.DecodeException;
-import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.redis.client.Command;
 import io.vertx.redis.client.Request;
 import io.vertx.redis.client.Response;
-import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,7 +33,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +47,7 @@ public record RedisHistory(
         implements History {
     private static final RedisScript READ = RedisScript.ofResource("/lua/history.lua");
     private static final RedisScript COMPLETE_SINCE = RedisScript.ofResource("/lua/history-complete.lua");
+    private static final RedisScript SKIP_COUNTS = RedisScript.ofResource("/lua/skip-counts.lua");
     private static final int PIECE = 500;
     /** Covers a stream of the default length, which Redis trims only approximately. */
     private static final int MOST_PIECES = 102;
@@ -148,42 +146,34 @@ public record RedisHistory(
                         .orElseGet(() -> Future.failedFuture(MissingOutput.notHere())));
     }
 
-    /** Sends one command for each hour, all in one round trip. */
+    /** Redis adds up the counters, so the reply is small even for an hour that an earlier release has filled. */
     @Override
-    public Future<List<SkipCount>> skipCounts(Instant since, Instant until) {
-        Instant first = since.truncatedTo(ChronoUnit.HOURS);
-        List<Future<List<SkipCount>>> hours = Stream.iterate(
-                        first, hour -> !hour.isAfter(until), hour -> hour.plus(Duration.ofHours(1)))
-                .map(this::skipCounts)
-                .toList();
-        return Future.all(hours)
-                .map(all ->
-                        hours.stream().flatMap(hour -> hour.result().stream()).toList());
+    public Future<SkipCounts> skipCounts(Instant hour, int maxDetails) {
+        Request request = Request.cmd(Command.EVAL)
+                .arg(SKIP_COUNTS.text())
+                .arg(1)
+                .arg(names.skipCounts(hour))
+                .arg(maxDetails);
+        return redis.apply(request).map(reply -> skipCounts(hour, Objects.requireNonNull(reply)));
     }
 
-    private Future<List<SkipCount>> skipCounts(Instant hour) {
-        Request request = Request.cmd(Command.HGETALL).arg(names.skipCounts(hour));
-        return redis.apply(request).map(counters -> {
-            List<SkipCount> counts = new ArrayList<>();
-            if (counters != null) {
-                counters.getKeys()
-                        .forEach(who ->
-                                skipCount(hour, who, counters.get(who).toLong()).ifPresent(counts::add));
-            }
-            return counts;
-        });
-    }
-
-    /** Empty for what is counted for nobody in particular. */
-    private static Optional<SkipCount> skipCount(Instant hour, String field, long count) {
-        try {
-            JsonArray who = new JsonArray(field);
-            Optional<String> holder = Optional.ofNullable(who.getString(3));
-            return Optional.of(
-                    new SkipCount(hour, who.getString(0), who.getString(1), who.getString(2), holder, count));
-        } catch (DecodeException | IndexOutOfBoundsException | ClassCastException others) {
-            return Optional.empty();
+    private static SkipCounts skipCounts(Instant hour, Response reply) {
+        Map<SkipCounts.Cause, Long> totals = new HashMap<>();
+        for (Response total : reply.get(1)) {
+            totals.put(cause(total), total.get(2).toLong());
         }
+        Map<SkipCounts.Detail, Long> details = new HashMap<>();
+        for (Response counter : reply.get(2)) {
+            Optional<String> holder = Optional.of(counter.get(4).toString()).filter(node -> !node.isEmpty());
+            SkipCounts.Detail detail =
+                    new SkipCounts.Detail(cause(counter), counter.get(3).toString(), holder);
+            details.merge(detail, counter.get(2).toLong(), Long::sum);
+        }
+        return new SkipCounts(hour, totals, details, reply.get(0).toLong());
+    }
+
+    private static SkipCounts.Cause cause(Response counter) {
+        return new SkipCounts.Cause(counter.get(0).toString(), counter.get(1).toString());
     }
 
     /** Goes back through one stream until its reader has enough. */
