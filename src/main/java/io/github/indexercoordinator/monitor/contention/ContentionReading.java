@@ -30,18 +30,18 @@ public record ContentionReading(Collection<String> indexers, History history, In
             events.incrementAndGet();
             timelines.accept(event.json());
         });
-        return replayed.compose(coverage -> {
+        Future<?> counted = SkipCounts.read(history, since, until, SkipCounts.MAX_DETAILS, timelines::count);
+        return Future.join(replayed, counted).transform(both -> replayed).compose(coverage -> {
             if (coverage.outage().isPresent()) {
                 String partial = "%s: only this node's recent events (%,d) are available"
                         .formatted(coverage.outage().get().reason(), events.get());
                 return Future.succeededFuture(new Contention(since, until, List.of(partial), timelines.build(until)));
             }
-            return SkipCounts.read(history, since, until, SkipCounts.MAX_DETAILS, timelines::count)
-                    .map(counted -> {
-                        Map<String, JobTimeline> all = timelines.build(until);
-                        List<String> partial = partial(coverage, since, all.values(), timelines.skipsWithoutJob());
-                        return new Contention(since, until, partial, all);
-                    });
+            return counted.map(complete -> {
+                Map<String, JobTimeline> all = timelines.build(until);
+                List<String> partial = partial(coverage, since, all.values(), timelines.skipsWithoutJob());
+                return new Contention(since, until, partial, all);
+            });
         });
     }
 

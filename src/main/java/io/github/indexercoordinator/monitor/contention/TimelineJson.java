@@ -31,6 +31,10 @@ final class TimelineJson {
             Duration.ofHours(1),
             Duration.ofHours(4));
 
+    private static final Comparator<Pair> BY_NAMES = Comparator.comparing(Pair::node)
+            .thenComparing(Pair::reason)
+            .thenComparing(pair -> pair.holder().orElse(""));
+
     private final Evidence evidence;
     private final JobTimeline timeline;
     private final Totals totals;
@@ -101,7 +105,7 @@ final class TimelineJson {
     private JsonArray waits() {
         Comparator<Map.Entry<Pair, Long>> mostFirst = Map.Entry.comparingByValue(Comparator.reverseOrder());
         return totals.skips().entrySet().stream()
-                .sorted(mostFirst.thenComparing(entry -> entry.getKey().toString()))
+                .sorted(mostFirst.thenComparing(Map.Entry::getKey, BY_NAMES))
                 .map(entry -> new JsonObject()
                         .put("node", entry.getKey().node())
                         .put("holder", entry.getKey().holder().orElse(null))

@@ -44,6 +44,7 @@ public record SkipCounts(Instant hour, Map<Cause, Long> totals, Map<Detail, Long
      * one of them cannot be read.
      *
      * @param maxDetails the most details to read of each hour
+     * @param reader called on the caller's context
      */
     public static Future<?> read(
             History history, Instant since, Instant until, int maxDetails, Consumer<SkipCounts> reader) {

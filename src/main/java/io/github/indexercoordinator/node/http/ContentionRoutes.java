@@ -5,6 +5,8 @@ import io.github.indexercoordinator.monitor.contention.Contention;
 import io.github.indexercoordinator.trigger.KnownJobs;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.HttpException;
@@ -22,6 +24,10 @@ public final class ContentionRoutes implements HttpRoutes {
     private static final int SKIPS_OF_NAMED = 10;
     private static final int SKIPS_OF_EACH = 3;
 
+    /** The timelines of full streams take over 20 MB. */
+    private static final int CACHED_PERIODS = 1;
+
+    private final Vertx vertx;
     private final KnownJobs indexers;
     private final Function<Instant, Future<Contention>> contention;
     private final InstantSource clock;
@@ -31,10 +37,11 @@ public final class ContentionRoutes implements HttpRoutes {
     /** @param clock for how long ago a {@code since} is */
     public ContentionRoutes(
             Vertx vertx, KnownJobs indexers, Function<Instant, Future<Contention>> contention, InstantSource clock) {
+        this.vertx = vertx;
         this.indexers = indexers;
         this.contention = contention;
         this.clock = clock;
-        cache = new ResponseCache<>(vertx);
+        cache = new ResponseCache<>(vertx, CACHED_PERIODS);
     }
 
     @Override
@@ -54,14 +61,21 @@ public final class ContentionRoutes implements HttpRoutes {
         // What was asked in words is the same question a moment later.
         String question = Parameters.text(request, "since").orElse("");
         // A reload changes the set of jobs, and can also do so while the answer is being read.
-        limiter.submit(() -> cache.get(
-                        question + " " + Set.copyOf(indexers.ids()).hashCode(), () -> contention.apply(since)))
-                .map(known -> {
-                    Collection<String> wanted = named.isEmpty() ? indexers.ids() : named;
-                    return known.json(wanted.stream().filter(known::covers).toList(), skips);
+        String key = question + " " + Set.copyOf(indexers.ids()).hashCode();
+        limiter.submit(() ->
+                        cache.get(key, () -> contention.apply(since)).compose(known -> render(known, named, skips)))
+                .onSuccess(json -> {
+                    request.response().putHeader(HttpHeaders.CONTENT_TYPE, "application/json");
+                    request.end(json);
                 })
-                .onSuccess(request::json)
                 .onFailure(cause -> ErrorResponses.failHistoryRead(request, cause));
+    }
+
+    /** On a worker thread, because a large fleet's report would block the event loop for a second. */
+    private Future<Buffer> render(Contention known, List<String> named, int skips) {
+        Collection<String> wanted = named.isEmpty() ? indexers.ids() : named;
+        List<String> covered = wanted.stream().filter(known::covers).toList();
+        return vertx.executeBlocking(() -> known.json(covered, skips).toBuffer());
     }
 
     private Instant since(RoutingContext request) {

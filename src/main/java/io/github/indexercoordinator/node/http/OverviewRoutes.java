@@ -48,6 +48,7 @@ public final class OverviewRoutes implements HttpRoutes {
     private final KnownJobs configured;
     private final Function<Instant, Future<Contention>> past;
     private final ResponseCache<Contention> contentionCache;
+    private final HistoryReadLimiter limiter = new HistoryReadLimiter();
     private final LedgerCache ledgers;
     private final LockOperations operations;
     private final ResponseCache<List<LockStatus>> programs;
@@ -95,7 +96,9 @@ public final class OverviewRoutes implements HttpRoutes {
         Instant firstHour = clock.instant().truncatedTo(ChronoUnit.HOURS).minus(HOURS - 1, ChronoUnit.HOURS);
         // A reload must not be answered with the history of the previous set of jobs.
         contentionCache
-                .get(firstHour + " " + jobs.get().keySet().hashCode(), () -> past.apply(firstHour))
+                .get(
+                        firstHour + " " + jobs.get().keySet().hashCode(),
+                        () -> limiter.submit(() -> past.apply(firstHour)))
                 .map(known -> overview(known, request))
                 .onSuccess(request::json)
                 .onFailure(cause -> ErrorResponses.failHistoryRead(request, cause));

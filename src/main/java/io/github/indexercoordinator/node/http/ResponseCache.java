@@ -14,13 +14,20 @@ import org.jspecify.annotations.Nullable;
  */
 final class ResponseCache<T> {
     private static final int TTL_PER_LOAD_TIME = 20;
-    private static final int MAX_ENTRIES = 3;
+    private static final int DEFAULT_CAPACITY = 3;
 
     private final Vertx vertx;
+    private final int capacity;
     private final Map<String, Future<T>> entries = new HashMap<>();
 
     ResponseCache(Vertx vertx) {
+        this(vertx, DEFAULT_CAPACITY);
+    }
+
+    /** @param capacity the most results to keep */
+    ResponseCache(Vertx vertx, int capacity) {
         this.vertx = vertx;
+        this.capacity = capacity;
     }
 
     /** Returns the cached or pending result for this key, or loads a new one. */
@@ -29,7 +36,7 @@ final class ResponseCache<T> {
         if (cached != null) {
             return cached;
         }
-        return entries.size() < MAX_ENTRIES ? load(key, loader) : loader.get();
+        return entries.size() < capacity ? load(key, loader) : loader.get();
     }
 
     private Future<T> load(String key, Supplier<Future<T>> loader) {

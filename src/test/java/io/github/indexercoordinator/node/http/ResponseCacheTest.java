@@ -8,6 +8,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -36,6 +37,17 @@ class ResponseCacheTest {
             assertEquals("old", shared.get("24h", this::make).result());
             return made.get() > 1;
         });
+    }
+
+    @Test
+    void resultsBeyondTheCapacityAreNotKept(Vertx vertx) {
+        ResponseCache<String> shared = new ResponseCache<>(vertx, 1);
+
+        for (String key : List.of("24h", "7d", "24h", "7d")) {
+            assertSame(answer.future(), shared.get(key, this::make));
+        }
+
+        assertEquals(3, made.get());
     }
 
     private Future<String> make() {
