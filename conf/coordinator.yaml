@@ -142,6 +142,10 @@ magento:
   indexCron: false
   # Changelog poll interval, such as 1s. 0s: changes are applied once a minute only.
   watch: 0s
+  # Least time between the starts of two consecutive watch runs, such as 15s. At most 1m.
+  watchSpacing: 0s
+  # true: a search update that changes none of a category's documents does not purge that category.
+  keepUnchangedListings: false
   # true: report a problem if Magento's own cron stops, or one of its jobs keeps failing or being missed.
   monitorCron: false
   # Job codes or globs that monitorCron does not report, such as ["newsletter_*"].

@@ -13,7 +13,8 @@ use IndexerCoordinator\Cron\View\Crash;
 use IndexerCoordinator\Cron\View\ViewsPass;
 
 // One pass over the indexer views.
-// Arguments: [--views-only] [--after-crash] [--died=BASE64] [--died-in=VIEW] [INDEXER=BACKLOG_LIMIT]...
+// Arguments: [--views-only] [--keep-unchanged-listings] [--after-crash] [--died=BASE64] [--died-in=VIEW]
+//            [INDEXER=BACKLOG_LIMIT]...
 Pass::run(static function (Shop $shop, array $given, PassReport $report): Pass|bool {
     $arguments = array_slice($_SERVER['argv'], 1);
     $limits = [];
@@ -22,6 +23,12 @@ Pass::run(static function (Shop $shop, array $given, PassReport $report): Pass|b
         $limits[$indexer] = (int) $limit;
     }
     $state = RunState::import($given);
-    $pass = new ViewsPass($shop, $state, $report, scheduled: !in_array('--views-only', $arguments, true));
+    $pass = new ViewsPass(
+        $shop,
+        $state,
+        $report,
+        scheduled: !in_array('--views-only', $arguments, true),
+        keepsUnchangedListings: in_array('--keep-unchanged-listings', $arguments, true)
+    );
     return $pass->run(new BacklogLimits($shop, $limits, $state), Crash::fromArguments($arguments));
 });

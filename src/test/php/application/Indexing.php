@@ -222,6 +222,10 @@ final class Indexing
             $this->cache->register(['cat_p']);
             return;
         }
+        if ($view === self::SEARCH && Documents::areActive()) {
+            Documents::update($entity, $this->storage, $this->cache, $this->search->send(...));
+            return;
+        }
         if ($view === self::SEARCH) {
             $this->search->write($entity);
         }

@@ -24,14 +24,15 @@ spl_autoload_register(static function (string $class): void {
         require __DIR__ . "/named/$name.php"; // The scripts check the names of these classes.
         return;
     }
-    if (in_array($name, ['IdsContext', 'OptionsStatusSelectBuilder']) && Storage::setting('walker') === '') {
+    $newer = ['IdsContext', 'OptionsStatusSelectBuilder', 'StackedActionsIndexerInterface'];
+    if (in_array($name, $newer) && Storage::setting('walker') === '') {
         return; // Magento 2.4.6, which has the old walker, lacks these.
     }
     class_alias(match ($name) {
         'ChangeLogBatchWalker' => Walker::class,
         'Bootstrap', 'ErrorHandler' => Application::class,
         'CollectionInterface', 'ConfigInterface', 'ChangelogBatchWalkerInterface', 'StateInterface',
-        'ClientOptionsInterface' => AnyInterface::class,
+        'ClientOptionsInterface', 'StackedActionsIndexerInterface' => AnyInterface::class,
         default => Stub::class,
     }, $class);
 });

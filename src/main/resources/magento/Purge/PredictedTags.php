@@ -18,7 +18,8 @@ final class PredictedTags
     private const VIEWS = ['cataloginventory_stock', Products::INVENTORY, 'catalog_product_category'];
     private const MAX_CHANGES = 20000;
 
-    public function __construct(private Database $database)
+    /** @param bool $comparesSearch whether the search view is such a view too, because of keepUnchangedListings */
+    public function __construct(private Database $database, private bool $comparesSearch)
     {
     }
 
@@ -28,7 +29,8 @@ final class PredictedTags
      */
     public function of(ViewQueue $queue, int $from, ?array $slice): array
     {
-        if (!in_array($queue->id, self::VIEWS, true)) {
+        $compares = in_array($queue->id, self::VIEWS, true) || ($queue->id === Views::SEARCH && $this->comparesSearch);
+        if (!$compares) {
             return [];
         }
         return $this->ofEntities($queue->id, $slice ?? $queue->log->entities($from, limit: self::MAX_CHANGES + 1));

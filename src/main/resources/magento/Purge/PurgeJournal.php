@@ -4,6 +4,7 @@ declare(strict_types=1);
 
 namespace IndexerCoordinator\Cron\Purge;
 
+use IndexerCoordinator\Cron\Search\UnchangedListings;
 use IndexerCoordinator\Cron\Shop\PassReport;
 use IndexerCoordinator\Cron\Shop\Shop;
 
@@ -52,6 +53,8 @@ final class PurgeJournal
 
     public function begin(JournaledUpdate $update): void
     {
+        // These must not count as tags of the update.
+        $this->addRegistered();
         $row = $update->toRow() + ['tables' => $this->walkerTables($update->view)];
         if ($update->predicted) {
             $row += ['tags' => CachePurger::compact([...$this->tags, ...$update->predicted]), 'sent' => 0];
@@ -61,10 +64,11 @@ final class PurgeJournal
     }
 
     /** Ends a successful update. */
-    public function complete(): void
+    public function complete(?UnchangedListings $comparison): void
     {
         $this->sent = 0;
-        $this->add($this->purger->take());
+        $registered = $this->purger->take();
+        $this->add($comparison?->narrow($registered) ?? $registered);
     }
 
     /**
@@ -89,9 +93,7 @@ final class PurgeJournal
      */
     public function purge(bool $withCategories = false, bool $repeats = false): void
     {
-        if ($registered = $this->purger->take()) {
-            $this->add($registered);
-        }
+        $this->addRegistered();
         $unsent = array_slice($this->tags, $this->sent);
         $waiting = $this->waitingAmong($unsent, $withCategories);
         $this->outage->refresh(hasDueTags: $unsent !== $waiting);
@@ -117,6 +119,13 @@ final class PurgeJournal
             $this->tags = [...$kept, ...$waiting];
             $this->sent = count($kept);
             $this->save();
+        }
+    }
+
+    private function addRegistered(): void
+    {
+        if ($registered = $this->purger->take()) {
+            $this->add($registered);
         }
     }
 

@@ -8,6 +8,7 @@ use Closure;
 use IndexerCoordinator\Cron\Shop\Hooks;
 use IndexerCoordinator\Cron\Shop\Shop;
 use Magento\Elasticsearch\Model\Adapter\Elasticsearch as SearchAdapter;
+use Magento\Framework\Indexer\SaveHandler\StackedActionsIndexerInterface;
 use Magento\Framework\Search\EngineResolverInterface;
 use ReflectionMethod;
 use RuntimeException;
@@ -25,6 +26,8 @@ final class SearchWrites
 
     /** Errors with status 400 that concern the whole index, and end when an administrator acts. */
     private const INDEX_FAULTS = '/^index_closed_exception|^\w+: (Limit of |Validation Failed.* shards open)/';
+
+    private ?UnchangedListings $comparison = null;
 
     private function __construct(private object $client, private RejectedProducts $rejected)
     {
@@ -78,6 +81,29 @@ final class SearchWrites
         return array_column($documents, '_source', '_id');
     }
 
+    /** Compares the documents of all writes until endComparison(). Returns null if this Magento cannot keep listings. */
+    public function beginComparison(): ?UnchangedListings
+    {
+        if (self::replacesInOneRequest()) {
+            $this->comparison = new UnchangedListings($this);
+        }
+        return $this->comparison;
+    }
+
+    public function endComparison(): void
+    {
+        $this->comparison = null;
+    }
+
+    /**
+     * Before 2.4.7, Magento deletes documents in one request and writes them in the next. A listing that is cached in
+     * between lacks these products, and needs its purge.
+     */
+    public static function replacesInOneRequest(): bool
+    {
+        return interface_exists(StackedActionsIndexerInterface::class);
+    }
+
     /** Magento skips a batch without an error if this returns false. */
     public function ping(): bool
     {
@@ -86,6 +112,15 @@ final class SearchWrites
 
     /** @param array<string, mixed> $query */
     public function bulkQuery(array $query): mixed
+    {
+        if ($this->comparison === null) {
+            return $this->write($query);
+        }
+        return $this->comparison->compareAround($query, fn (): mixed => $this->write($query));
+    }
+
+    /** @param array<string, mixed> $query */
+    private function write(array $query): mixed
     {
         $library = $this->library();
         $result = $library === null ? $this->client->bulkQuery($query) : $library()->bulk($query);

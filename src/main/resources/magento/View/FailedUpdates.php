@@ -30,15 +30,14 @@ final class FailedUpdates
 
     /** @var array<string, array{rows: array<int, int>, tags: list<string>}> by view, what its failures have covered */
     private array $covered;
-    private PredictedTags $predicted;
 
     public function __construct(
         private Shop $shop,
         private ViewDependencies $dependencies,
-        private PurgeJournal $journal
+        private PurgeJournal $journal,
+        private PredictedTags $predicted
     ) {
         $this->covered = $shop->database->flagsStartingWith(self::FLAG);
-        $this->predicted = new PredictedTags($shop->database);
     }
 
     /** @param list<int>|null $slice the entities of the update, unless it takes all pending ones */

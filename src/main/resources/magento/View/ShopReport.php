@@ -43,6 +43,7 @@ final class ShopReport
             'indexers' => array_keys($this->shop->indexers()),
             'customWalkers' => ChangelogWalk::viewsOfExtensions($this->shop),
             'searchChecked' => SearchWrites::check($this->shop),
+            'searchReplacesInOneRequest' => SearchWrites::replacesInOneRequest(),
             'unclearableCaches' => CatalogCaches::unclearable($this->shop->objects),
         ];
     }

@@ -30,7 +30,8 @@ final class ViewUpdater
         private PurgeJournal $journal,
         private FailedUpdates $failures,
         private BacklogLimits $limits,
-        private PassReport $report
+        private PassReport $report,
+        private bool $keepsUnchangedListings
     ) {
     }
 
@@ -114,7 +115,8 @@ final class ViewUpdater
         echo "$queue->id: updating\n";
         $this->report->beginUpdate($queue->id);
         // Other views can write to the search index too.
-        if (SearchWrites::check($this->shop) && $queue->id === Views::SEARCH) {
+        $search = SearchWrites::checkedClient($this->shop);
+        if ($search !== null && $queue->id === Views::SEARCH) {
             Hooks::attempt('batched category names', fn () => CategoryNames::install($this->shop));
         }
         if ($queue->id === Views::RULES) {
@@ -124,6 +126,10 @@ final class ViewUpdater
         $update = $this->failures->describe($queue, $from, $slice?->entities);
         $walk = ChangelogWalk::$current = new ChangelogWalk($queue->log, $from, $slice);
         $this->journal->begin($update);
+        $comparison = null;
+        if ($this->keepsUnchangedListings && $queue->id === Views::SEARCH) {
+            $comparison = $search?->beginComparison();
+        }
         try {
             // Only rows that are committed before Magento reads the changelog are certain to be indexed.
             $rows = $slice->rows ?? $queue->log->versions($from);
@@ -140,8 +146,9 @@ final class ViewUpdater
             throw $error;
         } finally {
             ChangelogWalk::$current = null;
+            $search?->endComparison();
         }
-        $this->journal->complete();
+        $this->journal->complete($comparison);
         if ($indexed === null) {
             $this->report->markSkipped($queue->id);
             $pending = self::count($this->slices->progress->remaining($queue), 'change');

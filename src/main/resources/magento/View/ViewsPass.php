@@ -9,6 +9,7 @@ use IndexerCoordinator\Cron\Changelog\CompleteBatches;
 use IndexerCoordinator\Cron\Changelog\ViewQueue;
 use IndexerCoordinator\Cron\Changelog\Views;
 use IndexerCoordinator\Cron\Purge\JournaledUpdate;
+use IndexerCoordinator\Cron\Purge\PredictedTags;
 use IndexerCoordinator\Cron\Purge\PurgeJournal;
 use IndexerCoordinator\Cron\Purge\RebuildPurges;
 use IndexerCoordinator\Cron\Purge\SearchOutage;
@@ -50,7 +51,8 @@ final class ViewsPass
         private Shop $shop,
         private RunState $state,
         private PassReport $report,
-        private bool $scheduled
+        private bool $scheduled,
+        private bool $keepsUnchangedListings
     ) {
         $this->waits = new LockWaits($shop, $state);
         $this->outage = new SearchOutage($shop);
@@ -58,7 +60,8 @@ final class ViewsPass
         $this->views = new Views($shop, SelectedViews::install($shop));
         $this->repairs = new OptionalRepairs($shop, $this->waits);
         $this->dependencies = new ViewDependencies($shop, $this->views, $this->repairs);
-        $this->failures = new FailedUpdates($shop, $this->dependencies, $this->journal);
+        $predicted = new PredictedTags($shop->database, comparesSearch: $keepsUnchangedListings);
+        $this->failures = new FailedUpdates($shop, $this->dependencies, $this->journal, $predicted);
         $this->postponements = new Postponements($shop, $this->views, $state);
         if ($state->startedAt === null) {
             $state->startedAt = $shop->now();
@@ -187,7 +190,8 @@ final class ViewsPass
             $this->journal,
             $this->failures,
             $limits,
-            $this->report
+            $this->report,
+            $this->keepsUnchangedListings
         );
         $this->readExtensionViews($updater, $slices->order);
         foreach ($queues as $queue) {

@@ -19,6 +19,11 @@ class Elasticsearch
         return array_map(fn (string $colors): array => ['color' => $colors, 'store_id' => $store], $data);
     }
 
+    public function send(array $request): void
+    {
+        $this->client->bulkQuery($request);
+    }
+
     public function write(int $product): void
     {
         if ($this->client->ping()) {

@@ -4,6 +4,7 @@ declare(strict_types=1);
 
 namespace Magento\OpenSearch\Model;
 
+use IndexerCoordinator\Fake\Documents;
 use IndexerCoordinator\Fake\ServerErrorResponseException;
 use IndexerCoordinator\Fake\Storage;
 use IndexerCoordinator\Fake\Stub;
@@ -40,6 +41,9 @@ class SearchClient
 
     protected function getOpenSearchClient(): Stub
     {
+        if (Documents::areActive()) {
+            return new Stub(mget: Documents::mget(...), bulk: Documents::bulk(...));
+        }
         return new Stub(mget: self::documents(...), bulk: function (array $query): array {
             $item = ['_id' => $query['id'], '_index' => 'products_v1', 'status' => 200];
             if ($query['id'] === 1 && Storage::setting('search') !== '') {

@@ -29,6 +29,8 @@ public record ReloadPlan(Configuration configuration, List<String> restartRequir
             Schema.MAGENTO_DISCOVER,
             Schema.MAGENTO_INDEX_CRON,
             Schema.MAGENTO_WATCH,
+            Schema.MAGENTO_WATCH_SPACING,
+            Schema.MAGENTO_KEEP_UNCHANGED_LISTINGS,
             Schema.MAGENTO_MONITOR_CRON,
             Schema.MAGENTO_IGNORE_CRON_JOBS,
             Schema.STOP_WAIT,

@@ -80,6 +80,7 @@ public final class MagentoModule {
     public record Extensions(
             List<String> viewsWithOwnWalker,
             boolean searchWritesChecked,
+            boolean searchReplacesInOneRequest,
             List<String> unclearableCaches,
             boolean watchLacksFileCache) {}
 
@@ -202,6 +203,7 @@ public final class MagentoModule {
                 .map(report -> report.map(known -> new Extensions(
                         known.customWalkers(),
                         known.searchChecked(),
+                        known.searchReplacesInOneRequest(),
                         known.unclearableCaches(),
                         watches && !known.fileCache())))
                 .otherwise(Optional.empty());
@@ -218,6 +220,7 @@ public final class MagentoModule {
         return new Extensions(
                 report.customWalkers(),
                 report.searchChecked(),
+                report.searchReplacesInOneRequest(),
                 report.unclearableCaches(),
                 /* watchLacksFileCache= */ false);
     }

@@ -271,6 +271,37 @@ final class MagentoConfigurationTest {
     }
 
     @Test
+    void costSettingsSayWhatTheyNeed() {
+        assertThat(load().faultsOf("magento: { root: shop, keepUnchangedListings: true }"))
+                .containsExactly("c.yaml:1: magento.keepUnchangedListings: requires magento.indexCron: true");
+        assertThat(load().faultsOf("magento: { keepUnchangedListings: true, watchSpacing: 1s }"))
+                .hasSize(2)
+                .allMatch(fault -> fault.contains("without magento.root"));
+        assertThat(load().faultsOf("magento: { root: shop, indexCron: true, watch: 1s, watchSpacing: 61s }"))
+                .singleElement()
+                .asString()
+                .contains("magento.watchSpacing", "at most 1m");
+        assertThat(load().of("magento: { root: shop, indexCron: true, watchSpacing: 1m }")
+                        .warnings())
+                .anyMatch(warning -> warning.startsWith("magento.watchSpacing has no effect without magento.watch"));
+    }
+
+    @Test
+    void costSettingsAreReloadedAndOnlyKeptListingsChangeTheHash() throws Exception {
+        String shop = "magento: { root: shop, indexCron: true, watch: 1s%s }";
+        Configuration plain = load().of(shop.formatted(""));
+        Configuration spaced = load().of(shop.formatted(", watchSpacing: 15s, keepUnchangedListings: false"));
+        Configuration both = load().of(shop.formatted(", watchSpacing: 15s, keepUnchangedListings: true"));
+        assertThat(spaced.hash()).isEqualTo(plain.hash()).isNotEqualTo(both.hash());
+
+        ReloadPlan reload = ReloadPlan.of(plain, both);
+
+        assertThat(reload.restartRequired()).isEmpty();
+        assertThat(reload.configuration().magentoWatchSpacing()).hasSeconds(15);
+        assertThat(reload.configuration().magentoKeepsUnchangedListings()).isTrue();
+    }
+
+    @Test
     void anEntryOfTheOldKindStaysAndIsWarnedOf() {
         Configuration configuration = load().of("""
                 magento: { root: shop, discover: true, indexCron: true }

@@ -17,6 +17,7 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -119,6 +120,40 @@ final class IndexCronIT {
                 .containsOnlyOnce("cron/index/indexer_update_all_views")
                 .doesNotContain("cron/index/indexer_clean_all_changelogs");
         assertThat(node.http("GET", "/api/history").body()).doesNotContain("changelog");
+    }
+
+    @Test
+    void secondWatchRunOfTheFleetWaitsForTheSpacing() throws Exception {
+        watch = "100ms, watchSpacing: 8s";
+        Node node = start("web1");
+        start("web2");
+        shop.change("grid_view", 7);
+        awaitTrace("purge grid_7");
+
+        shop.change("grid_view", 8);
+
+        awaitTrace("purge grid_8");
+        List<Instant> starts = node.events().await(2, "lock-won", CRON).stream()
+                .map(event -> Instant.parse(event.getString("at")))
+                .toList();
+        // The events follow the starts by a little.
+        assertThat(Duration.between(starts.get(0), starts.get(1))).isGreaterThan(Duration.ofSeconds(7));
+    }
+
+    @Test
+    void nodePassesKeepUnchangedListingsToPhp() throws Exception {
+        shop.set("walker", "standard");
+        shop.addStorefront();
+        shop.set("documents", "in one request");
+        shop.set("catalog-1-2", "{\"category_ids\": 3}");
+        shop.set("stored-1-2", "{\"category_ids\": 3}");
+        watch = "100ms, keepUnchangedListings: true";
+        start("web1", "  catalogsearch_fulltext: {}");
+
+        shop.change("catalogsearch_fulltext", 2);
+
+        awaitTrace("purge cat_p_2");
+        assertThat(shop.trace()).doesNotContain("purge cat_c_3");
     }
 
     @ParameterizedTest

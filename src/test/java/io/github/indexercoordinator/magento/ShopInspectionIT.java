@@ -55,6 +55,19 @@ final class ShopInspectionIT extends PhpScriptFixture {
     }
 
     @Test
+    void saysWhenKeepUnchangedListingsHasNoEffect() throws Exception {
+        String keeping = "magento: { root: ., indexCron: true, keepUnchangedListings: true }";
+        assertThat(check(keeping)).doesNotContain("no effect");
+
+        shop.set("walker", "");
+        assertThat(check(INDEX_CRON)).doesNotContain("no effect");
+        assertThat(check(keeping)).contains("keepUnchangedListings has no effect", "2.4.7");
+
+        shop.set("engine", "other");
+        assertThat(check(keeping)).contains("no effect, because an extension replaces the search engine");
+    }
+
+    @Test
     void needsNoAccessToTheNodesFileCache() throws Exception {
         assertThat(check(INDEX_CRON + """
                 jobs:
@@ -77,7 +90,7 @@ final class ShopInspectionIT extends PhpScriptFixture {
         asRoot = true;
         assertThat(check(INDEX_CRON)).contains("WARNING", "not checked (root");
 
-        lastRun = Optional.of(new Extensions(List.of(GRID), true, List.of(), false));
+        lastRun = Optional.of(new Extensions(List.of(GRID), true, true, List.of(), false));
         assertThat(check(INDEX_CRON)).contains("the last run", "changelog: " + GRID);
         assertThat(shop.trace()).isEmpty();
     }

@@ -9,11 +9,13 @@ import io.github.indexercoordinator.indexer.RunStart;
 import io.github.indexercoordinator.magento.install.ShopDatabase;
 import io.vertx.core.Future;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -57,8 +59,8 @@ public record MagentoPlans(
     private RunPlan commands(RunStart run, IndexerSettings settings, ShopJobs current, IndexerStates states) {
         IndexSources sources = IndexSources.of(current.configuration());
         if (settings.updatesViews()) {
-            ViewsPlan plan = new ViewsPlan(
-                    run, settings.command(), current.indexers(), current.backlogLimits(), states, reported);
+            ViewsPlan plan =
+                    new ViewsPlan(run, settings.command(), current.indexers(), viewSettings(current), states, reported);
             Map<String, String> views = new HashMap<>(current.views());
             sources.indexes().forEach(index -> views.putIfAbsent(index, index));
             return new ViewTracker(plan, run, views);
@@ -74,6 +76,15 @@ public record MagentoPlans(
         return rebuildScope(run, settings, current, sources)
                 .<RunPlan>map(scope -> new RebuildTracker(plan, states, scope))
                 .orElse(plan);
+    }
+
+    private static List<String> viewSettings(ShopJobs current) {
+        List<String> arguments = new ArrayList<>();
+        if (current.configuration().magentoKeepsUnchangedListings()) {
+            arguments.add("--keep-unchanged-listings");
+        }
+        new TreeMap<>(current.backlogLimits()).forEach((indexer, changes) -> arguments.add(indexer + "=" + changes));
+        return arguments;
     }
 
     @Override

@@ -30,7 +30,7 @@ final class ViewsPlan implements RunPlan {
 
     private final RunStart run;
     private final List<String> words;
-    private final Map<String, Integer> whenBehind;
+    private final List<String> settings;
     private final Set<String> indexers;
     private final IndexerStates states;
     private final OutputSigns signs = new OutputSigns();
@@ -43,18 +43,18 @@ final class ViewsPlan implements RunPlan {
      * The plan of one run.
      *
      * @param indexers whose views there may be
-     * @param whenBehind by indexer, how many changes are too many to be taken up one by one
+     * @param settings the arguments that pass the configuration to each pass
      */
     ViewsPlan(
             RunStart run,
             List<String> words,
             Set<String> indexers,
-            Map<String, Integer> whenBehind,
+            List<String> settings,
             IndexerStates states,
             Runnable reported) {
         this.run = run;
         this.words = List.copyOf(words);
-        this.whenBehind = new TreeMap<>(whenBehind);
+        this.settings = List.copyOf(settings);
         this.indexers = Set.copyOf(indexers);
         this.states = states;
         this.reported = reported;
@@ -108,7 +108,7 @@ final class ViewsPlan implements RunPlan {
             command.add("--views-only");
         }
         command.addAll(options);
-        whenBehind.forEach((indexer, changes) -> command.add(indexer + "=" + changes));
+        command.addAll(settings);
         return command;
     }
 

@@ -109,7 +109,8 @@ public final class ChangelogWatch extends VerticleBase {
     }
 
     private Future<Duration> triggerIfDue(Map<String, Long> pending, LockStatus lock, Duration interval) {
-        Duration delay = pacing.delay(pending, lock).orElse(interval);
+        Duration spacing = jobs.get().configuration().magentoWatchSpacing();
+        Duration delay = pacing.delay(pending, lock, spacing).orElse(interval);
         if (!delay.isZero()) {
             return Future.succeededFuture(Collections.min(List.of(delay, interval)));
         }

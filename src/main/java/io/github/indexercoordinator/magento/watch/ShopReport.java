@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
  * @param nextJob no extension job is due before this time; empty if the group has no such jobs
  * @param customWalkers the views whose walker an extension has changed
  * @param searchChecked false if a rejected search write may go unnoticed
+ * @param searchReplacesInOneRequest false if Magento deletes search documents in a request of their own
  * @param unclearableCaches the in-memory caches that the shop has renamed or removed
  * @param fileCache whether PHP ran with OPcache's file cache
  */
@@ -27,6 +28,7 @@ public record ShopReport(
         Optional<Instant> nextJob,
         List<String> customWalkers,
         boolean searchChecked,
+        boolean searchReplacesInOneRequest,
         List<String> unclearableCaches,
         boolean fileCache) {
     /** Empty before the first run. Fails if the table or the record is unreadable. */
@@ -41,6 +43,7 @@ public record ShopReport(
                 Optional.ofNullable(json.getLong("nextJob")).map(Instant::ofEpochSecond),
                 strings(json, "customWalkers"),
                 json.getBoolean("searchChecked", true),
+                json.getBoolean("searchReplacesInOneRequest", true),
                 strings(json, "unclearableCaches"),
                 json.getBoolean("fileCache", true));
     }

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.magento.watch;
 
 import io.github.indexercoordinator.event.RunKind;
+import io.github.indexercoordinator.event.TriggerOrigin;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.lock.SavedProgress;
@@ -35,8 +36,9 @@ final class WatchPacing {
      * Returns the time until a run may be triggered, which is zero if one is due, or empty if none is wanted.
      *
      * @param pending the current version of each view that is behind
+     * @param spacing the least time from the start of a watch run to that of a directly following one
      */
-    Optional<Duration> delay(Map<String, Long> pending, LockStatus job) {
+    Optional<Duration> delay(Map<String, Long> pending, LockStatus job, Duration spacing) {
         long now = job.clockMicros() / 1000;
         RunInfo last = job.ledger().last().info();
         boolean free = job.state() == LockStatus.State.IDLE || job.state() == LockStatus.State.FAILING;
@@ -59,6 +61,10 @@ final class WatchPacing {
                         .map(slice -> Math.min(LONG_RUN, last.endedAtMillis() - slice.toEpochMilli()))
                         .orElse(ended - last.startedAtMillis()));
         long start = Math.max(now, ended + Math.max(REST_FACTOR * length, stalls * STALL_DELAY));
+        if (last.origin() == TriggerOrigin.CHANGELOG) {
+            // The start may be by the clock of a second store, which must not prolong the wait if it is ahead.
+            start = Math.max(start, Math.min(last.startedAtMillis(), firstSeenEnded) + spacing.toMillis());
+        }
         boolean crowdsScheduledRun = length > LONG_RUN && (1 + REST_FACTOR) * length > MINUTE - start % MINUTE;
         return crowdsScheduledRun && now - ended < MINUTE
                 ? Optional.empty()

@@ -171,6 +171,9 @@ public final class DoctorReading {
                 })
                 .compose(onSave -> {
                     MagentoChecks.updatedOnSave(onSave).ifPresent(findings::add);
+                    if (configuration.magentoKeepsUnchangedListings()) {
+                        MagentoChecks.listingsNotKept(onSave).ifPresent(findings::add);
+                    }
                     return magentosCron();
                 });
     }

@@ -16,6 +16,8 @@ import java.util.Optional;
 public final class MagentoChecks {
     private static final String SUBJECT = "magento";
     private static final String CHECKED = "search client, changelog walkers and in-memory caches";
+    private static final String NO_EFFECT = "magento.keepUnchangedListings has no effect, because ";
+    private static final String SEARCH = "catalogsearch_fulltext";
 
     private MagentoChecks() {}
 
@@ -41,8 +43,10 @@ public final class MagentoChecks {
             List<Finding> findings = of(new Extensions(
                     found.viewsWithOwnWalker(),
                     found.searchWritesChecked(),
+                    found.searchReplacesInOneRequest(),
                     found.unclearableCaches(),
                     lastRun.filter(Extensions::watchLacksFileCache).isPresent()));
+            listingsNotKept(configuration, found).ifPresent(findings::add);
             return findings.isEmpty()
                     ? List.of(Finding.ok(SUBJECT, "indexCron supports the shop's " + CHECKED))
                     : findings;
@@ -52,6 +56,7 @@ public final class MagentoChecks {
                             CHECKED, new Redactor(configuration, environment).redact(String.valueOf(e.getMessage())));
             if (lastRun.isPresent()) {
                 List<Finding> findings = of(lastRun.get());
+                listingsNotKept(configuration, lastRun.get()).ifPresent(findings::add);
                 findings.add(0, Finding.ok(SUBJECT, unchecked + "; using the report of the last run"));
                 return findings;
             }
@@ -63,6 +68,35 @@ public final class MagentoChecks {
                                     "run doctor as the owner of Magento's files, for whom bin/magento must work")
                             : Finding.ok(SUBJECT, unchecked + "; only indexCron depends on them"));
         }
+    }
+
+    private static Optional<Finding> listingsNotKept(Configuration configuration, Extensions shop) {
+        if (!configuration.magentoKeepsUnchangedListings()) {
+            return Optional.empty();
+        }
+        if (!shop.searchWritesChecked()) {
+            return Optional.of(Finding.warning(
+                    SUBJECT,
+                    NO_EFFECT + "an extension replaces the search engine or its client",
+                    "remove the setting"));
+        }
+        if (!shop.searchReplacesInOneRequest()) {
+            return Optional.of(Finding.warning(
+                    SUBJECT,
+                    NO_EFFECT + "this Magento deletes and writes search documents in separate requests",
+                    "upgrade to Magento 2.4.7 or newer, or remove the setting"));
+        }
+        return Optional.empty();
+    }
+
+    static Optional<Finding> listingsNotKept(List<String> updatedOnSave) {
+        if (!updatedOnSave.contains(SEARCH)) {
+            return Optional.empty();
+        }
+        return Optional.of(Finding.warning(
+                SUBJECT,
+                NO_EFFECT + SEARCH + " is on \"Update on Save\"",
+                "run bin/magento indexer:set-mode schedule " + SEARCH));
     }
 
     static Optional<Finding> updatedOnSave(List<String> indexers) {

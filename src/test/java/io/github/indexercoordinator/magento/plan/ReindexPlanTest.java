@@ -222,7 +222,7 @@ final class ReindexPlanTest {
     @Test
     void indexCronFailsWithoutADatabase() {
         ViewsPlan plan =
-                new ViewsPlan(run(RunInfo.NONE), List.of("php"), Set.of(), Map.of(), IndexerStates.UNKNOWN, () -> {});
+                new ViewsPlan(run(RunInfo.NONE), List.of("php"), Set.of(), List.of(), IndexerStates.UNKNOWN, () -> {});
         assertThat(plan.ended(0).result())
                 .isEqualTo(new Next.Done(new RunResult(0, false, Optional.of("no-database"), List.of())));
     }
@@ -305,7 +305,7 @@ final class ReindexPlanTest {
     @Test
     void viewsWhoseUpdateWasKilledAreUpdatedAtOnce() {
         views.put("grid", new IndexerState("working", "2026-11-30 09:59:00"));
-        ViewsPlan plan = new ViewsPlan(run(killed()), List.of("php"), Set.of("stock"), Map.of(), new Shop(), () -> {});
+        ViewsPlan plan = new ViewsPlan(run(killed()), List.of("php"), Set.of("stock"), List.of(), new Shop(), () -> {});
         assertThat(words(plan.begin().result())).startsWith("php", "--flag=pass_price");
         views.put("stock", new IndexerState("working", "2026-11-30 10:00:01"));
         Next.Repair repair = (Next.Repair) plan.ended(137).result();
@@ -323,7 +323,7 @@ final class ReindexPlanTest {
         views.put("price", new IndexerState("working", "2026-11-30 09:59:00"));
         states.putAll(views);
         cronInterpreter = Optional.of(List.of("php"));
-        RunPlan update = new ViewsPlan(run(killed()), List.of("php"), Set.of("price"), Map.of(), new Shop(), () -> {});
+        RunPlan update = new ViewsPlan(run(killed()), List.of("php"), Set.of("price"), List.of(), new Shop(), () -> {});
 
         assertThat(List.of(update, plan(killed()))).allSatisfy(plan -> {
             assertThat(words(plan.begin().result())).startsWith("php");

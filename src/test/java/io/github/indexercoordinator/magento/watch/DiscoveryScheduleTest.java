@@ -20,6 +20,7 @@ final class DiscoveryScheduleTest {
                 Optional.empty(),
                 List.of(),
                 /* searchChecked= */ true,
+                /* searchReplacesInOneRequest= */ true,
                 List.of(),
                 /* fileCache= */ true));
         return schedule.isDue(report.filter(known -> reported.length > 0), Set.of("price"), START.plusSeconds(second));

@@ -22,12 +22,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class WatchPacingTest {
     private static final long START = 600_000;
     private static final long END = 1_200_000;
+    private static final Duration SPACING = Duration.ofSeconds(15);
 
     private static LockStatus status(long now, long startedAt, long endedAt) {
+        return status(now, startedAt, endedAt, TriggerOrigin.CHANGELOG);
+    }
+
+    private static LockStatus status(long now, long startedAt, long endedAt, TriggerOrigin origin) {
         RunInfo run = new RunInfo(
                 "web1",
                 "id",
-                TriggerOrigin.CHANGELOG.source(),
+                origin.source(),
                 RunInfo.Reason.TRIGGER,
                 1,
                 "",
@@ -64,7 +69,7 @@ final class WatchPacingTest {
             boolean running = now < started + length;
             LockStatus status = status(now, started, running ? 0 : started + length + clockSkew);
             long version = advances ? runs - (running ? 1 : 0) : 0;
-            boolean due = pacing.delay(Map.of("price", version), status)
+            boolean due = pacing.delay(Map.of("price", version), status, Duration.ZERO)
                     .filter(Duration::isZero)
                     .isPresent();
             assertThat(due && running).isFalse();
@@ -83,6 +88,34 @@ final class WatchPacingTest {
                 .isBetween(0.2, 0.37);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "CHANGELOG, 2000, 14000",
+        "CHANGELOG, 15999, 1",
+        "CHANGELOG, 16000, 0",
+        "ORDINARY, 2000, 2000",
+        "ORDINARY, 4000, 0"
+    })
+    void spacingCountsFromTheStartOfAWatchRun(TriggerOrigin origin, long now, long delay) {
+        assertThat(new WatchPacing().delay(Map.of("price", 1L), status(now, 1000, 2000, origin), SPACING))
+                .contains(Duration.ofMillis(delay));
+    }
+
+    @Test
+    void spacingDoesNotShortenTheRest() {
+        assertThat(new WatchPacing().delay(Map.of("price", 1L), status(9000, 1000, 9000), SPACING))
+                .contains(Duration.ofSeconds(16));
+    }
+
+    @Test
+    void startInTheFutureDoesNotProlongTheSpacing() {
+        WatchPacing pacing = new WatchPacing();
+        assertThat(pacing.delay(Map.of("price", 1L), status(2000, 3_600_000, 2000), SPACING))
+                .contains(SPACING);
+        assertThat(pacing.delay(Map.of("price", 1L), status(17_000, 3_600_000, 2000), SPACING))
+                .contains(Duration.ZERO);
+    }
+
     @Test
     void longRunsAreLeftToTheSchedule() {
         assertThat(play(40_000, 0, true)).isEqualTo(10);
@@ -93,8 +126,9 @@ final class WatchPacingTest {
         LockStatus ended = status(301_000, 1000, 301_000);
         Ledger sliced = SavedProgress.record(ended.ledger(), ended.ledger().last(), Instant.ofEpochMilli(299_000));
 
-        assertThat(new WatchPacing().delay(Map.of("price", 1L), ended)).isEmpty();
-        assertThat(new WatchPacing().delay(Map.of("price", 1L), ended.withLedger(sliced)))
+        assertThat(new WatchPacing().delay(Map.of("price", 1L), ended, Duration.ZERO))
+                .isEmpty();
+        assertThat(new WatchPacing().delay(Map.of("price", 1L), ended.withLedger(sliced), Duration.ZERO))
                 .contains(Duration.ofSeconds(4));
     }
 
@@ -103,7 +137,7 @@ final class WatchPacingTest {
         LockStatus ended = status(301_000, 1000, 301_000);
         Ledger sliced = SavedProgress.record(ended.ledger(), ended.ledger().last(), Instant.ofEpochMilli(271_000));
 
-        assertThat(new WatchPacing().delay(Map.of("price", 1L), ended.withLedger(sliced)))
+        assertThat(new WatchPacing().delay(Map.of("price", 1L), ended.withLedger(sliced), Duration.ZERO))
                 .contains(Duration.ofSeconds(6));
     }
 
@@ -115,9 +149,11 @@ final class WatchPacingTest {
     @Test
     void stalledViewDoesNotDelayOtherViews() {
         WatchPacing pacing = new WatchPacing();
-        assertThat(pacing.delay(Map.of("feed", 1L), status(5000, 1000, 2000))).contains(Duration.ZERO);
+        assertThat(pacing.delay(Map.of("feed", 1L), status(5000, 1000, 2000), Duration.ZERO))
+                .contains(Duration.ZERO);
         LockStatus afterRun = status(9000, 5000, 6000);
-        assertThat(pacing.delay(Map.of("feed", 1L), afterRun)).contains(Duration.ofSeconds(7));
-        assertThat(pacing.delay(Map.of("feed", 1L, "price", 4L), afterRun)).contains(Duration.ZERO);
+        assertThat(pacing.delay(Map.of("feed", 1L), afterRun, Duration.ZERO)).contains(Duration.ofSeconds(7));
+        assertThat(pacing.delay(Map.of("feed", 1L, "price", 4L), afterRun, Duration.ZERO))
+                .contains(Duration.ZERO);
     }
 }

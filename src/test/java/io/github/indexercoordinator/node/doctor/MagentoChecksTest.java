@@ -43,13 +43,28 @@ final class MagentoChecksTest {
     }
 
     @Test
+    void searchOnUpdateOnSaveKeepsNoListings() {
+        assertThat(MagentoChecks.listingsNotKept(List.of("catalog_product_price")))
+                .isEmpty();
+        assertThat(MagentoChecks.listingsNotKept(List.of("catalogsearch_fulltext"))
+                        .orElseThrow()
+                        .what())
+                .contains("keepUnchangedListings has no effect", "Update on Save");
+    }
+
+    @Test
     void extensionsThatWeakenAGuaranteeAreNamed() {
         assertThat(MagentoChecks.of(new Extensions(
-                        List.of(), /* searchWritesChecked= */ true, List.of(), /* watchLacksFileCache= */ false)))
+                        List.of(),
+                        /* searchWritesChecked= */ true,
+                        /* searchReplacesInOneRequest= */ true,
+                        List.of(),
+                        /* watchLacksFileCache= */ false)))
                 .isEmpty();
         assertThat(MagentoChecks.of(new Extensions(
                         List.of("feed"),
                         /* searchWritesChecked= */ false,
+                        /* searchReplacesInOneRequest= */ true,
                         List.of("Repository::$instances"),
                         /* watchLacksFileCache= */ true)))
                 .extracting(Finding::what)
