@@ -4,19 +4,9 @@ declare(strict_types=1);
 
 namespace IndexerCoordinator\Check;
 
-use Magento\Catalog\Api\BasePriceStorageInterface;
-use Magento\Catalog\Api\CategoryLinkManagementInterface;
-use Magento\Catalog\Api\CategoryRepositoryInterface;
-use Magento\Catalog\Api\Data\BasePriceInterface;
-use Magento\Catalog\Api\Data\TierPriceInterface;
-use Magento\Catalog\Api\ProductRepositoryInterface;
-use Magento\Catalog\Api\TierPriceStorageInterface;
 use Magento\Catalog\Model\Product\Action;
-use Magento\CatalogRule\Api\CatalogRuleRepositoryInterface;
 use Magento\Framework\App\ResourceConnection;
 use Magento\Framework\ObjectManagerInterface;
-use Magento\InventoryApi\Api\Data\SourceItemInterface;
-use Magento\InventoryApi\Api\SourceItemsSaveInterface;
 use RuntimeException;
 
 /** Changes a part of the catalog through Magento's APIs. */
@@ -44,8 +34,11 @@ final class Catalog
     /** @var list<int> */
     private array $rules;
 
+    private CatalogCalls $calls;
+
     public function __construct(private ObjectManagerInterface $objects)
     {
+        $this->calls = new CatalogCalls($objects);
         $this->simple = $this->pairs("SELECT entity_id, sku FROM {catalog_product_entity} WHERE type_id = 'simple'"
             . ' AND entity_id NOT IN (SELECT child_id FROM {catalog_product_relation})', self::SIMPLE_PRODUCTS);
         $parents = $this->pairs(
@@ -72,17 +65,17 @@ final class Catalog
     public function reset(): void
     {
         (new SecondStock())->assignTo($this->websites[1]);
-        $this->setStatus(array_keys($this->all), enabled: true);
+        $this->calls->setStatus(array_keys($this->all), enabled: true);
         $this->objects->get(Action::class)->updateWebsites(array_keys($this->all), $this->websites, 'add');
         foreach ($this->simple as $sku) {
-            $this->setPrice($sku, 100);
-            $this->setTierPrice($sku, 99, 10);
+            $this->calls->setPrice($sku, 100);
+            $this->calls->setTierPrice($sku, 99, 10);
         }
-        array_map(fn (string $source) => $this->setStock($this->simple, $source, 100), self::SOURCES);
+        array_map(fn (string $source) => $this->calls->setStock($this->simple, $source, 100), self::SOURCES);
         foreach ($this->all as $id => $sku) {
-            $this->setCategory($sku, $this->categories[$id % count($this->categories)]);
+            $this->calls->setCategory($sku, $this->categories[$id % count($this->categories)]);
         }
-        array_map(fn (int $rule) => $this->setRule($rule, 10, active: true), $this->rules);
+        array_map(fn (int $rule) => $this->calls->setRule($rule, 10, active: true), $this->rules);
     }
 
     /** Makes one change that depends only on the state of mt_rand(), and returns its description. */
@@ -101,66 +94,8 @@ final class Catalog
             $draw <= 99 => ['setStatus', [[$id], $on]],
             default => ['setRule', [$pick($this->rules), $amount, $on]],
         };
-        $this->$method(...$arguments);
+        $this->calls->$method(...$arguments);
         return "$method " . json_encode($arguments);
-    }
-
-    private function setPrice(string $sku, int $price): void
-    {
-        $change = $this->objects->create(BasePriceInterface::class)->setSku($sku)->setStoreId(0)->setPrice($price);
-        self::requireNone($this->objects->get(BasePriceStorageInterface::class)->update([$change]));
-    }
-
-    private function setTierPrice(string $sku, int $price, int $quantity): void
-    {
-        $tier = $this->objects->create(TierPriceInterface::class)->setSku($sku)->setWebsiteId(0)
-            ->setCustomerGroup('all groups')->setQuantity($quantity)->setPriceType('fixed')->setPrice($price);
-        self::requireNone($this->objects->get(TierPriceStorageInterface::class)->replace([$tier]));
-    }
-
-    /** @param array<string> $skus */
-    private function setStock(array $skus, string $source, int $quantity): void
-    {
-        $item = fn (string $sku): object => $this->objects->create(SourceItemInterface::class, ['data' => [
-            'sku' => $sku,
-            'source_code' => $source,
-            'quantity' => $quantity,
-            'status' => (int) ($quantity > 0),
-        ]]);
-        $this->objects->get(SourceItemsSaveInterface::class)->execute(array_map($item, array_values($skus)));
-    }
-
-    private function setCategory(string $sku, int $category): void
-    {
-        // The repositories cache the old assignments. Magento 2.4.6 has no _resetState().
-        (fn () => $this->instances = [])->call($this->objects->get(CategoryRepositoryInterface::class));
-        $this->objects->get(ProductRepositoryInterface::class)->cleanCache();
-        $this->objects->get(CategoryLinkManagementInterface::class)->assignProductToCategories($sku, [$category]);
-    }
-
-    private function setWebsite(int $product, int $website, bool $assigned): void
-    {
-        $this->objects->get(Action::class)->updateWebsites([$product], [$website], $assigned ? 'add' : 'remove');
-    }
-
-    /** @param list<int> $products */
-    private function setStatus(array $products, bool $enabled): void
-    {
-        $this->objects->get(Action::class)->updateAttributes($products, ['status' => $enabled ? 1 : 2], 0);
-    }
-
-    private function setRule(int $id, int $percent, bool $active): void
-    {
-        $rules = $this->objects->create(CatalogRuleRepositoryInterface::class);
-        $rules->save($rules->get($id)->setDiscountAmount($percent)->setIsActive((int) $active));
-    }
-
-    /** @param list<object> $errors */
-    private static function requireNone(array $errors): void
-    {
-        if ($errors) {
-            throw new RuntimeException($errors[0]->getMessage());
-        }
     }
 
     /** @return array<int, string> */

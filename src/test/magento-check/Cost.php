@@ -5,20 +5,16 @@ declare(strict_types=1);
 namespace IndexerCoordinator\Check;
 
 use Closure;
-use RuntimeException;
 
 /** Applies the same changes to a large catalog under Magento's cron and under indexCron, and compares their work. */
 final class Cost
 {
     private const PATIENCE = 3600;
-    private const RULE = 'save a rule';
+    private const KILLS = 'kills';
 
     private LargeCatalog $catalog;
-    /** Called repeatedly while a change is being made. */
-    private ?Closure $tick = null;
+    private CostCases $cases;
     private bool $passed = true;
-    /** @var list<UrgentChanges> of each backlog: under cron, under the nodes, and with kills */
-    private array $urgent = [];
 
     public function __construct(
         private TestShop $shop,
@@ -27,71 +23,97 @@ final class Cost
         int $products
     ) {
         $this->catalog = new LargeCatalog($shop, $products);
+        $this->cases = new CostCases($shop, $this->catalog, $purges);
     }
 
     public function run(): bool
     {
+        $titles = $this->cases->titles();
+        $choices = [...array_keys($titles), self::KILLS];
+        $selected = Options::someOf('CASES', $choices) ?? $choices;
         $this->shop->configure(['probe/job/schedule' => '']);
         $this->shop->rebuild();
-        $cases = $this->cases();
-        $cron = array_map(fn (array $case): Usage => $this->underCron($case[0]), $cases);
-
-        // The nodes must know the shop before cron rebuilds the rules behind their back.
-        $this->shop->sql('DELETE FROM {importexport_importdata}');
-        $this->shop->cleanChangelogs();
-        $this->underNodes($this->nodes->start(...));
-        $this->nodes->stop();
-        $cron[self::RULE] = $this->underCron($this->saveRule(...));
-        $start = $this->underNodes($this->nodes->start(...));
-        $allowed = $this->productsOfRepeatedRule();
-        $isMet = max($start->entities['price'] ?? 0, $start->entities['search'] ?? 0) <= $allowed;
-        $this->report('start the nodes after cron has rebuilt the rules', null, $start, "$allowed products", $isMet);
-
-        $nodes = $this->underNodes($this->saveRule(...));
-        $this->report(self::RULE, $cron[self::RULE], $nodes, 'no view update', !$nodes->entities);
-        $usages = [];
-        foreach ($cases as $name => [$change, $bound, $isMet]) {
-            $usages[$name] = $this->underNodes($change);
-            $this->report($name, $cron[$name], $usages[$name], $bound, $isMet($usages[$name], $cron[$name]));
+        foreach (array_intersect_key($titles, array_flip($selected)) as $case => $title) {
+            $this->compare($case, $title);
         }
-        $this->killDuringBacklog($cron[$this->backlogCase()], $usages[$this->backlogCase()]);
-        $this->nodes->stop();
+        if (in_array('rule', $selected, true)) {
+            $this->startAfterRebuildByCron();
+        }
+        if (in_array(self::KILLS, $selected, true)) {
+            $this->killDuringBacklog();
+        }
         $comparison = new RebuildComparison($this->shop, new SearchEngine($this->shop));
         return $comparison->countWrong('cost', 'indexCron') === 0 && $this->passed;
     }
 
-    /** @return array<string, array{Closure(): void, string, Closure(Usage, Usage): bool}> change, bound and check */
-    private function cases(): array
+    private function compare(string $case, string $title): void
     {
-        $percent = intdiv($this->catalog->size, 100);
-        $within = fn (float $ratio): Closure => fn (Usage $nodes, Usage $cron): bool
-            => array_sum($nodes->entities) <= $ratio * array_sum($cron->entities)
-                && $nodes->tags <= $ratio * $cron->tags;
-        return [
-            'import ' . 2 * $percent . ' unchanged stock and price rows' => [
-                fn () => $this->import($this->catalog->rows(0, 2 * $percent)),
-                "cron's entities and tags",
-                $within(1),
-            ],
-            'import ' . 10 * $percent . ' changed stock and price rows' => [
-                fn () => $this->import(
-                    array_map(self::changed(...), $this->catalog->rows(2 * $percent, 10 * $percent))
-                ),
-                "1.3 times cron's entities and tags",
-                $within(1.3),
-            ],
-            $this->backlogCase() => [
-                $this->makeBacklog(...),
-                "2 times cron's tags",
-                fn (Usage $nodes, Usage $cron): bool => $nodes->tags <= 2 * $cron->tags,
-            ],
-            'change ten prices every five seconds' => [
-                fn () => $this->feed(52 * $percent),
-                'one rule scan for each scheduled run',
-                // Besides the started minutes, the check itself triggers a run.
-                fn (Usage $nodes): bool => $nodes->scans <= ceil($nodes->seconds / 60) + 1,
-            ],
-        ];
+        $rounds = new Rounds();
+        foreach (range(1, $rounds->count) as $round) {
+            $usages = [];
+            foreach (Rounds::order(['cron', 'nodes'], $round) as $side) {
+                $usages[$side] = $this->measure($side, $case);
+                $figures = $usages[$side]->figures();
+                if ($case === 'backlog') {
+                    $figures += $this->cases->urgent->figures();
+                    $this->requireUrgentPurges($side);
+                }
+                $rounds->add($side, $figures);
+            }
+            [$bound, $isMet] = self::judge($case, $usages['nodes'], $usages['cron']);
+            $this->report("$title, round $round", $usages['cron'], $usages['nodes'], $bound, $isMet);
+        }
+        $rounds->printSummary($title);
+    }
+
+    private function measure(string $side, string $case): Usage
+    {
+        if ($this->cases->prepare($case)) {
+            $this->underCron(fn () => null);
+        }
+        if ($side === 'cron') {
+            return $this->underCron(fn () => $this->cases->apply($case));
+        }
+        $this->startNodes();
+        $usage = $this->underNodes(fn () => $this->cases->apply($case));
+        $this->nodes->stop();
+        return $usage;
+    }
+
+    /** The nodes would repeat the imports and the changelog rows that cron has already indexed. */
+    private function startNodes(): void
+    {
+        $this->shop->sql('DELETE FROM {importexport_importdata}');
+        $this->shop->cleanChangelogs();
+        $this->underNodes($this->nodes->start(...));
+    }
+
+    /** @return array{string, bool} the bound, and whether it is met */
+    private static function judge(string $case, Usage $nodes, Usage $cron): array
+    {
+        $within = fn (float $ratio): bool => array_sum($nodes->entities) <= $ratio * array_sum($cron->entities)
+            && $nodes->tags <= $ratio * $cron->tags;
+        return match ($case) {
+            'rule' => ['no view update', !$nodes->entities],
+            'unchanged' => ["cron's entities and tags", $within(1)],
+            'import' => ["1.3 times cron's entities and tags", $within(1.3)],
+            'backlog' => ["2 times cron's tags", $nodes->tags <= 2 * $cron->tags],
+            // Besides the started minutes, the check itself triggers a run.
+            'feed' => ['one rule scan for each scheduled run', $nodes->scans <= ceil($nodes->seconds / 60) + 1],
+        };
+    }
+
+    private function startAfterRebuildByCron(): void
+    {
+        // The nodes must know the shop before cron rebuilds the rules behind their back.
+        $this->startNodes();
+        $this->nodes->stop();
+        $this->measure('cron', 'rule');
+        $start = $this->underNodes($this->nodes->start(...));
+        $this->nodes->stop();
+        $allowed = $this->productsOfRepeatedRule();
+        $isMet = max($start->entities['price'] ?? 0, $start->entities['search'] ?? 0) <= $allowed;
+        $this->report('start the nodes after cron has rebuilt the rules', null, $start, "$allowed products", $isMet);
     }
 
     /**
@@ -105,41 +127,32 @@ final class Cost
         return $isPartial ? count($this->shop->sql($sql)) : 0;
     }
 
-    private function backlogCase(): string
+    private function killDuringBacklog(): void
     {
-        return 'change ' . 40 * intdiv($this->catalog->size, 100) . ' prices';
-    }
-
-    private function makeBacklog(): void
-    {
-        $percent = intdiv($this->catalog->size, 100);
-        $this->call('reprice', $this->catalog->firstId + 12 * $percent, 40 * $percent, self::price());
-        $first = $this->catalog->firstId + (76 + 2 * count($this->urgent)) * $percent;
-        $this->urgent[] = new UrgentChanges($this->purges, $first);
-    }
-
-    private function killDuringBacklog(Usage $cron, Usage $undisturbed): void
-    {
+        $undisturbed = $this->measure('nodes', 'backlog');
+        $this->startNodes();
         $kills = 0;
         $killed = $this->underNodes(function () use (&$kills): void {
-            $this->makeBacklog();
+            $this->cases->apply('backlog');
             for (; $kills < 2 && $this->awaitSlices(3); $kills++) {
                 $this->nodes->stopHolder(SIGKILL);
                 $this->nodes->start();
             }
         });
+        $this->nodes->stop();
         $allowed = array_sum($undisturbed->entities) + $kills * max([0, ...$this->nodes->slices()]);
         $isMet = array_sum($killed->entities) <= 1.05 * $allowed;
-        $this->report("{$this->backlogCase()} with $kills kills", null, $killed, 'one more slice each', $isMet);
+        $title = "{$this->cases->titles()['backlog']} with $kills kills";
+        $this->report($title, null, $killed, 'one more slice each', $isMet);
+        echo "     without kills: $undisturbed\n";
+        $this->requireUrgentPurges('nodes');
+    }
 
-        echo "behind the backlog (bound: the nodes purge every change)\n";
-        foreach (['cron' => $cron, 'nodes' => $undisturbed, 'killed' => $killed] as $name => $usage) {
-            $changes = array_shift($this->urgent);
-            $isMet = $name === 'cron' || $changes->arePurged();
-            $ratio = $usage->seconds / $cron->seconds;
-            printf("%4s %s: %.2f times cron's time; %s\n", $isMet ? '' : 'FAIL', $name, $ratio, $changes);
-            $this->passed = $this->passed && $isMet;
-        }
+    private function requireUrgentPurges(string $side): void
+    {
+        $isMet = $side === 'cron' || $this->cases->urgent->arePurged();
+        echo $isMet ? '    ' : 'FAIL', " behind the backlog, $side: {$this->cases->urgent}\n";
+        $this->passed = $this->passed && $isMet;
     }
 
     /** Returns a second into the next slice, or false if the backlog ends first. */
@@ -155,60 +168,7 @@ final class Cost
     /** Whether all changes have been made and indexed. */
     private function isSettled(): bool
     {
-        return !array_filter($this->urgent, fn (UrgentChanges $changes): bool => !$changes->areDone())
-            && $this->shop->isSettled();
-    }
-
-    /**
-     * @param array<string, mixed> $row
-     * @return array<string, mixed> with a new price and quantity. One product in 25 is sold out or restocked.
-     */
-    private static function changed(array $row): array
-    {
-        $quantity = crc32($row['sku']) % 25 === 0 && $row['is_in_stock'] ? 0 : $row['qty'] + 1;
-        return ['price' => $row['price'] + 1, 'qty' => $quantity, 'is_in_stock' => (int) ($quantity > 0)] + $row;
-    }
-
-    /** Differs from the generated prices and from those of earlier checks, so that every write is a change. */
-    private static function price(): int
-    {
-        return 1000 + time() % 100000;
-    }
-
-    private function saveRule(): void
-    {
-        $sql = "SELECT discount_amount FROM {catalogrule} WHERE rule_id = {$this->catalog->smallRule}";
-        $this->call('setDiscount', $this->catalog->smallRule, (int) current($this->shop->sql($sql)[0]) + 5);
-    }
-
-    private function feed(int $offset): void
-    {
-        $started = time();
-        foreach (range(0, 23) as $round) {
-            $this->catalog->raisePrices($offset + 10 * $round, 10);
-            while (time() < $started + 5 * ($round + 1)) {
-                $this->tick?->__invoke();
-                usleep(200000);
-            }
-        }
-    }
-
-    /** @param list<array<string, mixed>> $rows */
-    private function import(array $rows): void
-    {
-        $this->php('import.php', TestShop::writeCsv($rows), 'catalog_product', 'append');
-    }
-
-    private function call(mixed ...$call): void
-    {
-        $this->php('change-catalog.php', json_encode([$call]));
-    }
-
-    private function php(string $script, string ...$arguments): void
-    {
-        if (Process::script(fn () => $this->tick?->__invoke(), $script, ...$arguments) !== 0) {
-            throw new RuntimeException("$script has failed; see " . TestShop::WORK . '/changes.log');
-        }
+        return ($this->cases->urgent?->areDone() ?? true) && $this->shop->isSettled();
     }
 
     /** Cron runs once a minute during the change, and at once after it. */
@@ -216,14 +176,14 @@ final class Cost
     {
         return new Usage($this->shop, $this->purges, function () use ($change): void {
             $next = time() + 60;
-            $this->tick = function () use (&$next): void {
+            $this->cases->tick = function () use (&$next): void {
                 if (time() >= $next) {
                     $this->shop->cron();
                     $next = max($next + 60, time() + 1);
                 }
             };
             $change();
-            $this->tick = null;
+            $this->cases->tick = null;
             Process::await('cron', function (): bool {
                 $this->shop->cron();
                 return $this->isSettled();

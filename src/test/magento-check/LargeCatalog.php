@@ -49,7 +49,13 @@ final class LargeCatalog
 
     public function raisePrices(int $offset, int $count): void
     {
-        $this->shop->sql("UPDATE {catalog_product_entity_decimal} SET value = value + 1
+        $this->setPrices($offset, $count, 'value + 1');
+    }
+
+    /** @param int|string $price a number or an SQL expression */
+    public function setPrices(int $offset, int $count, int|string $price): void
+    {
+        $this->shop->sql("UPDATE {catalog_product_entity_decimal} SET value = $price
             WHERE attribute_id = {$this->attribute('price')}
             AND entity_id BETWEEN $this->firstId + $offset AND $this->firstId + $offset + $count - 1");
     }

@@ -7,6 +7,9 @@ namespace IndexerCoordinator\Check;
 /** Two nodes with the recommended Magento configuration, and their Redis. */
 final class Nodes
 {
+    /** @var array<string, mixed> further keys of the section "magento", for the nodes that start from now on */
+    public array $settings = [];
+
     /** @var array<string, Process> */
     private array $running = [];
     private int $redisPort;
@@ -28,7 +31,8 @@ final class Nodes
                 'node' => $name,
                 'http' => ['port' => $ports[$name], 'token' => bin2hex(random_bytes(16))],
                 'redis' => ['uris' => ["redis://127.0.0.1:$this->redisPort"]],
-                'magento' => ['root' => getcwd(), 'discover' => true, 'indexCron' => true, 'watch' => '1s'],
+                'magento' => ['root' => getcwd(), 'discover' => true, 'indexCron' => true, 'watch' => '1s']
+                    + $this->settings,
             ], JSON_UNESCAPED_SLASHES));
             $this->running[$name] = new Process("$name.log", $this->launcher, '-c', $file, 'run');
         }

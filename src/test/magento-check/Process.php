@@ -9,6 +9,9 @@ use RuntimeException;
 /** A child process that is stopped when the check exits. */
 final class Process
 {
+    /** Its CPU time, once exitCode() has returned a code. */
+    public float $usedSeconds = 0.0;
+
     /** @var resource */
     private $handle;
 
@@ -76,7 +79,10 @@ final class Process
     /** Null while it is running. PHP reports the code only once. */
     public function exitCode(): ?int
     {
+        // The kernel adds a child's time when the child is reaped.
+        $before = self::cpuSecondsOf('self')[1];
         $status = proc_get_status($this->handle);
+        $this->usedSeconds += self::cpuSecondsOf('self')[1] - $before;
         return $status['running'] ? null : $status['exitcode'];
     }
 
@@ -91,7 +97,25 @@ final class Process
     /** @return array{float, float} CPU seconds of the process, and of its finished children */
     public function cpuSeconds(): array
     {
-        $fields = explode(' ', file_get_contents('/proc/' . proc_get_status($this->handle)['pid'] . '/stat'));
+        return self::cpuSecondsOf((string) proc_get_status($this->handle)['pid']);
+    }
+
+    /** The CPU time of all processes of these programs on this machine. */
+    public static function cpuSecondsOfPrograms(string ...$programs): float
+    {
+        $matches = fn (string $file): bool => in_array(trim((string) @file_get_contents($file)), $programs, true);
+        $files = array_filter(glob('/proc/[0-9]*/comm'), $matches);
+        if (!$files) {
+            throw new RuntimeException(implode(' or ', $programs) . ' must run on this machine.');
+        }
+        $own = fn (string $file): float => self::cpuSecondsOf(basename(dirname($file)))[0];
+        return array_sum(array_map($own, $files));
+    }
+
+    /** @return array{float, float} */
+    private static function cpuSecondsOf(string $pid): array
+    {
+        $fields = explode(' ', file_get_contents("/proc/$pid/stat"));
         return [array_sum(array_slice($fields, 13, 2)) / 100.0, array_sum(array_slice($fields, 15, 2)) / 100.0];
     }
 }

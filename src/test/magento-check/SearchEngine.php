@@ -37,6 +37,12 @@ final class SearchEngine
         return $this->request('GET', "$this->indexes/_stats/indexing")['_all']['primaries']['indexing']['index_total'];
     }
 
+    public function cpuSeconds(): float
+    {
+        $processes = array_column($this->request('GET', '_nodes/stats/process')['nodes'], 'process');
+        return array_sum(array_column(array_column($processes, 'cpu'), 'total_in_millis')) / 1000;
+    }
+
     /** @param list<int> $products */
     public function countDocuments(array $products): int
     {

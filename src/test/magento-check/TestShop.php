@@ -246,6 +246,37 @@ final class TestShop
         return self::WORK . '/rows.csv';
     }
 
+    /**
+     * Imports products, and removes the traces by which the nodes would find the import and purge its pages later.
+     *
+     * @param list<array<string, mixed>> $rows
+     * @param string $skus a LIKE pattern
+     */
+    public function importUnnoticed(array $rows, string $skus): void
+    {
+        Process::run(PHP_BINARY, __DIR__ . '/import.php', self::writeCsv($rows), 'catalog_product', 'append', '');
+        $this->sql("UPDATE {catalog_category_product} JOIN {catalog_product_entity} e ON e.entity_id = product_id
+            SET position = product_id WHERE sku LIKE '$skus'");
+        $this->sql('DELETE FROM {importexport_importdata}');
+        $this->sql("UPDATE {catalog_product_entity} SET updated_at = '2020-01-01' WHERE sku LIKE '$skus'");
+        $this->readProducts();
+    }
+
+    /** @param list<mixed> ...$calls each has the name of a method of CatalogCalls, and its arguments */
+    public function call(array ...$calls): void
+    {
+        Process::run(...self::callCommand($calls));
+    }
+
+    /**
+     * @param list<list<mixed>> $calls
+     * @return list<string>
+     */
+    public static function callCommand(array $calls): array
+    {
+        return [PHP_BINARY, __DIR__ . '/change-catalog.php', json_encode($calls)];
+    }
+
     /** @return list<array<string, mixed>> */
     public function sql(string $statement): array
     {

@@ -11,10 +11,10 @@ final class UrgentChanges
     private Process $process;
 
     /** Starts to make changes, to the products from this one on. */
-    public function __construct(private PurgeLog $purges, int $firstProduct)
+    public function __construct(private PurgeLog $purges, int $firstProduct, int $pairs)
     {
-        $this->log = "urgent-$firstProduct";
-        $this->process = new Process($this->log, PHP_BINARY, __DIR__ . '/urgent.php', "$firstProduct");
+        $this->log = uniqid('urgent-');
+        $this->process = new Process($this->log, PHP_BINARY, __DIR__ . '/urgent.php', "$firstProduct", "$pairs");
     }
 
     public function areDone(): bool
@@ -25,6 +25,13 @@ final class UrgentChanges
     public function arePurged(): bool
     {
         return is_finite(max($this->delays()[0]));
+    }
+
+    /** @return array<string, float> by name */
+    public function figures(): array
+    {
+        [$prices, $stocks] = array_map(Rounds::median(...), $this->delays());
+        return ['median delay of a price in s' => $prices, 'median delay of stock in s' => $stocks];
     }
 
     public function __toString(): string
@@ -50,7 +57,6 @@ final class UrgentChanges
     /** @param non-empty-list<float> $delays */
     private static function spread(array $delays): string
     {
-        sort($delays);
-        return sprintf('%.1f s (at most %.1f s)', $delays[intdiv(count($delays), 2)], end($delays));
+        return sprintf('%.1f s (at most %.1f s)', Rounds::median($delays), max($delays));
     }
 }

@@ -8,6 +8,8 @@ namespace IndexerCoordinator\Check;
 final class Usage
 {
     private const COUNTS = TestShop::WORK . '/counts';
+    private const ROWS = 'Handler_read%';
+    private const STATEMENTS = 'Questions';
     /** By a part of the action's class name. */
     private const VIEWS = [
         'RuleProductIndexer' => 'rule',
@@ -26,6 +28,7 @@ final class Usage
     /** The scans of all rule rows. */
     public readonly int $scans;
     public readonly int $rows;
+    public readonly int $statements;
     public readonly int $tags;
     public readonly int $requests;
     public readonly float $cpu;
@@ -34,11 +37,13 @@ final class Usage
     public function __construct(TestShop $shop, PurgeLog $purges, callable $work)
     {
         file_put_contents(self::COUNTS, '');
-        [$started, $cpu, $rows] = [microtime(true), self::cpuSeconds(), self::rowsExamined($shop)];
+        [$started, $cpu] = [microtime(true), self::cpuSeconds()];
+        [$rows, $statements] = [self::status($shop, self::ROWS), self::status($shop, self::STATEMENTS)];
         $work();
         $this->seconds = microtime(true) - $started;
         $this->cpu = self::cpuSeconds() - $cpu;
-        $this->rows = self::rowsExamined($shop) - $rows;
+        $this->rows = self::status($shop, self::ROWS) - $rows;
+        $this->statements = self::status($shop, self::STATEMENTS) - $statements;
         ['tags' => $this->tags, 'requests' => $this->requests] = $purges->count($started);
         $this->entities = array_filter(array_combine(self::VIEWS, array_map(self::sum(...), array_keys(self::VIEWS))));
         $this->scans = self::sum('ReindexRuleGroupWebsite');
@@ -50,13 +55,21 @@ final class Usage
         return array_sum(sscanf(file('/proc/stat')[0], 'cpu %d %d %d')) / 100.0;
     }
 
+    /** @return array<string, int|float> by name */
+    public function figures(): array
+    {
+        return ['seconds' => $this->seconds, 'CPU s' => $this->cpu, 'statements' => $this->statements];
+    }
+
     public function __toString(): string
     {
         $views = array_map(fn (string $view): string => "$view {$this->entities[$view]}", array_keys($this->entities));
         return sprintf(
-            '%.0f s, %.1f s of CPU, %d rows examined, %d tags in %d requests, %d rule scans, %d entities%s',
+            '%.0f s, %.1f s of CPU, %d statements, %d rows examined, %d tags in %d requests, %d rule scans,'
+                . ' %d entities%s',
             $this->seconds,
             $this->cpu,
+            $this->statements,
             $this->rows,
             $this->tags,
             $this->requests,
@@ -72,8 +85,8 @@ final class Usage
         return array_sum($counts[1]);
     }
 
-    private static function rowsExamined(TestShop $shop): int
+    private static function status(TestShop $shop, string $pattern): int
     {
-        return array_sum(array_column($shop->sql("SHOW GLOBAL STATUS LIKE 'Handler_read%'"), 'Value'));
+        return array_sum(array_column($shop->sql("SHOW GLOBAL STATUS LIKE '$pattern'"), 'Value'));
     }
 }

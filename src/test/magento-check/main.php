@@ -32,7 +32,7 @@ $check = match ($argv[2]) {
     'overlap' => new Overlap($shop, $nodes, $purges, $varnish),
     'reindex' => new RebuildCost($shop, $nodes),
     'feed' => new RandomFeed($shop, $nodes),
-    'storefront' => new Storefront\Comparison($shop, $nodes, $varnish),
+    'storefront' => new Storefront\Parts($shop, $nodes, $purges, $varnish),
     'cost' => new Cost($shop, $nodes, $purges, (int) $argv[3]),
 };
 $passed = $check->run();

@@ -7,6 +7,7 @@ namespace IndexerCoordinator\Probe;
 use Magento\Catalog\Model\Indexer\Product\Eav;
 use Magento\Catalog\Model\Indexer\Product\Price;
 use Magento\CatalogInventory\Model\Indexer\Stock;
+use Magento\CatalogSearch\Model\Indexer\Mview\Action as Search;
 use Magento\InventoryIndexer\Indexer\Mview\Action as Inventory;
 use RuntimeException;
 
@@ -32,6 +33,8 @@ class Faults
             self::inject('stock');
         } elseif ($action instanceof Price) {
             self::inject('price');
+        } elseif ($action instanceof Search) {
+            self::inject('search');
         }
         return $result;
     }

@@ -4,7 +4,6 @@ declare(strict_types=1);
 
 namespace IndexerCoordinator\Check\Storefront;
 
-use IndexerCoordinator\Check\Process;
 use IndexerCoordinator\Check\TestShop;
 
 /**
@@ -55,21 +54,13 @@ final class Assortment
                 ];
             }
         }
-        $file = TestShop::writeCsv($rows);
-        Process::run(PHP_BINARY, __DIR__ . '/../import.php', $file, 'catalog_product', 'append', '');
-        $this->shop->sql("UPDATE {catalog_category_product} JOIN {catalog_product_entity} e ON e.entity_id = product_id
-            SET position = product_id WHERE sku LIKE 'storefront-%'");
-        // The nodes would examine a recent import, and purge its pages in the middle of a trial.
-        $this->shop->sql('DELETE FROM {importexport_importdata}');
-        $this->shop->sql("UPDATE {catalog_product_entity} SET updated_at = '2020-01-01' WHERE sku LIKE 'storefront-%'");
-        $this->shop->readProducts();
+        $this->shop->importUnnoticed($rows, 'storefront-%');
     }
 
     /** @return array<string, Page> by name */
     public function pages(): array
     {
         $search = 'catalogsearch/result/?q=';
-        $product = 'catalog/product/view/id/';
         return [
             'category with the sell-out' => new Page($this->listing(self::SOLD_OUT)),
             'category with the sell-out, page 2' => new Page($this->listing(self::SOLD_OUT) . '?p=2'),
@@ -81,8 +72,8 @@ final class Assortment
             'search with the new price' => new Page($search . self::REPRICED),
             'search with a new match' => new Page($search . self::UNCHANGED, isNeverPurged: true),
             'cold search' => new Page($search . self::COLD, changes: false, isCold: true),
-            'sold-out product' => new Page($product . $this->firstId(self::SOLD_OUT)),
-            'repriced product' => new Page($product . $this->firstId(self::REPRICED)),
+            'sold-out product' => Page::ofProduct($this->firstId(self::SOLD_OUT)),
+            'repriced product' => Page::ofProduct($this->firstId(self::REPRICED)),
         ];
     }
 

@@ -4,9 +4,8 @@ declare(strict_types=1);
 
 namespace IndexerCoordinator\Check\Storefront;
 
-use IndexerCoordinator\Check\Nodes;
+use IndexerCoordinator\Check\Options;
 use IndexerCoordinator\Check\TestShop;
-use IndexerCoordinator\Check\Varnish;
 use RuntimeException;
 
 /** Compares the pages that customers see during and after faults, under Magento's cron and under the nodes. */
@@ -17,26 +16,24 @@ final class Comparison
     /** @var array<string, Content> by page name */
     private array $expected;
     private Assortment $assortment;
-    private PageCache $cache;
     private FaultInjector $injector;
 
-    public function __construct(private TestShop $shop, private Nodes $nodes, Varnish $varnish)
+    /** @param list<string>|null $caches null for those of each fault */
+    public function __construct(private TestShop $shop, private PageCache $cache, ?array $caches)
     {
-        $caches = self::selected('CACHES', [PageCache::BUILT_IN, PageCache::VARNISH]);
         $faults = array_column(Fault::cases(), 'value');
-        foreach (self::selected('FAULTS', $faults) ?? $faults as $name) {
+        foreach (Options::someOf('FAULTS', $faults) ?? $faults as $name) {
             $fault = Fault::from($name);
             foreach ($caches ?? $fault->defaultCaches() as $cache) {
                 $this->trials["$name, $cache"] = [$fault, $cache];
             }
         }
         $this->assortment = new Assortment($shop);
-        $this->cache = new PageCache($shop, $varnish);
     }
 
-    public function run(): bool
+    /** @param array<string, Indexing> $nodeSides by name */
+    public function run(array $nodeSides): bool
     {
-        $this->shop->configure(['probe/job/schedule' => '']);
         $this->assortment->import();
         $this->shop->rebuild();
         $cron = new CronIndexing($this->shop);
@@ -47,8 +44,11 @@ final class Comparison
         $this->runTrials('cron', $cron, $report->addCron(...));
         // Frees the views in which cron has died.
         $cron->reset();
-        $this->runTrials('nodes', new NodeIndexing($this->shop, $this->nodes), $report->addNodes(...));
-        $this->nodes->stop();
+        foreach ($nodeSides as $name => $side) {
+            $this->runTrials($name, $side, $report->addNodes(...));
+            $side->stop();
+        }
+        $this->injector->close();
         echo "bounds: under the nodes, no page is worse than under cron during a fault, or wrong afterwards\n";
         return $report->hasPassed();
     }
@@ -91,21 +91,5 @@ final class Comparison
             echo $trial->run($this->injector, $fault, $this->assortment->change(...)), "\n";
             $report($trialName, $histories);
         }
-    }
-
-    /**
-     * @param list<string> $choices
-     * @return list<string>|null null if the environment variable is not set
-     */
-    private static function selected(string $variable, array $choices): ?array
-    {
-        if (!getenv($variable)) {
-            return null;
-        }
-        $selected = explode(',', getenv($variable));
-        if (array_diff($selected, $choices)) {
-            throw new RuntimeException("$variable must list some of " . implode(',', $choices) . '.');
-        }
-        return $selected;
     }
 }

@@ -10,6 +10,10 @@ use IndexerCoordinator\Check\TestShop;
 /** Indexing by Magento's cron. */
 final class CronIndexing implements Indexing
 {
+    private ?Process $run = null;
+    private ?int $lastMinute = null;
+    private float $usedSeconds = 0.0;
+
     public function __construct(private TestShop $shop)
     {
     }
@@ -21,6 +25,36 @@ final class CronIndexing implements Indexing
             $this->shop->cron();
             return $this->shop->isSettled();
         });
+    }
+
+    public function stop(): void
+    {
+        $this->lastMinute = null;
+    }
+
+    public function startIfDue(): void
+    {
+        $minute = intdiv(time(), 60);
+        $this->lastMinute ??= $minute;
+        if ($this->isIdle() && $minute > $this->lastMinute) {
+            $this->lastMinute = $minute;
+            $this->run = $this->shop->startCron();
+        }
+    }
+
+    public function cpuSeconds(): array
+    {
+        Process::await('cron', $this->isIdle(...));
+        return ['indexing PHP' => $this->usedSeconds];
+    }
+
+    private function isIdle(): bool
+    {
+        if ($this->run?->exitCode() !== null) {
+            $this->usedSeconds += $this->run->usedSeconds;
+            $this->run = null;
+        }
+        return $this->run === null;
     }
 
     public function runScheduled(callable $meanwhile): void

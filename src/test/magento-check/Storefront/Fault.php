@@ -14,6 +14,7 @@ enum Fault: string
     case Exception = 'exception';
     case Memory = 'memory';
     case KilledPhp = 'kill-php';
+    case KilledSearch = 'kill-search';
     case KilledNode = 'kill-node';
 
     /**

@@ -26,6 +26,12 @@ final class FaultInjector
         register_shutdown_function(self::removeLastingFaults(...));
     }
 
+    /** Lets the shop reach search directly again. */
+    public function close(): void
+    {
+        $this->relay->close();
+    }
+
     /**
      * Returns the evidence of the fault, after the fault has ended.
      *
@@ -62,6 +68,9 @@ final class FaultInjector
                 return self::breakView('attributes.always.memory', 'Allowed memory size', $work);
             case Fault::KilledPhp:
                 return self::breakView('price.kill', 'price.kill', $work);
+            case Fault::KilledSearch:
+                // The repeated update finds identical documents.
+                return self::breakView('search.kill', 'search.kill', $work);
             case Fault::KilledNode:
                 $side->killAfterPrices($change);
                 $observe();

@@ -10,6 +10,15 @@ interface Indexing
     /** Indexes and purges all pending changes, and removes what an earlier fault has left behind. */
     public function reset(): void;
 
+    /** Lets a different side take over. */
+    public function stop(): void;
+
+    /** Call this repeatedly to keep the side's schedule in real time. It does not wait. */
+    public function startIfDue(): void;
+
+    /** @return array<string, float> by part, the CPU time so far, once the run in progress has ended */
+    public function cpuSeconds(): array;
+
     /** Performs the work of one minute without waiting for that minute. The run may fail. */
     public function runScheduled(callable $meanwhile): void;
 

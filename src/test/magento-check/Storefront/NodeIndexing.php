@@ -14,12 +14,14 @@ final class NodeIndexing implements Indexing
 {
     private const JOURNAL = "flag_code = 'indexer_coordinator_purge'";
 
-    public function __construct(private TestShop $shop, private Nodes $nodes)
+    /** @param array<string, mixed> $settings keys of the section "magento" */
+    public function __construct(private TestShop $shop, private Nodes $nodes, private array $settings)
     {
     }
 
     public function reset(): void
     {
+        $this->nodes->settings = $this->settings;
         $this->nodes->start();
         Process::await('the nodes', function (): bool {
             $this->nodes->trigger('index_cron', '--wait');
@@ -27,6 +29,22 @@ final class NodeIndexing implements Indexing
         });
         // The nodes purge all listings at most once in ten minutes.
         $this->shop->sql("DELETE FROM {flag} WHERE flag_code = 'indexer_coordinator_search_outage'");
+    }
+
+    public function stop(): void
+    {
+        $this->nodes->stop();
+    }
+
+    /** The nodes keep their own schedule. */
+    public function startIfDue(): void
+    {
+    }
+
+    public function cpuSeconds(): array
+    {
+        Process::await('the nodes', $this->nodes->areIdle(...));
+        return array_combine(['the nodes', 'indexing PHP'], $this->nodes->cpuSeconds());
     }
 
     public function runScheduled(callable $meanwhile): void

@@ -19,4 +19,14 @@ final class Page
         public readonly bool $isNeverPurged = false
     ) {
     }
+
+    public static function ofProduct(int $id): self
+    {
+        return new self("catalog/product/view/id/$id");
+    }
+
+    public static function ofCategory(int $id, string $query): self
+    {
+        return new self("catalog/category/view/id/$id?$query");
+    }
 }

@@ -17,6 +17,7 @@ final class PageCache
 
     private string $backend;
     private string $frontend;
+    private Process $server;
 
     public function __construct(private TestShop $shop, private Varnish $varnish)
     {
@@ -24,7 +25,8 @@ final class PageCache
         $this->backend = "127.0.0.1:$port";
         // A server is much faster with OPcache in memory than with the file cache that suits commands.
         $php = [PHP_BINARY, '-q', '-d', 'opcache.file_cache_only=0', '-d', 'opcache.file_cache='];
-        new Process('pages.log', ...[...$php, '-S', $this->backend, '-t', 'pub', __DIR__ . '/../render.php']);
+        $command = [...$php, '-S', $this->backend, '-t', 'pub', __DIR__ . '/../render.php'];
+        $this->server = new Process('pages.log', ...$command);
         $shop->magento('cache:enable', 'full_page', 'block_html');
         $shop->configure(['web/url/redirect_to_base' => '0']);
         $varnish->startBefore($shop, $port);
@@ -57,6 +59,44 @@ final class PageCache
 
     public function visit(Page $page): Content
     {
+        return new Content(...$this->requestThroughCache($page));
+    }
+
+    /** Visits a page. The result changes with each render, because each has its own form key. */
+    public function digest(Page $page): string
+    {
+        [$status, $html] = $this->requestThroughCache($page);
+        if ($status !== 200) {
+            throw new RuntimeException("$page->path has the HTTP status $status.");
+        }
+        return md5($html);
+    }
+
+    /**
+     * @param array<string, Page> $pages
+     * @return array<string, string> for the pages that differ from an uncached render, both contents
+     */
+    public function staleAmong(array $pages): array
+    {
+        $stale = [];
+        foreach ($pages as $name => $page) {
+            [$cached, $uncached] = [$this->visit($page), $this->render($page)];
+            if (!$cached->equals($uncached)) {
+                $stale[$name] = "    cached:   $cached\n    uncached: $uncached\n";
+            }
+        }
+        return $stale;
+    }
+
+    /** The CPU time of the PHP that serves the pages. */
+    public function cpuSeconds(): float
+    {
+        return $this->server->cpuSeconds()[0];
+    }
+
+    /** @return array{int, string} */
+    private function requestThroughCache(Page $page): array
+    {
         // The test module's Visits plugin waits for this lock.
         $lock = fopen(TestShop::WORK . '/visit', 'c');
         flock($lock, LOCK_EX);
@@ -70,10 +110,11 @@ final class PageCache
     /** Neither reads nor fills the page and block caches. */
     public function render(Page $page): Content
     {
-        return self::request($this->backend, $page, 'X-Uncached: 1');
+        return new Content(...self::request($this->backend, $page, 'X-Uncached: 1'));
     }
 
-    private static function request(string $address, Page $page, string ...$headers): Content
+    /** @return array{int, string} the status and the body */
+    private static function request(string $address, Page $page, string ...$headers): array
     {
         $request = curl_init("http://$address/index.php/$page->path");
         curl_setopt_array($request, [
@@ -86,6 +127,6 @@ final class PageCache
         if ($html === false) {
             throw new RuntimeException("Cannot request $page->path: " . curl_error($request));
         }
-        return new Content(curl_getinfo($request, CURLINFO_RESPONSE_CODE), $html);
+        return [curl_getinfo($request, CURLINFO_RESPONSE_CODE), $html];
     }
 }

@@ -8,7 +8,7 @@ use IndexerCoordinator\Check\Process;
 use IndexerCoordinator\Check\SearchEngine;
 use IndexerCoordinator\Check\TestShop;
 
-/** Carries the shop's connections to its search engine until the check exits, so that a fault can cut them. */
+/** Carries the shop's connections to its search engine until it is closed, so that a fault can cut them. */
 final class SearchRelay
 {
     private const HOST = 'catalog/search/opensearch_server_hostname';
@@ -17,11 +17,11 @@ final class SearchRelay
     private int $port;
     private Process $process;
 
-    public function __construct(TestShop $shop, private SearchEngine $search)
+    public function __construct(private TestShop $shop, private SearchEngine $search)
     {
         $this->port = Process::freePort();
         $this->start();
-        register_shutdown_function($shop->configure(...), [self::HOST => $search->host, self::PORT => $search->port]);
+        register_shutdown_function($this->close(...));
         $shop->configure([self::HOST => '127.0.0.1', self::PORT => "$this->port"]);
     }
 
@@ -36,5 +36,11 @@ final class SearchRelay
     public function stop(): void
     {
         $this->process->stop();
+    }
+
+    public function close(): void
+    {
+        $this->shop->configure([self::HOST => $this->search->host, self::PORT => $this->search->port]);
+        $this->stop();
     }
 }

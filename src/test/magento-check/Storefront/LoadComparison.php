@@ -1,0 +1,107 @@
+<?php
+
+declare(strict_types=1);
+
+namespace IndexerCoordinator\Check\Storefront;
+
+use IndexerCoordinator\Check\Options;
+use IndexerCoordinator\Check\Process;
+use IndexerCoordinator\Check\PurgeLog;
+use IndexerCoordinator\Check\Rounds;
+use IndexerCoordinator\Check\SearchEngine;
+use IndexerCoordinator\Check\TestShop;
+
+/** Compares the whole cost of a feed: indexing it, and rendering the pages that it purges. */
+final class LoadComparison
+{
+    /** Visits a second. The built-in cache loses all pages with each category, and PHP renders one at a time. */
+    private const VISITS = [PageCache::VARNISH => 10, PageCache::BUILT_IN => 4];
+    /** Seconds for which the visits continue after the feed, so that every side has had its scheduled run. */
+    private const TAIL = 60;
+
+    private int $minutes;
+    private int $seconds;
+    private bool $passed = true;
+
+    public function __construct(
+        private TestShop $shop,
+        private PageCache $cache,
+        private string $cacheType,
+        private PurgeLog $purges
+    ) {
+        $this->minutes = Options::number('MINUTES', 3);
+        $this->seconds = 60 * $this->minutes + self::TAIL;
+    }
+
+    /**
+     * @param string $load one of those in LoadFeed
+     * @param array<string, Indexing> $sides by name
+     */
+    public function run(string $load, array $sides): bool
+    {
+        $rounds = new Rounds();
+        $this->shop->rebuild();
+        $this->cache->reset($this->cacheType);
+        foreach (range(1, $rounds->count) as $round) {
+            mt_srand(Options::number('SEED', 1) + $round - 1);
+            $visitors = new Visitors($this->shop, $this->seconds * self::VISITS[$this->cacheType]);
+            $feed = new LoadFeed($this->shop, $load, $this->minutes, $visitors->products());
+            foreach (Rounds::order(array_keys($sides), $round) as $name) {
+                echo gmdate('H:i:s'), " $load, $this->cacheType, round $round, $name: ";
+                $figures = $this->measure($sides[$name], $visitors, $feed);
+                $this->passed = $this->passed && ($name === 'cron' || $figures['stale pages'] === 0);
+                $rounds->add($name, $figures);
+                $text = fn (string $figure): string => "$figure " . round($figures[$figure], 1);
+                echo implode(', ', array_map($text, array_keys($figures))), "\n";
+            }
+        }
+        $rounds->printSummary("$load, $this->cacheType, $this->seconds s (bound: no stale page under the nodes)");
+        return $this->passed;
+    }
+
+    /** @return array<string, int|float> by name */
+    private function measure(Indexing $side, Visitors $visitors, LoadFeed $feed): array
+    {
+        $this->shop->call(...$feed->restoringCalls);
+        $side->reset();
+        $trial = new LoadTrial($this->cache, $visitors, $feed);
+        $trial->warm();
+        $before = $this->cpuSeconds($side);
+        $seconds = $trial->play($side, $this->seconds);
+        $cpu = [];
+        foreach ($this->cpuSeconds($side) as $part => $after) {
+            $cpu["CPU s of $part"] = $after - $before[$part];
+        }
+        $side->settle(fn () => null);
+        $side->stop();
+        $stale = $this->cache->staleAmong($visitors->pagesOf($feed->repriced()));
+        return ['renders' => $trial->renders, 'CPU s in total' => array_sum($cpu)] + $cpu + $this->delays($trial) + [
+            'stale pages' => count($stale),
+            'CPU s of the feed (not in total)' => $trial->feedSeconds,
+            'seconds' => $seconds,
+        ];
+    }
+
+    /** @return array<string, float> by part */
+    private function cpuSeconds(Indexing $side): array
+    {
+        return $side->cpuSeconds() + [
+            'rendering PHP' => $this->cache->cpuSeconds(),
+            'the database' => Process::cpuSecondsOfPrograms('mariadbd', 'mysqld'),
+            'search' => (new SearchEngine($this->shop))->cpuSeconds(),
+        ];
+    }
+
+    /** @return array<string, float> from the save of a price to its purge; empty if the cache gets no requests */
+    private function delays(LoadTrial $trial): array
+    {
+        if ($this->cacheType === PageCache::BUILT_IN) {
+            return [];
+        }
+        $delays = [];
+        foreach ($trial->repricedAt as $product => $saved) {
+            $delays[] = ($this->purges->since($saved)["cat_p_$product"] ?? INF) - $saved;
+        }
+        return ['median delay of a price in s' => Rounds::median($delays), 'longest delay in s' => max($delays)];
+    }
+}
