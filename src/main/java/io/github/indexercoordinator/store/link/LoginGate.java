@@ -175,7 +175,7 @@ final class LoginGate {
         limitedWait = null;
     }
 
-    /** Makes a TLS error final. A command's retries would only use up the budget that its host's other commands need. */
+    /** Makes a TLS error final. A command's retries would only use up the budget of its whole host. */
     synchronized void stopAfterTlsError() {
         retriesTlsErrors = false;
     }
