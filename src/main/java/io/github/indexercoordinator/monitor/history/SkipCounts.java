@@ -36,7 +36,11 @@ public record SkipCounts(Instant hour, Map<Cause, Long> totals, Map<Detail, Long
     /** A job, and a reason for skipping it. */
     public record Cause(String job, String reason) {}
 
-    /** @param holder the node that held the lock; empty if it was free or held by an external client */
+    /**
+     * The node that skipped a job.
+     *
+     * @param holder the node that held the lock; empty if it was free or held by an external client
+     */
     public record Detail(Cause cause, String node, Optional<String> holder) {}
 
     /**

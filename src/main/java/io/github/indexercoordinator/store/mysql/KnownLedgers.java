@@ -23,7 +23,7 @@ final class KnownLedgers {
 
     private long bytes;
 
-    /** @param checksum as {@link Statements#lookForChanges} computes it on the server */
+    /** A ledger, with the checksum that {@link Statements#lookForChanges} computes on the server. */
     record Known(String text, String checksum) {
         private long bytes() {
             return BYTES_PER_ENTRY + (long) text.length();
