@@ -22,6 +22,7 @@ public final class Bench {
             "cli",
             "dashboard",
             "history",
+            "week",
             "notify",
             "package");
 
@@ -74,6 +75,7 @@ public final class Bench {
             case "cli" -> new CliPart();
             case "dashboard" -> new DashboardPart();
             case "history" -> new HistoryPart();
+            case "week" -> new WeekPart();
             case "notify" -> new NotifyPart();
             case "package" -> new PackagePart();
             default -> new ManyPart();

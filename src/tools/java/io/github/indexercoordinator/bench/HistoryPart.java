@@ -3,15 +3,8 @@ package io.github.indexercoordinator.bench;
 import static java.util.Objects.requireNonNull;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.github.indexercoordinator.config.Configuration;
-import io.github.indexercoordinator.config.Configuration.OutputSettings;
-import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.EventJson;
-import io.github.indexercoordinator.event.RunOutcome;
-import io.github.indexercoordinator.monitor.history.disk.DiskHistory;
-import io.github.indexercoordinator.monitor.history.disk.FreeSpace;
-import io.github.indexercoordinator.monitor.history.disk.RunRecorder;
 import io.github.indexercoordinator.testing.CommandScript;
 import io.github.indexercoordinator.testing.Eventually;
 import io.github.indexercoordinator.testing.RespConnection;
@@ -23,13 +16,11 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -45,7 +36,6 @@ final class HistoryPart implements Bench.Part {
 
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private volatile Instant simulatedTime = Instant.EPOCH;
 
     @Override
     public void measure(Site site, Report report) throws Exception {
@@ -150,61 +140,28 @@ final class HistoryPart implements Bench.Part {
         report.row("`logs --full` of 10 MB on another node", times.spread("%.2f s"));
     }
 
-    /** Writes the runs with the node's own recorder, and leaves the newest events in Redis, as trimming would. */
-    private void fillWeek(Site site) throws Exception {
-        Path file = site.folder().resolve("web1.yaml");
-        Configuration configuration =
-                new ConfigurationLoader(Map.of(), site.folder(), List.of(), () -> "web1").load(file);
-        Path root = DiskHistory.directory(site.folder().resolve("state/indexer-coordinator"), configuration);
+    /** Writes the runs to the node's disk, and leaves the newest events in Redis, as trimming would. */
+    private static void fillWeek(Site site) throws Exception {
         EventJson json = new EventJson("web1");
-        RunRecorder recorder =
-                new RunRecorder(root, OutputSettings.DEFAULT, json, () -> simulatedTime, FreeSpace.OF_FILE_SYSTEM);
         Instant first = Instant.now().minus(Duration.ofMinutes(MINUTES));
-        int firstInRedis = MINUTES - configuration.history().maxLength() / (2 * JOBS) - 1;
-        try (RespConnection redis = new RespConnection(site.redis().port())) {
+        try (PastRuns disk = new PastRuns(site, "web1");
+                RespConnection redis = new RespConnection(site.redis().port())) {
+            int firstInRedis = MINUTES - disk.configuration().history().maxLength() / (2 * JOBS) - 1;
             BenchNodes.ask(redis, "DEL", "indexer:history");
             for (int minute = 0; minute < MINUTES; minute++) {
                 for (int job = 0; job < JOBS; job++) {
-                    simulatedTime = first.plusSeconds(60L * minute + 2L * job);
-                    for (CoordinatorEvent event : record(recorder, "job" + job, minute * JOBS + job)) {
-                        if (minute >= firstInRedis) {
-                            BenchNodes.ask(
-                                    redis,
-                                    "XADD",
-                                    "indexer:history",
-                                    event.at().toEpochMilli() + "-0",
-                                    "event",
-                                    json.write(event).encode());
+                    Instant at = first.plusSeconds(60L * minute + 2L * job);
+                    List<CoordinatorEvent> run = PastRuns.events("web1", "job" + job, minute * JOBS + job, at);
+                    disk.record(run);
+                    if (minute >= firstInRedis) {
+                        for (CoordinatorEvent event : run) {
+                            PastRuns.append(redis, "indexer:history", event.at(), json.write(event));
                         }
                     }
                 }
-                recorder.flush().join();
+                disk.flush();
             }
         }
-        recorder.close().toCompletableFuture().join();
-    }
-
-    private List<CoordinatorEvent> record(RunRecorder recorder, String job, int number) {
-        String id = "%016x".formatted(number);
-        Duration took = Duration.ofSeconds(1);
-        CoordinatorEvent.Run run = new CoordinatorEvent.Run(
-                id, "web1:1:" + id, number, Optional.of(id), "schedule", List.of(job), List.of("redis"));
-        CoordinatorEvent won = new CoordinatorEvent.LockWon(job, simulatedTime, run, "trigger", took, Optional.empty());
-        CoordinatorEvent released = new CoordinatorEvent.Released(
-                job,
-                simulatedTime.plus(took),
-                run,
-                RunOutcome.SUCCEEDED,
-                Optional.empty(),
-                List.of(),
-                Optional.of(0),
-                took,
-                took,
-                Optional.empty());
-        recorder.publish(won, false);
-        recorder.append(id, "done");
-        recorder.publish(released, false);
-        return List.of(won, released);
     }
 
     private static Samples time(Callable<String> command) throws Exception {

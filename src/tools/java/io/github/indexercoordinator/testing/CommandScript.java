@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -32,10 +33,15 @@ public final class CommandScript {
 
     /** Calls it and waits for its end. */
     public Answer call(String... arguments) throws IOException, InterruptedException {
+        return call(Duration.ofSeconds(LIMIT_SECONDS), arguments);
+    }
+
+    /** Calls it and waits at most this long for its end. */
+    public Answer call(Duration limit, String... arguments) throws IOException, InterruptedException {
         Path out = Files.createTempFile(directory, "out", ".txt");
         Path err = Files.createTempFile(directory, "err", ".txt");
         Process process = start(out, err, arguments);
-        if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
+        if (!process.waitFor(limit.toSeconds(), TimeUnit.SECONDS)) {
             process.destroyForcibly().onExit().join();
             throw new AssertionError("no end of " + List.of(arguments));
         }
