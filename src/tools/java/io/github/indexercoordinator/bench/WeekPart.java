@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.bench;
 
+import io.github.indexercoordinator.cli.client.ExitCode;
 import io.github.indexercoordinator.testing.CommandScript;
 import io.github.indexercoordinator.testing.Eventually;
 import io.github.indexercoordinator.testing.NodeProcess;
@@ -204,7 +205,9 @@ final class WeekPart implements Bench.Part {
                     + command.replace("RUN", GeneratedWeek.recentRun())
                             .replace("LAST_MINUTE", week.end().minusSeconds(120).toString());
             CommandScript.Answer answer = script.call(LIMIT, line.split(" ", -1));
-            if (answer.exitCode() != 0 || (answer.out() + answer.err()).contains("OutOfMemoryError")) {
+            // The generated nodes send no further heartbeats, which doctor reports.
+            int expected = command.equals("doctor") ? ExitCode.UNAVAILABLE.value() : 0;
+            if (answer.exitCode() != expected || (answer.out() + answer.err()).contains("OutOfMemoryError")) {
                 failed.add("`" + command + "`: " + answer.exitCode());
             }
         }
