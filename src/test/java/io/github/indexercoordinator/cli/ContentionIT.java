@@ -55,6 +55,17 @@ final class ContentionIT extends OneRedis {
     }
 
     @Test
+    void unreadableCountersAreAnError() throws Exception {
+        String hour = Instant.now().toString().substring(0, "2026-11-30T16".length());
+        site.probe.tell("set", "indexer:history:skips:" + hour + "Z", "not a hash");
+
+        Spoken spoken = site.type("contention");
+
+        assertEquals(ExitCode.UNAVAILABLE.value(), spoken.exitCode(), spoken.err());
+        assertTrue(spoken.err().contains("cannot read the skip counters"), spoken.err());
+    }
+
+    @Test
     void withoutRedisAndANodeNobodyCanSay() {
         site.redis.close();
         Spoken spoken = site.type("contention");

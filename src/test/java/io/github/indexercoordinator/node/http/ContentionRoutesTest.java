@@ -82,6 +82,14 @@ class ContentionRoutesTest {
         assertEquals(400, http.get("/api/contention?since=" + (days + 1) + "d").status());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"/api/contention", "/api/overview"})
+    void unreadableHistoryIsUnavailable(String path) throws IOException {
+        node.contentionUnreadable = true;
+
+        assertEquals(503, http.get(path).status());
+    }
+
     @Test
     void anUnknownIndexerIsNotFound() throws IOException {
         RawHttp.Answer answer = http.get("/api/contention?indexer=stok");

@@ -66,6 +66,7 @@ final class TestNode implements Readiness {
     volatile boolean stopping;
     volatile String publicUrl = "";
     volatile List<String> jobsWithHistory = List.of("stock", "price");
+    volatile boolean contentionUnreadable;
     final RecentEvents recent = new RecentEvents(new EventJson("web1"), InstantSource.system());
     final RunOutputs outputs = new RunOutputs(() -> Duration.ZERO);
     final FleetHistory.Local memory = new FleetHistory.Local(
@@ -145,7 +146,8 @@ final class TestNode implements Readiness {
     }
 
     private Future<Contention> remembered(Instant since) {
-        return new ContentionReading(jobsWithHistory, FleetHistory.of(memory), () -> NOW).read(since);
+        FleetHistory source = FleetHistory.of(contentionUnreadable ? FleetHistory.Local.NONE : memory);
+        return new ContentionReading(jobsWithHistory, source, () -> NOW).read(since);
     }
 
     private OverviewRoutes overview() {
