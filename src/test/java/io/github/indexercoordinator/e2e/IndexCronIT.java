@@ -148,7 +148,7 @@ final class IndexCronIT {
         shop.set("catalog-1-2", "{\"category_ids\": 3}");
         shop.set("stored-1-2", "{\"category_ids\": 3}");
         watch = "100ms, keepUnchangedListings: true";
-        start("web1", "  catalogsearch_fulltext: {}");
+        var unused = start("web1", "  catalogsearch_fulltext: {}");
 
         shop.change("catalogsearch_fulltext", 2);
 

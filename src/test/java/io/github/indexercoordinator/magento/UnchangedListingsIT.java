@@ -193,7 +193,7 @@ final class UnchangedListingsIT extends PhpScriptFixture {
     void categoriesAreJournaledBeforeTheWrite() throws Exception {
         save(5, document("cap", 3));
 
-        holdAt("before-" + SEARCH, PhpScript.UPDATE_VIEWS, KEEP);
+        var unused = holdAt("before-" + SEARCH, PhpScript.UPDATE_VIEWS, KEEP);
 
         assertThat(shop.database()
                         .ask("SELECT JSON_EXTRACT(flag_data, '$.tags') FROM m2_flag WHERE flag_code LIKE '%purge'"))
