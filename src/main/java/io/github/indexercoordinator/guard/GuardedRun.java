@@ -368,7 +368,7 @@ final class GuardedRun implements GuardedProcess {
         timers.add(timer);
         var unused = timer.completeOnTimeout(true, delay.toMillis() + 1, TimeUnit.MILLISECONDS)
                 .thenAccept(due -> {
-                    timers.remove(timer);
+                    timers.removeIf(CompletableFuture::isDone);
                     if (due) {
                         threads.execute(task);
                     }
