@@ -150,10 +150,14 @@ final class RedisSession extends Link.Session {
     }
 
     /** Vert.x reports its own idle timeout as an ordinary end of the connection. */
+    private boolean hasReachedIdleLimit() {
+        return subscribed
+                && System.nanoTime() - receivedAtNanos >= idleLimit(address).toNanos();
+    }
+
     private void ended() {
-        Duration idleLimit = idleLimit(address);
-        if (subscribed && System.nanoTime() - receivedAtNanos >= idleLimit.toNanos()) {
-            lose(noResponse(idleLimit));
+        if (hasReachedIdleLimit()) {
+            lose(noResponse(idleLimit(address)));
         } else {
             lose(LinkFailure.unknown("connection closed by " + address.hostAndPort()));
         }
@@ -253,9 +257,19 @@ final class RedisSession extends Link.Session {
 
     private void keepAlive() {
         if (subscribed) {
-            connection.send(hello()).onSuccess(this::received).onFailure(this::receivedError);
+            connection.send(hello()).onSuccess(this::received).onFailure(this::keepAliveFailed);
         } else {
             requirePrimary().onFailure(RedisSession::logFailedKeepAlive);
+        }
+    }
+
+    /** When a connection ends, Vert.x fails its waiting requests before it calls the end handler. */
+    private void keepAliveFailed(Throwable cause) {
+        boolean serverReplied = !RedisErrors.of(cause).code().isEmpty();
+        if (!serverReplied && hasReachedIdleLimit()) {
+            ended();
+        } else {
+            receivedError(cause);
         }
     }
 

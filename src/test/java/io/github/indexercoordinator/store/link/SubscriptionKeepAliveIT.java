@@ -120,6 +120,19 @@ final class SubscriptionKeepAliveIT {
     }
 
     @Test
+    void unansweredKeepAliveIsReportedAsATimeout() throws Exception {
+        try (RedisProcess redis = new RedisProcess().start();
+                Subscriber subscriber = new Subscriber(redis.port(), "a", address -> address)) {
+            subscriber.network.holdRequests();
+
+            eventually(
+                    "the loss is reported", () -> !subscriber.recorder.losses().isEmpty());
+            assertThat(subscriber.recorder.losses().get(0))
+                    .hasMessageContaining("no response from Redis at 127.0.0.1:" + subscriber.network.port());
+        }
+    }
+
+    @Test
     void replyThatFollowsAMessageStillRevealsADemotion() throws Exception {
         try (RedisProcess redis = new RedisProcess().start();
                 Subscriber subscriber = new Subscriber(redis.port(), "a", address -> address)) {

@@ -7,6 +7,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** Writes down what a subscription tells, in order. */
 final class SubscriptionRecorder implements RedisSubscription.Listener {
     private final List<String> told = new CopyOnWriteArrayList<>();
+    private final List<LinkFailure> losses = new CopyOnWriteArrayList<>();
 
     @Override
     public void confirmed() {
@@ -15,6 +16,7 @@ final class SubscriptionRecorder implements RedisSubscription.Listener {
 
     @Override
     public void lost(LinkFailure cause) {
+        losses.add(cause);
         told.add("lost " + cause.kind() + cause.code());
     }
 
@@ -30,6 +32,10 @@ final class SubscriptionRecorder implements RedisSubscription.Listener {
 
     List<String> told() {
         return List.copyOf(told);
+    }
+
+    List<LinkFailure> losses() {
+        return List.copyOf(losses);
     }
 
     long count(String what) {
