@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.cli;
 
 import io.github.indexercoordinator.cli.client.ExitCode;
+import io.github.indexercoordinator.cli.client.MovedStoreQuery;
 import io.github.indexercoordinator.cli.client.StoreSession;
 import io.github.indexercoordinator.cli.log.LogSetup;
 import io.github.indexercoordinator.config.Configuration;
@@ -61,7 +62,7 @@ final class DoctorCommand extends Subcommand implements Callable<Integer> {
         Configuration configuration = root.configuration();
         List<Finding> findings = new ArrayList<>(configuration(configuration));
         DoctorReading.Result stores = stores(configuration);
-        findings.addAll(stores.findings());
+        findings.addAll(withMovedStores(stores.findings(), configuration));
         findings.add(guard());
         findings.addAll(ZoneChecks.ofHost(root.host().environment()).of(configuration, Instant.now()));
         findings.addAll(commands(configuration));
@@ -74,6 +75,18 @@ final class DoctorCommand extends Subcommand implements Callable<Integer> {
         findings.addAll(crontab(configuration));
         print(json ? List.of(json(findings).encode()) : text(findings));
         return exitCode(findings).value();
+    }
+
+    /** After a move, the nodes only seem to be down, and starting one would run jobs twice. */
+    private List<Finding> withMovedStores(List<Finding> known, Configuration configuration) throws Exception {
+        List<Finding> moved = MovedStoreQuery.ask(target(null, configuration), configuration).stream()
+                .map(problem -> Finding.problem(problem.subject(), problem.summary(), problem.remedy()))
+                .toList();
+        if (moved.isEmpty()) {
+            return known;
+        }
+        return Stream.concat(moved.stream(), known.stream().filter(found -> found.grade() != Grade.NODE_DOWN))
+                .toList();
     }
 
     /** A missing program may be a whole shell line, including its passwords. */

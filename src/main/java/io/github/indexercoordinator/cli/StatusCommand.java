@@ -3,6 +3,7 @@ package io.github.indexercoordinator.cli;
 import io.github.indexercoordinator.cli.client.CommandFailure;
 import io.github.indexercoordinator.cli.client.CommandLoop;
 import io.github.indexercoordinator.cli.client.ExitCode;
+import io.github.indexercoordinator.cli.client.MovedStoreQuery;
 import io.github.indexercoordinator.cli.client.NodeClient;
 import io.github.indexercoordinator.cli.client.NodeTarget;
 import io.github.indexercoordinator.cli.client.StoreSession;
@@ -133,7 +134,10 @@ final class StatusCommand extends Subcommand implements Callable<Integer> {
             return askNode(target, configuration, Optional.of(shown.report()));
         }
         checkNames(shown.report().jobNames(), configuration);
-        return shown;
+        if (node == null && shown.report().listsNode(configuration.node())) {
+            return shown;
+        }
+        return new Shown(shown.report().withMovedStores(MovedStoreQuery.ask(target, configuration)), shown.outputs());
     }
 
     /** @param own the report for which no store responded; empty if none is configured */

@@ -3,6 +3,7 @@ package io.github.indexercoordinator.monitor.status;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.monitor.fleet.JsonFields;
 import io.github.indexercoordinator.monitor.fleet.Problem;
+import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.store.memory.MemoryLockStore;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * The fleet's problems, jobs, nodes and stores. The report is its public JSON document, and the text is formatted from
@@ -82,6 +84,29 @@ public final class StatusReport {
 
     public List<String> jobNames() {
         return jobs().stream().map(JobReport::name).toList();
+    }
+
+    /** Whether this node is among the running ones. */
+    public boolean listsNode(String name) {
+        return fields.objects("nodes").stream()
+                .anyMatch(node -> node.text("node").equals(name));
+    }
+
+    /**
+     * Adds the problems of a node that uses a different server. They replace {@code no-nodes}, whose
+     * remedy would start a second copy of each job.
+     */
+    public StatusReport withMovedStores(List<Problem> moved) {
+        if (moved.isEmpty()) {
+            return this;
+        }
+        Set<Problem.Key> replaced =
+                new HashSet<>(moved.stream().map(Problem::key).toList());
+        Stream<Problem> others = problems().stream()
+                .filter(problem -> !problem.is(ProblemKind.NO_NODES) && !replaced.contains(problem.key()));
+        List<JsonObject> problems =
+                Stream.concat(moved.stream(), others).map(Problem::toJson).toList();
+        return new StatusReport(toJson().put("problems", new JsonArray(problems)), outlook);
     }
 
     /** Whether this is only what one node knows, because no lock store is configured or responds. */

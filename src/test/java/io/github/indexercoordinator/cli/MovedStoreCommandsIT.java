@@ -1,0 +1,81 @@
+package io.github.indexercoordinator.cli;
+
+import static io.github.indexercoordinator.testing.Eventually.answer;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.indexercoordinator.monitor.rules.DatabaseMismatchRule;
+import io.github.indexercoordinator.testing.CoordinatorProcess;
+import io.github.indexercoordinator.testing.RedisProcess;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServer;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Commands read the new Redis, which has no trace of the local node that is still connected to the old one. */
+final class MovedStoreCommandsIT {
+    private final Vertx vertx = Vertx.vertx();
+    private final RedisProcess newRedis = new RedisProcess();
+    private HttpServer node;
+    private Path folder;
+
+    @BeforeEach
+    void start(@TempDir Path temporary) throws Exception {
+        folder = temporary;
+        newRedis.start();
+        JsonObject moved = DatabaseMismatchRule.ofMovedName("redis", "localhost", InetAddress.getLoopbackAddress())
+                .toJson();
+        node = answer(vertx.createHttpServer()
+                .requestHandler(request -> {
+                    var unused = request.response()
+                            .end(JsonObject.of(
+                                            "problems",
+                                            JsonArray.of(moved),
+                                            "stores",
+                                            JsonArray.of(JsonObject.of("store", "redis")))
+                                    .encode());
+                })
+                .listen(0, "127.0.0.1"));
+        Files.writeString(folder.resolve("node.yaml"), """
+                node: web1
+                http: { port: %d, token: not-a-secret }
+                redis: { uris: ["redis://localhost:%d"] }
+                jobs: { feed: { command: "true", directory: /, schedule: "* * * * *" } }
+                """.formatted(node.actualPort(), newRedis.port()));
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        answer(vertx.close());
+        newRedis.close();
+    }
+
+    private String run(int exitCode, String arguments) throws Exception {
+        CoordinatorProcess command = CoordinatorProcess.start(folder, ("-c node.yaml " + arguments).split(" "));
+        assertThat(command.exitCode()).as(command.out() + command.err()).isEqualTo(exitCode);
+        return command.out();
+    }
+
+    @Test
+    void statusShowsTheMoveAndDoesNotAdviseStartingANode() throws Exception {
+        assertThat(run(2, "status --check")).contains("redis has moved").doesNotContain("No node is running");
+    }
+
+    @Test
+    void doctorShowsTheMove() throws Exception {
+        assertThat(run(78, "doctor")).contains("redis has moved", "Stop the old server");
+    }
+
+    @Test
+    void withoutALocalNodeStatusReportsNoNodes() throws Exception {
+        answer(node.close());
+
+        assertThat(run(2, "status --check")).contains("No node is running");
+    }
+}
