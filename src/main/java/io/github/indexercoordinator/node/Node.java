@@ -37,6 +37,7 @@ import io.github.indexercoordinator.node.takeover.EarlyTakeover;
 import io.github.indexercoordinator.store.LedgerInvalidator;
 import io.github.indexercoordinator.store.StoreConnections;
 import io.github.indexercoordinator.store.StoreHealth;
+import io.github.indexercoordinator.store.link.RedisSubscription;
 import io.github.indexercoordinator.trigger.TriggerRouter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Context;
@@ -118,7 +119,8 @@ final class Node implements StoreHealth.Listener {
                 stateDirectory.flatMap(state -> EarlyTakeover.of(state, vertx.eventBus(), live, stores, host.clock()));
         metrics = new NodeMetrics(meters, heartbeatIntervals(), host.wallClock(), System::nanoTime);
         RunTraces traces = new RunTraces(host.wallClock());
-        movedStores = new MovedStores(stores.nameWatches(socket.map(LocalSocket::stores), host.clock()));
+        movedStores =
+                new MovedStores(stores.nameWatches(socket.map(LocalSocket::stores), this::subscription, host.clock()));
         fleet = new NodeMonitoring(
                 vertx, live, servers, host, movedStores, () -> jobs.get().retiring(), this::state);
         LiveNodeReader liveNodes = new LiveNodeReader(configuration, FleetSources.of(servers.stores()));
@@ -292,5 +294,9 @@ final class Node implements StoreHealth.Listener {
             history.losses().ofStore(store).ifPresent(LossReporter::observeDown);
             events.publish(new StoreDown(host.wallClock().instant(), store, error), false);
         });
+    }
+
+    private Optional<RedisSubscription> subscription(int server) {
+        return triggers.subscriptions().get(server).subscription();
     }
 }

@@ -17,6 +17,7 @@ import io.github.indexercoordinator.store.link.NameWatch;
 import io.github.indexercoordinator.store.link.RedisAddress;
 import io.github.indexercoordinator.store.link.RedisLink;
 import io.github.indexercoordinator.store.link.RedisServer;
+import io.github.indexercoordinator.store.link.RedisSubscription;
 import io.github.indexercoordinator.store.memory.MemoryLockStore;
 import io.github.indexercoordinator.store.migration.Format1Mysql;
 import io.github.indexercoordinator.store.migration.MigratingStore;
@@ -40,6 +41,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -206,9 +208,13 @@ public final class StoreConnections {
      * primary themselves.
      *
      * @param socket the further connections of the same node to the same stores
+     * @param subscriptions by the index of a Redis server, the node's subscription once it has started
      * @return by the name of the lock store
      */
-    public Map<String, NameWatch> nameWatches(Optional<StoreConnections> socket, BootClock clock) {
+    public Map<String, NameWatch> nameWatches(
+            Optional<StoreConnections> socket,
+            IntFunction<Optional<RedisSubscription>> subscriptions,
+            BootClock clock) {
         List<StoreConnections> all =
                 Stream.concat(Stream.of(this), socket.stream()).toList();
         Map<String, NameWatch> watches = new LinkedHashMap<>();
@@ -221,7 +227,7 @@ public final class StoreConnections {
                         all.stream().flatMap(each -> each.redis.links(index)).toList();
                 watches.put(
                         RedisConnections.storeName(index, servers.size()),
-                        NameWatch.ofRedis(vertx, address, keyPrefix, links));
+                        NameWatch.ofRedis(vertx, address, keyPrefix, links, () -> subscriptions.apply(index)));
             }
         }
         if (mysql.isPresent() && !addresses.redlock()) {

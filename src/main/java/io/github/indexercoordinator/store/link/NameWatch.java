@@ -5,6 +5,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -63,10 +64,19 @@ public final class NameWatch {
      * Watches the connections to a Redis server that is neither found through Sentinel nor part of a cluster.
      *
      * @param keyPrefix starts the keys of the markers
+     * @param subscription empty until it has started. It can stay on the old server after the links have reconnected.
      */
-    public static NameWatch ofRedis(Vertx vertx, RedisAddress address, String keyPrefix, List<RedisLink> links) {
+    public static NameWatch ofRedis(
+            Vertx vertx,
+            RedisAddress address,
+            String keyPrefix,
+            List<RedisLink> links,
+            Supplier<Optional<RedisSubscription>> subscription) {
         RedisNameProbe probe = new RedisNameProbe(vertx, address, keyPrefix);
-        return new NameWatch(vertx, probe, links.stream().map(probe::connection).toList());
+        List<Connection> connections =
+                new ArrayList<>(links.stream().map(probe::connection).toList());
+        connections.add(probe.connection(subscription));
+        return new NameWatch(vertx, probe, connections);
     }
 
     /** Watches the sessions with a MySQL server. */

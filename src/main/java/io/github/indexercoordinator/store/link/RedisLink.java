@@ -136,6 +136,11 @@ public final class RedisLink {
         return link.use(session -> session.send(request));
     }
 
+    /** Sends a command with an integer reply on the connection of a subscription. */
+    Future<Long> askWhileSubscribed(Request request) {
+        return link.use(session -> session.askWhileSubscribed(request));
+    }
+
     /** Sends a command that the caller can do without. If the ACL denies it, the future fails but nothing is logged. */
     public Future<@Nullable Response> sendOptional(Request request) {
         return link.use(session -> session.send(request)

@@ -7,6 +7,7 @@ import io.vertx.redis.client.Command;
 import io.vertx.redis.client.Request;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Marks the Redis server that a name leads to with a temporary key. */
@@ -18,6 +19,21 @@ record RedisNameProbe(Vertx vertx, RedisAddress address, String keyPrefix) imple
         return new NameWatch.Connection(
                 () -> link.peer().filter(peer -> link.isUp()),
                 marker -> link.send(request(Command.GET, marker)).map(Objects::nonNull));
+    }
+
+    /** @param subscription empty until it has started */
+    NameWatch.Connection connection(Supplier<Optional<RedisSubscription>> subscription) {
+        return new NameWatch.Connection(
+                () -> subscription
+                        .get()
+                        .filter(RedisSubscription::isConfirmed)
+                        .flatMap(open -> open.link().peer()),
+                marker -> subscription
+                        .get()
+                        .orElseThrow()
+                        .link()
+                        .askWhileSubscribed(request(Command.PTTL, marker))
+                        .map(remaining -> remaining >= 0));
     }
 
     @Override

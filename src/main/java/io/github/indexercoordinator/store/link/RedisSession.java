@@ -20,6 +20,8 @@ import io.vertx.redis.client.ResponseType;
 import io.vertx.redis.client.impl.PooledRedisConnection;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -50,6 +52,7 @@ final class RedisSession extends Link.Session {
     private final RedisConnection connection;
     private final DeadlineQueue sent;
     private final RepeatingTimer keepAlives;
+    private final Deque<Promise<Long>> awaitedNumbers = new ArrayDeque<>();
     private Handler<Response> onPush = push -> {};
     private Handler<LinkFailure> onError = error -> {};
     private boolean subscribed;
@@ -222,6 +225,21 @@ final class RedisSession extends Link.Session {
     }
 
     /**
+     * Sends a command with an integer reply on a subscribed connection. The reply can wait behind many messages, so a
+     * timeout fails only the future.
+     */
+    Future<Long> askWhileSubscribed(Request request) {
+        Promise<Long> number = Promise.promise();
+        awaitedNumbers.addLast(number);
+        sendWhileSubscribed(request);
+        return number.future().timeout(idleLimit(address).toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private void sendWhileSubscribed(Request request) {
+        connection.send(request).onSuccess(this::received).onFailure(this::failedWhileSubscribed);
+    }
+
+    /**
      * Handles everything that a subscribed connection receives. Vert.x discards the oldest waiting request for each
      * push, so a reply can reach its own request, a later one, or the push handler.
      */
@@ -232,6 +250,8 @@ final class RedisSession extends Link.Session {
         } else if (response.type() == ResponseType.PUSH) {
             yieldEventLoop();
             onPush.handle(response);
+        } else if (response.type() == ResponseType.NUMBER) {
+            Optional.ofNullable(awaitedNumbers.pollFirst()).ifPresent(number -> number.complete(response.toLong()));
         } else {
             checkHello(response).onFailure(RedisSession::logFailedKeepAlive);
         }
@@ -239,6 +259,10 @@ final class RedisSession extends Link.Session {
 
     private void receivedError(Throwable error) {
         LinkFailure failure = RedisErrors.of(error);
+        // The error may be the reply to one of these, and later numbers must not be matched to it.
+        while (!awaitedNumbers.isEmpty()) {
+            awaitedNumbers.removeFirst().fail(failure);
+        }
         onError.handle(failure);
         loseIfFatal(failure);
     }
@@ -257,14 +281,14 @@ final class RedisSession extends Link.Session {
 
     private void keepAlive() {
         if (subscribed) {
-            connection.send(hello()).onSuccess(this::received).onFailure(this::keepAliveFailed);
+            sendWhileSubscribed(hello());
         } else {
             requirePrimary().onFailure(RedisSession::logFailedKeepAlive);
         }
     }
 
     /** When a connection ends, Vert.x fails its waiting requests before it calls the end handler. */
-    private void keepAliveFailed(Throwable cause) {
+    private void failedWhileSubscribed(Throwable cause) {
         boolean serverReplied = !RedisErrors.of(cause).code().isEmpty();
         if (!serverReplied && hasReachedIdleLimit()) {
             ended();

@@ -56,6 +56,10 @@ public final class RedisSubscription {
         return link.isUp();
     }
 
+    RedisLink link() {
+        return link;
+    }
+
     /** Ends the subscription. Idempotent, and never fails. */
     public Future<Void> close() {
         return link.close();

@@ -14,6 +14,7 @@ import io.vertx.core.VerticleBase;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -82,6 +83,11 @@ public final class RedisTriggerVerticle extends VerticleBase implements RedisSub
     public boolean isSubscribed() {
         RedisSubscription listening = subscription;
         return listening != null && listening.isConfirmed();
+    }
+
+    /** Empty until this verticle has started. Thread-safe. */
+    public Optional<RedisSubscription> subscription() {
+        return Optional.ofNullable(subscription);
     }
 
     /** Succeeds when the first attempt to subscribe has succeeded or failed. */

@@ -6,6 +6,7 @@ import static io.github.indexercoordinator.testing.TestLinks.closedWith;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.config.TlsSettings;
+import io.github.indexercoordinator.store.link.RedisSubscription.Channel;
 import io.github.indexercoordinator.testing.DocumentedRights;
 import io.github.indexercoordinator.testing.MariadbProcess;
 import io.github.indexercoordinator.testing.MockServer;
@@ -14,6 +15,7 @@ import io.github.indexercoordinator.testing.MysqlProbe;
 import io.github.indexercoordinator.testing.RedisProcess;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -21,10 +23,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A store's host name gets a new address while the connections to the old one stay open. */
 final class NameWatchIT {
@@ -59,7 +64,7 @@ final class NameWatchIT {
         RedisLink link = new RedisLink(name.vertx(), address, new Random(1), LinkListener.NONE);
         closedWith(name.vertx(), link, RedisLink::close);
         eventually("it has connected", link::isUp);
-        return NameWatch.ofRedis(name.vertx(), address, "indexer:history:name-check:", List.of(link));
+        return NameWatch.ofRedis(name.vertx(), address, "indexer:history:name-check:", List.of(link), Optional::empty);
     }
 
     private NameWatch watch(MariadbProcess server) throws Exception {
@@ -95,6 +100,53 @@ final class NameWatchIT {
             assertThat(check(watch)).contains(MOVE);
             eventually("it is resolved", () -> check(watch).isEmpty());
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void subscriptionIsCheckedDuringMessagesAndStaysUp(boolean isDifferentServer) throws Exception {
+        try (RedisProcess old = new RedisProcess().start();
+                RedisProcess other = new RedisProcess().start()) {
+            old.ask(DocumentedRights.read());
+            other.ask(DocumentedRights.read());
+            RedisAddress address = RedisAddress.of(
+                    "redis://coordinator:pw@" + MovableName.HOST + ":" + old.port() + "/3", TIMEOUT, "test");
+            Losses losses = new Losses();
+            RedisSubscription subscription = new RedisSubscription(
+                    name.vertx(), address, new Random(1), List.of(new Channel("indexer:trigger", false, 100, losses)));
+            closedWith(name.vertx(), subscription, RedisSubscription::close);
+            eventually("it has subscribed", subscription::isConfirmed);
+            NameWatch watch = NameWatch.ofRedis(
+                    name.vertx(), address, "indexer:history:name-check:", List.of(), () -> Optional.of(subscription));
+            name.forward(old.port(), isDifferentServer ? other.port() : old.port());
+            name.move();
+
+            for (int i = 0; i < 5; i++) {
+                old.ask("EVAL", "for i = 1, 5000 do redis.call('PUBLISH', 'indexer:trigger', 'x') end", "0");
+                assertThat(check(watch).isPresent()).isEqualTo(isDifferentServer);
+            }
+
+            assertThat(name.forwarded()).isEqualTo(5);
+            assertThat(losses.count).hasValue(0);
+        }
+    }
+
+    private static final class Losses implements RedisSubscription.Listener {
+        final AtomicInteger count = new AtomicInteger();
+
+        @Override
+        public void lost(LinkFailure cause) {
+            count.incrementAndGet();
+        }
+
+        @Override
+        public void confirmed() {}
+
+        @Override
+        public void message(String channel, Buffer payload) {}
+
+        @Override
+        public void oversized(String channel, int bytes) {}
     }
 
     @Test
