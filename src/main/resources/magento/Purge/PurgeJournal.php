@@ -78,11 +78,21 @@ final class PurgeJournal
      */
     public function add(array $tags): void
     {
+        $this->keep($tags);
+        $this->save();
+    }
+
+    /**
+     * Adds tags to the next write of the journal, without ending the update.
+     *
+     * @param list<string> $tags
+     */
+    public function keep(array $tags): void
+    {
         if ($tags) {
             $this->tags = CachePurger::compact([...$this->tags, ...$tags]);
             $this->sent = 0;
         }
-        $this->save();
     }
 
     /**

@@ -66,6 +66,8 @@ final class FailedUpdates
         $earlier = $this->covered[$queue->id] ?? self::NONE;
         $registered = (new CachePurger($this->shop))->take();
         $tags = [...array_diff($registered, $earlier['tags']), ...$update->predicted];
+        // The queries below can fail too.
+        $this->journal->keep($tags);
         // The update may have included changes that arrived after its tags were predicted.
         $uncovered = $this->uncovered($queue, $update->slice);
         if ($uncovered !== []) {

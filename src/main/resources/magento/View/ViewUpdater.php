@@ -12,6 +12,7 @@ use IndexerCoordinator\Cron\Changelog\ViewQueue;
 use IndexerCoordinator\Cron\Changelog\Views;
 use IndexerCoordinator\Cron\Purge\PurgeJournal;
 use IndexerCoordinator\Cron\Search\CategoryNames;
+use IndexerCoordinator\Cron\Search\SearchRebuilds;
 use IndexerCoordinator\Cron\Search\SearchWrites;
 use IndexerCoordinator\Cron\Shop\Hooks;
 use IndexerCoordinator\Cron\Shop\PassReport;
@@ -36,6 +37,19 @@ final class ViewUpdater
     }
 
     public function update(ViewQueue $queue): void
+    {
+        $this->updateIfDue($queue);
+        if ($this->comparesDocuments($queue)) {
+            (new SearchRebuilds($this->shop->database))->noteProgress($queue);
+        }
+    }
+
+    private function comparesDocuments(ViewQueue $queue): bool
+    {
+        return $this->keepsUnchangedListings && $queue->id === Views::SEARCH;
+    }
+
+    private function updateIfDue(ViewQueue $queue): void
     {
         $checkpoint = RebuildCheckpoint::find($this->shop->database, $queue->id);
         $from = $this->prepare($queue);
@@ -127,7 +141,7 @@ final class ViewUpdater
         $walk = ChangelogWalk::$current = new ChangelogWalk($queue->log, $from, $slice);
         $this->journal->begin($update);
         $comparison = null;
-        if ($this->keepsUnchangedListings && $queue->id === Views::SEARCH) {
+        if ($this->comparesDocuments($queue)) {
             $comparison = $search?->beginComparison();
         }
         try {
@@ -138,6 +152,10 @@ final class ViewUpdater
             if ($indexed !== null) {
                 // Part of the journaled update, because it compares with what was remembered in memory.
                 $this->dependencies->indexed($queue, $indexed);
+            }
+            // Only now, because a rebuild may have started during the update.
+            if ($comparison !== null && (new SearchRebuilds($this->shop->database))->mayHaveWrittenPendingChanges()) {
+                $comparison = null;
             }
         } catch (Throwable $error) {
             // Magento's own reset is lost if it ran inside a transaction that the view left open.

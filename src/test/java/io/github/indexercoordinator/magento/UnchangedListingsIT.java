@@ -190,6 +190,35 @@ final class UnchangedListingsIT extends PhpScriptFixture {
     }
 
     @Test
+    void changeThatARebuildHasWrittenIsPurgedAndLaterSavesAreComparedAgain() throws Exception {
+        run(0, PhpScript.UPDATE_VIEWS, KEEP);
+        store(5, document("cap", 3));
+        shop.change(SEARCH, 5);
+        sql("UPDATE m2_indexer_state SET updated = '2031-01-01' WHERE indexer_id = '%s'".formatted(SEARCH));
+
+        assertThat(purgedByRun()).containsExactly("cat_c_3");
+
+        shop.set("trace", "");
+        shop.change(SEARCH, 5);
+        assertThat(purgedByRun()).containsExactly("cat_p_5");
+    }
+
+    @Test
+    void secondFailureWhileTheFirstIsRecordedLosesNoPurge() throws Exception {
+        save(5, document("cap", 3));
+        shop.change(GRID, 1);
+        PhpRun php = holdAt("before-" + SEARCH, PhpScript.UPDATE_VIEWS, KEEP);
+        shop.set("fault-" + SEARCH, "throw");
+        shop.set("faulty-caller", "PredictedTags::of");
+        shop.set("fault-caller", "throw");
+
+        release(php);
+
+        assertThat(purged()).contains("cat_c_3");
+        assertThat(indexed(SEARCH)).containsExactly(5, 5);
+    }
+
+    @Test
     void categoriesAreJournaledBeforeTheWrite() throws Exception {
         save(5, document("cap", 3));
 
