@@ -13,11 +13,13 @@ final class Nodes
     /** @var array<string, Process> */
     private array $running = [];
     private int $redisPort;
+    private Process $redis;
 
     public function __construct(private string $launcher)
     {
         $this->redisPort = Process::freePort();
-        new Process('redis.log', 'redis-server', '--bind', '127.0.0.1', '--port', "$this->redisPort", '--save', '');
+        $options = ['--bind', '127.0.0.1', '--port', "$this->redisPort", '--save', ''];
+        $this->redis = new Process('redis.log', 'redis-server', ...$options);
     }
 
     /** Starts the nodes that are not running. */
@@ -96,10 +98,10 @@ final class Nodes
         return $this->redis('KEYS', 'indexer_lock:*') === '';
     }
 
-    /** @return array{float, float} CPU seconds of the nodes, and of their jobs */
+    /** @return array{float, float} CPU seconds of the nodes with their Redis, and of their jobs */
     public function cpuSeconds(): array
     {
-        $times = array_map(fn (Process $node): array => $node->cpuSeconds(), $this->running);
+        $times = array_map(fn (Process $each): array => $each->cpuSeconds(), [$this->redis, ...$this->running]);
         return [array_sum(array_column($times, 0)), array_sum(array_column($times, 1))];
     }
 

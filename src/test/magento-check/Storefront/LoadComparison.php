@@ -16,8 +16,10 @@ final class LoadComparison
 {
     /** Visits a second. The built-in cache loses all pages with each category, and PHP renders one at a time. */
     private const VISITS = [PageCache::VARNISH => 10, PageCache::BUILT_IN => 4];
-    /** Seconds for which the visits continue after the feed, so that every side has had its scheduled run. */
+    /** Seconds for which the visits continue after the feed, and render the pages of its last purge. */
     private const TAIL = 60;
+    /** All sides start at this second of a minute, so that a scheduled run closely follows the end of the feed. */
+    private const START_SECOND = 57;
 
     private int $minutes;
     private int $seconds;
@@ -66,6 +68,7 @@ final class LoadComparison
         $side->reset();
         $trial = new LoadTrial($this->cache, $visitors, $feed);
         $trial->warm();
+        Process::await('the start', fn (): bool => time() % 60 === self::START_SECOND);
         $before = $this->cpuSeconds($side);
         $seconds = $trial->play($side, $this->seconds);
         $cpu = [];
@@ -74,7 +77,7 @@ final class LoadComparison
         }
         $side->settle(fn () => null);
         $side->stop();
-        $stale = $this->cache->staleAmong($visitors->pagesOf($feed->repriced()));
+        $stale = $this->cache->staleAmong($visitors->pagesOf($feed->changed));
         return ['renders' => $trial->renders, 'CPU s in total' => array_sum($cpu)] + $cpu + $this->delays($trial) + [
             'stale pages' => count($stale),
             'CPU s of the feed (not in total)' => $trial->feedSeconds,

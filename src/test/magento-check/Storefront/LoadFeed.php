@@ -20,6 +20,8 @@ final class LoadFeed
     public readonly array $requests;
     /** @var list<list<mixed>> gives the same products their first values again */
     public readonly array $restoringCalls;
+    /** @var list<int> the products of all requests */
+    public array $changed = [];
 
     /** @param list<int> $listed each of the simple products among them is changed at most once */
     public function __construct(TestShop $shop, string $load, int $minutes, array $listed)
@@ -37,6 +39,7 @@ final class LoadFeed
                 foreach (array_chunk(array_splice($products, 0, $count * $size), $size) as $ids) {
                     $calls = [];
                     foreach ($ids as $id) {
+                        $this->changed[] = $id;
                         $calls[] = self::call($kind, $skus[$id], mt_rand(1, 99));
                         $restoringCalls[] = self::call($kind, $skus[$id], 100);
                     }
@@ -48,12 +51,6 @@ final class LoadFeed
         usort($requests, fn (array $first, array $second): int => $first['second'] <=> $second['second']);
         $this->requests = $requests;
         $this->restoringCalls = $restoringCalls;
-    }
-
-    /** @return list<int> */
-    public function repriced(): array
-    {
-        return array_merge(...array_column($this->requests, 'repriced'));
     }
 
     /** @return list<mixed> */
