@@ -55,8 +55,8 @@ final class Cost
                 $usages[$side] = $this->measure($side, $case);
                 $figures = $usages[$side]->figures();
                 if ($case === 'backlog') {
+                    $this->reportUrgentChanges($side);
                     $figures += $this->cases->urgent->figures();
-                    $this->requireUrgentPurges($side);
                 }
                 $rounds->add($side, $figures);
             }
@@ -145,12 +145,13 @@ final class Cost
         $title = "{$this->cases->titles()['backlog']} with $kills kills";
         $this->report($title, null, $killed, 'one more slice each', $isMet);
         echo "     without kills: $undisturbed\n";
-        $this->requireUrgentPurges('nodes');
+        $this->reportUrgentChanges('nodes');
     }
 
-    private function requireUrgentPurges(string $side): void
+    private function reportUrgentChanges(string $side): void
     {
-        $isMet = $side === 'cron' || $this->cases->urgent->arePurged();
+        $this->cases->urgent->stop();
+        $isMet = $side === 'cron' || $this->cases->urgent->countLost() === 0;
         echo $isMet ? '    ' : 'FAIL', " behind the backlog, $side: {$this->cases->urgent}\n";
         $this->passed = $this->passed && $isMet;
     }
@@ -168,7 +169,7 @@ final class Cost
     /** Whether all changes have been made and indexed. */
     private function isSettled(): bool
     {
-        return ($this->cases->urgent?->areDone() ?? true) && $this->shop->isSettled();
+        return ($this->cases->urgent?->areCommitted() ?? true) && $this->shop->isSettled();
     }
 
     /** Cron runs once a minute during the change, and at once after it. */

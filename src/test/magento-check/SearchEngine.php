@@ -50,12 +50,17 @@ final class SearchEngine
         return $this->request('POST', "$this->indexes/_count", $query)['count'];
     }
 
-    /** @return array<string, mixed> the price fields of a product in the first store, without waiting for a refresh */
-    public function prices(int $product): array
+    /**
+     * @param list<int> $products
+     * @return array<int, array<string, mixed>> their price fields in the first store, without waiting for a refresh
+     */
+    public function prices(array $products): array
     {
         $index = str_replace('*', '1', $this->indexes);
-        $found = $this->request('POST', "$index/_mget?_source_includes=price_*", ['ids' => ["$product"]]);
-        return $found['docs'][0]['_source'] ?? [];
+        $ids = array_map('strval', $products);
+        $found = $this->request('POST', "$index/_mget?_source_includes=price_*", ['ids' => $ids]);
+        $documents = array_filter($found['docs'], fn (array $document): bool => isset($document['_source']));
+        return array_column($documents, '_source', '_id');
     }
 
     /** @return list<string> a line for each field of each document, in the form of TestShop::indexRows() */
