@@ -51,7 +51,8 @@ final class Cost
         $rounds = new Rounds();
         foreach (range(1, $rounds->count) as $round) {
             $usages = [];
-            foreach (Rounds::order(['cron', 'nodes'], $round) as $side) {
+            // The nodes come last, because cron leaves wrong prices that the final comparison would blame on them.
+            foreach (Rounds::order(['cron', 'nodes'], $rounds->count - $round + 1) as $side) {
                 $usages[$side] = $this->measure($side, $case);
                 $figures = $usages[$side]->figures();
                 if ($case === 'backlog') {

@@ -48,6 +48,13 @@ final class CostCases
     /** Undoes an earlier change if repeating it would be different work. Returns whether there is anything to index. */
     public function prepare(string $case): bool
     {
+        if ($case === 'backlog') {
+            // If cron has left an old price in search, its correction would look like the next urgent change.
+            $this->shop->sql("INSERT INTO {catalogsearch_fulltext_cl} (entity_id)
+                SELECT entity_id FROM {catalog_product_entity} WHERE entity_id >= {$this->firstUrgentProduct()}
+                ORDER BY entity_id LIMIT " . 2 * $this->urgentPairs());
+            return true;
+        }
         $current = $this->catalog->rows(2 * $this->percent, 10 * $this->percent);
         if ($case !== 'import' || $current === $this->originalRows) {
             return false;
@@ -70,8 +77,17 @@ final class CostCases
     private function makeBacklog(): void
     {
         $this->call('reprice', $this->catalog->firstId + 12 * $this->percent, 40 * $this->percent, ++$this->price);
-        $pairs = max(1, intdiv($this->catalog->size, self::PRODUCTS_PER_URGENT_CHANGE));
-        $this->urgent = new UrgentChanges($this->purges, $this->catalog->firstId + 80 * $this->percent, $pairs);
+        $this->urgent = new UrgentChanges($this->purges, $this->firstUrgentProduct(), $this->urgentPairs());
+    }
+
+    private function firstUrgentProduct(): int
+    {
+        return $this->catalog->firstId + 80 * $this->percent;
+    }
+
+    private function urgentPairs(): int
+    {
+        return max(1, intdiv($this->catalog->size, self::PRODUCTS_PER_URGENT_CHANGE));
     }
 
     /**
