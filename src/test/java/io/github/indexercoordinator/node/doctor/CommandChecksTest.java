@@ -170,18 +170,24 @@ final class CommandChecksTest {
         assertThat(checks.of(configuration)).map(Finding::grade).containsExactly(Grade.OK);
     }
 
-    @Test
-    void callerIsNotCalledTheNodesUser() throws Exception {
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "false | but the node's user is root",
+                "true  | and the node's user is unknown without its local socket"
+            })
+    void ownerWarningNamesTheNodesUserOnlyIfItIsKnown(boolean userIsAssumed, String ending) throws Exception {
         program("rwxr-xr-x");
         if (ME.equals("root")) {
             Files.setAttribute(root.resolve("bin/magento"), "unix:uid", 65534);
         }
-        CommandChecks checks = new CommandChecks("/bin", "root", /* asNodeUser= */ true, /* userIsAssumed= */ true);
+        CommandChecks checks = new CommandChecks("/bin", "root", /* asNodeUser= */ true, userIsAssumed);
+        Path program = root.resolve("bin/magento");
 
         assertThat(checks.of(List.of(indexer("price", root, "bin/magento"))))
-                .singleElement()
-                .asString()
-                .contains("the node's user is unknown")
-                .doesNotContain("user is root");
+                .map(Finding::what)
+                .containsExactly(
+                        program + " belongs to " + Files.getOwner(program).getName() + ", " + ending);
     }
 }
