@@ -1,7 +1,9 @@
 package io.github.indexercoordinator.cli;
 
+import io.github.indexercoordinator.cli.client.CommandFailure;
 import io.github.indexercoordinator.cli.client.ExitCode;
 import io.github.indexercoordinator.cli.client.MovedStoreQuery;
+import io.github.indexercoordinator.cli.client.NodeTarget;
 import io.github.indexercoordinator.cli.client.StoreSession;
 import io.github.indexercoordinator.cli.log.LogSetup;
 import io.github.indexercoordinator.config.Configuration;
@@ -79,7 +81,18 @@ final class DoctorCommand extends Subcommand implements Callable<Integer> {
 
     /** After a move, the nodes only seem to be down, and starting one would run jobs twice. */
     private List<Finding> withMovedStores(List<Finding> known, Configuration configuration) throws Exception {
-        List<Finding> moved = MovedStoreQuery.ask(target(null, configuration), configuration).stream()
+        NodeTarget node;
+        try {
+            node = target(null, configuration);
+        } catch (CommandFailure malformedUrl) {
+            // The failure's message quotes the URL, which may contain a password.
+            Finding notAsked = Finding.warning(
+                    "nodes",
+                    "COORDINATOR_NODE is not a valid URL, so doctor cannot ask the node whether a lock store has moved",
+                    "set it to a URL such as http://web1:8085, or unset it");
+            return Stream.concat(known.stream(), Stream.of(notAsked)).toList();
+        }
+        List<Finding> moved = MovedStoreQuery.ask(node, configuration).stream()
                 .map(problem -> Finding.problem(problem.subject(), problem.summary(), problem.remedy()))
                 .toList();
         if (moved.isEmpty()) {

@@ -65,7 +65,8 @@ final class StatusCommand extends Subcommand implements Callable<Integer> {
     @Option(
             names = "--node",
             paramLabel = "URL",
-            description = "The node to query if all lock stores are down. Default: $$COORDINATOR_NODE, or this host's.")
+            description = "The node to query if all lock stores are down, and to ask whether a lock store has moved."
+                    + " Default: $$COORDINATOR_NODE, or this host's.")
     private @Nullable String node;
 
     @Option(

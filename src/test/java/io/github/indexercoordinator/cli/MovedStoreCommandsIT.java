@@ -73,6 +73,22 @@ final class MovedStoreCommandsIT {
     }
 
     @Test
+    void doctorWarnsOfAMalformedNodeUrlAndCompletesItsChecks() throws Exception {
+        CoordinatorProcess doctor = CoordinatorProcess.start(
+                folder,
+                builder -> builder.environment().put("COORDINATOR_NODE", "htp://admin:hunter2@127.0.0.1"),
+                "-c",
+                "node.yaml",
+                "doctor");
+
+        assertThat(doctor.exitCode()).as(doctor.out() + doctor.err()).isZero();
+        assertThat(doctor.out())
+                .containsPattern("warning +nodes +COORDINATOR_NODE is not a valid URL")
+                .contains("commands can be started and stopped on this host")
+                .doesNotContain("hunter2");
+    }
+
+    @Test
     void withoutALocalNodeStatusReportsNoNodes() throws Exception {
         answer(node.close());
 
