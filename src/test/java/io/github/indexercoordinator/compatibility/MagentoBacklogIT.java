@@ -16,12 +16,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A run of one version is killed or yields in the middle of a backlog, and the other version finishes it. */
 @Tag("slow")
 final class MagentoBacklogIT {
     private static final String PRICE = "catalog_product_price";
+    private static final String SEARCH = "catalogsearch_fulltext";
     /** More than two slices. */
     private static final int PRODUCTS = 1200;
 
@@ -54,9 +56,13 @@ final class MagentoBacklogIT {
         "V0_6, false, after-catalog_product_price",
         "V0_6, false, after-catalogsearch_fulltext",
         "V0_6, false, purge",
+        "V0_7, true, catalog_product_price",
         "V0_7, true, after-catalog_product_price",
+        "V0_7, true, after-catalogsearch_fulltext",
         "V0_7, true, purge",
+        "V0_7, false, catalog_product_price",
         "V0_7, false, after-catalog_product_price",
+        "V0_7, false, after-catalogsearch_fulltext",
         "V0_7, false, purge"
     })
     void otherVersionTakesOverAfterAKill(Release release, boolean downgrade, String point) throws Exception {
@@ -67,7 +73,7 @@ final class MagentoBacklogIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"V0_5, 1", "V0_6, 1", "V0_6, 2", "V0_7, 1"})
+    @CsvSource({"V0_5, 1", "V0_6, 1", "V0_6, 2", "V0_7, 1", "V0_7, 2"})
     void releaseTakesOverAfterACompletedPass(Release release, int passes) throws Exception {
         runPasses(current(), passes, UNFINISHED);
 
@@ -75,23 +81,32 @@ final class MagentoBacklogIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"catalog_product_price, 1", "catalogsearch_fulltext, 3", "purge, 1"})
-    void releaseTakesOverARetryAPostponedViewOrAFailedPurge(String point, int passes) throws Exception {
+    @CsvSource({
+        "V0_6, catalog_product_price, 1",
+        "V0_6, catalogsearch_fulltext, 3",
+        "V0_6, purge, 1",
+        "V0_7, catalog_product_price, 1",
+        "V0_7, catalogsearch_fulltext, 3",
+        "V0_7, purge, 1"
+    })
+    void releaseTakesOverARetryAPostponedViewOrAFailedPurge(Release release, String point, int passes)
+            throws Exception {
         shop.set("fault-" + point, "always-throw");
         PhpRun php = new PhpRun(current(), shop.root(), passes);
         assertThat(php.output()).containsAnyOf(point + ": error", "cannot complete the pending purges");
         shop.set("fault-" + point, "");
 
-        assertCompletesBacklog(released(Release.V0_6));
+        assertCompletesBacklog(released(release));
     }
 
-    @Test
-    void releaseTakesOverAfterARecoveryPass() throws Exception {
+    @ParameterizedTest
+    @EnumSource(names = {"V0_6", "V0_7"})
+    void releaseTakesOverAfterARecoveryPass(Release release) throws Exception {
         shop.set("fault-after-" + PRICE, "kill");
         runPasses(current(), 1, KILLED);
         runPasses(current(), 1, UNFINISHED);
 
-        assertCompletesBacklog(released(Release.V0_6));
+        assertCompletesBacklog(released(release));
     }
 
     @ParameterizedTest
@@ -115,7 +130,10 @@ final class MagentoBacklogIT {
         shop.set("fault-" + PRICE, "");
 
         assertCompletesBacklog(released(Release.V0_7));
+        assertThat(flags()).contains("deaths", "failed_" + PRICE);
+
         runPasses(current(), Integer.MAX_VALUE, 0);
+        assertThat(flags()).doesNotContain("deaths", "failed_" + PRICE);
     }
 
     @Test
@@ -124,12 +142,56 @@ final class MagentoBacklogIT {
         shop.set("fault-inventory", "always-throw");
         runPasses(current(), Integer.MAX_VALUE, 0);
         shop.set("fault-inventory", "");
+        int earlierLines = shop.trace().size();
         assertCompletesBacklog(released(Release.V0_7));
+        assertThat(shop.trace().stream().skip(earlierLines))
+                .as("the release completes the view, but does not purge its listings again")
+                .contains("index inventory 502")
+                .doesNotContain("purge cat_c_3");
         shop.set("trace", "");
 
         runPasses(current(), Integer.MAX_VALUE, 0);
 
         assertThat(shop.trace()).contains("index " + PRICE + " 2", "purge cat_c_3");
+        assertThat(flags()).doesNotContain("failed_inventory");
+    }
+
+    @Test
+    void lastReleaseFinishesTheCatchUpOfAPostponedSearchView() throws Exception {
+        shop.set("fault-before-" + SEARCH, "always-throw");
+        runPasses(current(), Integer.MAX_VALUE, 0);
+        shop.set("fault-before-" + SEARCH, "");
+        runPasses(current(), 2, UNFINISHED);
+        assertThat(flags()).contains("search_catch_up");
+
+        assertCompletesBacklog(released(Release.V0_7));
+
+        shop.set("trace", "");
+        shop.change(SEARCH, 2);
+        runPasses(current(), Integer.MAX_VALUE, 0);
+        assertThat(shop.trace()).containsSubsequence("index " + SEARCH + " 2", "purge cat_p_2");
+        assertThat(flags()).doesNotContain("search_catch_up");
+    }
+
+    @Test
+    void currentVersionCompletesTheRecoveryFromAnOutageThatEndedUnderTheLastRelease() throws Exception {
+        shop.addPages();
+        shop.change(PRICE, 2);
+        shop.set("search", "down");
+        runPasses(current(), Integer.MAX_VALUE, 0);
+        shop.setStatus("customer_grid", "invalid");
+        new MagentoFlags(getClass().getClassLoader(), shop).run(0, "REINDEX_INVALID", "customer_grid");
+        runPasses(released(Release.V0_7), Integer.MAX_VALUE, 0);
+        shop.set("search", "");
+        runPasses(released(Release.V0_7), Integer.MAX_VALUE, 0);
+        assertThat(shop.cachedPages()).containsEntry("search", "");
+        assertThat(shop.trace()).doesNotContain("purge all_customer_grid");
+
+        runPasses(current(), Integer.MAX_VALUE, 0);
+
+        assertThat(shop.cachedPages()).isEqualTo(shop.uncachedPages()).containsEntry("search", "1:10 2:20 3:30");
+        assertThat(shop.trace()).contains("purge all_customer_grid");
+        assertThat(flags()).doesNotContain("unpurged_customer_grid", "search_outage_in_rebuild");
     }
 
     /** A node of 0.6.0 yields by stopping PHP at the line of a slice. */
@@ -150,6 +212,11 @@ final class MagentoBacklogIT {
         assertCompletesBacklog(current());
     }
 
+    /** The names of the stored records, without their common prefix. */
+    private List<String> flags() throws Exception {
+        return shop.database().ask("SELECT REPLACE(flag_code, 'indexer_coordinator_', '') FROM m2_flag");
+    }
+
     private List<String> current() throws Exception {
         return new MagentoFlags(getClass().getClassLoader(), shop).command("UPDATE_VIEWS");
     }
@@ -168,7 +235,7 @@ final class MagentoBacklogIT {
 
     private void assertCompletesBacklog(List<String> command) throws Exception {
         runPasses(command, Integer.MAX_VALUE, 0);
-        for (String line : List.of("index " + PRICE + " ", "index catalogsearch_fulltext ", "purge cat_p_")) {
+        for (String line : List.of("index " + PRICE + " ", "index " + SEARCH + " ", "purge cat_p_")) {
             assertThat(shop.trace())
                     .containsAll(IntStream.rangeClosed(1, PRODUCTS)
                             .mapToObj(id -> line + id)

@@ -1,0 +1,308 @@
+package io.github.indexercoordinator.compatibility;
+
+import static io.github.indexercoordinator.testing.Eventually.eventually;
+import static io.github.indexercoordinator.testing.Eventually.pollSlowly;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.indexercoordinator.compatibility.TestStores.Setup;
+import io.github.indexercoordinator.testing.CurrentStatus;
+import io.github.indexercoordinator.testing.PhpShop;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Two nodes with {@code indexCron} are replaced one at a time, and keep their configuration. */
+@Tag("slow")
+@Timeout(value = 15, unit = TimeUnit.MINUTES)
+final class MagentoUpgradeIT {
+    private static final Release LAST_RELEASE = Release.V0_7;
+    private static final String CRON = "index_cron";
+    private static final String PRICE = "catalog_product_price";
+    private static final String STOCK = "cataloginventory_stock";
+    private static final String SEARCH = "catalogsearch_fulltext";
+    private static final String GRID = "customer_grid";
+    private static final String AFTER_PRICES = "after-" + PRICE;
+    /** More than the first slice takes. */
+    private static final int PRODUCTS = 1200;
+
+    /** The schedule is rare, so that every run has a known cause. */
+    private static final String SETTINGS = """
+            magento: { root: ., indexCron: true }
+            jobs:
+              index_cron: { schedule: "0 0 29 2 *", command: [sh, wrapper, update-views.php] }
+              catalogrule_rule: { group: catalog }
+              catalogrule_product: { group: catalog }
+              cataloginventory_stock: { group: catalog }
+              inventory: { group: catalog }
+              catalog_category_product: { group: catalog }
+              catalog_product_category: { group: catalog }
+              catalog_product_attribute: { group: catalog }
+              catalog_product_price: { group: catalog }
+              catalogsearch_fulltext: { group: catalog }
+              customer_grid: {}
+              warm: { command: [sh, -c, 'echo warm >> var/trace'], after: ['index:catalog_product_price'] }
+            """;
+
+    /** PHP inherits the file lock, so the lock also reveals a process that outlives its node. */
+    private static final String WRAPPER = """
+            exec 9>"var/running-$INDEXER_ID"
+            flock --nonblock 9 || touch var/overlap
+            exec php "$@"
+            """;
+
+    @AutoClose
+    private final TestStores stores = new TestStores();
+
+    @SuppressWarnings("NullAway.Init") // set before each test
+    private PhpShop shop;
+
+    @SuppressWarnings("NullAway.Init") // set before each test
+    private JarNode web1;
+
+    @SuppressWarnings("NullAway.Init") // set before each test
+    private JarNode web2;
+
+    @BeforeEach
+    void openShop(@TempDir Path root) throws Exception {
+        shop = PhpShop.open("magento_upgrade", root);
+        shop.useTcp(); // Over a socket, each stopped run would keep its lock until it expires.
+        shop.set("walker", "standard");
+        shop.addStorefront();
+        Files.writeString(root.resolve("wrapper"), WRAPPER);
+        String settings = stores.yaml(Setup.REDIS) + SETTINGS;
+        web1 = new JarNode("web1", root, settings);
+        web2 = new JarNode("web2", root, settings);
+    }
+
+    @AfterEach
+    void stopNodes() {
+        web1.stop();
+        web2.stop();
+    }
+
+    @Test
+    void upgradeDuringABacklogLosesNoChange() throws Exception {
+        replaceNodesDuringABacklog(LAST_RELEASE.jar(), Release.CURRENT_JAR);
+    }
+
+    @Test
+    void rollbackDuringABacklogLosesNoChange() throws Exception {
+        replaceNodesDuringABacklog(Release.CURRENT_JAR, LAST_RELEASE.jar());
+    }
+
+    /** Each restart interrupts a slice whose prices are written, but not yet passed on to search or purged. */
+    private void replaceNodesDuringABacklog(Path from, Path to) throws Exception {
+        shop.database().tell("""
+                INSERT INTO m2_catalog_product_entity (entity_id, sku, price)
+                SELECT seq, CONCAT('sku-', seq), 1 FROM seq_201_to_%d""".formatted(PRODUCTS));
+        startNodes(from);
+        shop.database().tell("INSERT INTO m2_%s_cl (entity_id) SELECT seq FROM seq_1_to_%d".formatted(PRICE, PRODUCTS));
+        shop.set("fault-" + AFTER_PRICES, "hold");
+        web1.trigger(CRON, "backlog");
+        awaitPriceUpdates(1);
+        shop.set("release", "once");
+        awaitPriceUpdates(2);
+        assertThat(shop.trace()).as("the first slice is complete").contains("PURGE");
+
+        JarNode first = indexingNode();
+        first.start(to);
+        awaitPriceUpdates(3);
+        JarNode second = indexingNode();
+        assertThat(second).isNotSameAs(first);
+        second.start(to);
+        awaitPriceUpdates(4);
+        assertThat(indexingNode()).isSameAs(first);
+        shop.set("fault-" + AFTER_PRICES, "");
+        shop.set("release", "now");
+        first.awaitDone(CRON, "backlog");
+
+        List<String> trace = shop.trace();
+        for (int product = 1; product <= PRODUCTS; product++) {
+            assertIndexedAndThenPurged(trace, product);
+        }
+        assertFleetIsSettled();
+    }
+
+    private void awaitPriceUpdates(int count) throws Exception {
+        pollSlowly(
+                "price update " + count + " is written",
+                () -> Collections.frequency(shop.trace(), "hold " + AFTER_PRICES) >= count);
+    }
+
+    private JarNode indexingNode() throws Exception {
+        JsonObject job = web1.get("/api/indexers/" + CRON);
+        return switch (job.getString("holder", "")) {
+            case "web1" -> web1;
+            case "web2" -> web2;
+            default -> throw new AssertionError("no node runs the job: " + job);
+        };
+    }
+
+    @Test
+    void upgradeDuringASearchOutageRepairsTheListingsThatWereCachedEmpty() throws Exception {
+        shop.addPages();
+        startNodes(LAST_RELEASE.jar());
+        shop.set("search", "down");
+        sellOut(1);
+        changePrice(2, 35);
+        runIndexCron(web1);
+        assertThat(shop.cachedPages()).containsEntry("category", "").containsEntry("search", "");
+
+        web1.stop();
+        changePrice(3, 31);
+        runIndexCron(web2);
+        web1.start(Release.CURRENT_JAR);
+        web2.stop();
+        changePrice(2, 36);
+        runIndexCron(web1);
+        web2.start(Release.CURRENT_JAR);
+        assertThat(shop.cachedPages()).as("the purge is held").containsEntry("product", "2:35");
+
+        shop.set("search", "");
+        runIndexCron(web2);
+
+        assertThat(shop.cachedPages())
+                .isEqualTo(Map.of("category", "3:31 2:36 4:40", "search", "3:31 2:36", "product", "2:36"));
+        assertIndexedAndThenPurged(shop.trace(), 2);
+        assertIndexedAndThenPurged(shop.trace(), 3);
+        assertFleetIsSettled();
+    }
+
+    @Test
+    void rollbackDuringASearchOutageNeedsTheDocumentedRemedy() throws Exception {
+        shop.addPages();
+        Map<String, Object> before = shop.cachedPages();
+        startNodes(Release.CURRENT_JAR);
+        // An outage of this age is a problem, and its purges are still held.
+        shop.set("time", Long.toString(Instant.now().minusSeconds(360).getEpochSecond()));
+        shop.set("search", "down");
+        sellOut(1);
+        changePrice(2, 35);
+        runIndexCron(web1);
+        pollSlowly("the outage is reported", () -> web1.problems().contains("view-stuck " + CRON));
+
+        web1.stop();
+        changePrice(3, 31);
+        runIndexCron(web2);
+        web2.command("reindex", GRID);
+        web1.start(LAST_RELEASE.jar());
+        web2.stop();
+        assertThat(shop.cachedPages()).as("the purges are held").isEqualTo(before);
+        shop.set("time", "");
+        runIndexCron(web1);
+        web2.start(LAST_RELEASE.jar());
+        assertThat(shop.cachedPages())
+                .as("the held tags are purged during the outage")
+                .isEqualTo(Map.of("category", "", "search", "", "product", "2:35"));
+
+        shop.set("search", "");
+        runIndexCron(web2);
+
+        Map<String, String> current = Map.of("category", "3:31 2:35 4:40", "search", "3:31 2:35", "product", "2:35");
+        assertThat(shop.uncachedPages()).isEqualTo(current);
+        assertFleetIsSettled();
+        assertThat(shop.cachedPages()).as("an empty listing stays cached").containsEntry("search", "");
+        assertThat(shop.trace()).as("the rebuild is not purged").doesNotContain("purge all_" + GRID);
+
+        web1.command("reindex");
+        shop.set("page-cache", "");
+
+        assertThat(shop.trace()).contains("rebuild " + PRICE, "rebuild " + SEARCH, "purge all_" + GRID);
+        assertThat(shop.cachedPages()).isEqualTo(current);
+
+        // A later upgrade finds the record of the outage, which the release has not closed.
+        startNodes(Release.CURRENT_JAR);
+        changePrice(2, 36);
+        runIndexCron(web1);
+
+        assertThat(shop.cachedPages()).isEqualTo(shop.uncachedPages()).containsEntry("product", "2:36");
+        assertFleetIsSettled();
+    }
+
+    private void startNodes(Path jar) throws Exception {
+        web1.start(jar);
+        web2.start(jar);
+    }
+
+    /** Does the work of a scheduled run. Any node that is up may take it. */
+    private static void runIndexCron(JarNode node) throws Exception {
+        String id = UUID.randomUUID().toString();
+        node.trigger(CRON, id);
+        node.awaitDone(CRON, id);
+    }
+
+    private void changePrice(int product, int price) throws Exception {
+        shop.database()
+                .tell("UPDATE m2_catalog_product_entity SET price = %d WHERE entity_id = %d".formatted(price, product));
+        shop.change(PRICE, product);
+    }
+
+    private void sellOut(int product) throws Exception {
+        shop.database()
+                .tell("UPDATE m2_cataloginventory_stock_status SET source_status = 0 WHERE product_id = " + product);
+        shop.change(STOCK, product);
+    }
+
+    private static void assertIndexedAndThenPurged(List<String> trace, int product) {
+        int price = trace.lastIndexOf("index %s %d".formatted(PRICE, product));
+        int document = trace.lastIndexOf("index %s %d".formatted(SEARCH, product));
+        int purge = trace.lastIndexOf("purge cat_p_" + product);
+        assertThat(List.of(price, document, purge))
+                .as("the last price, search document and purge of product %d", product)
+                .doesNotContain(-1)
+                .isSorted();
+    }
+
+    /** No work is pending or held, no problem is open, and no two runs of a job have overlapped. */
+    private void assertFleetIsSettled() throws Exception {
+        pollSlowly("the job that follows the prices has run after their last update", () -> {
+            List<String> trace = shop.trace();
+            List<String> sinceLastRun = trace.subList(trace.lastIndexOf("warm") + 1, trace.size());
+            return sinceLastRun.stream().noneMatch(line -> line.startsWith("index " + PRICE));
+        });
+        int earlierLines = shop.trace().size();
+        runIndexCron(web1);
+        assertThat(shop.trace().stream().skip(earlierLines))
+                .as("a further run finds no work")
+                .noneMatch(line -> line.startsWith("index ") || line.startsWith("purge "));
+        assertThat(shop.database().ask("SELECT view_id FROM m2_mview_state WHERE status <> 'idle'"))
+                .isEmpty();
+        assertThat(shop.database().ask("SELECT flag_data FROM m2_flag WHERE flag_code = 'indexer_coordinator_purge'"))
+                .singleElement()
+                .asString()
+                .contains("\"tags\":[]");
+        for (JarNode node : List.of(web1, web2)) {
+            awaitNoProblem(node);
+        }
+        assertThat(shop.root().resolve("var/overlap")).doesNotExist();
+    }
+
+    private static void awaitNoProblem(JarNode node) throws Exception {
+        try {
+            // Nodes read the shop's records once a minute.
+            eventually(
+                    "no problem is open",
+                    Duration.ofMinutes(2),
+                    () -> CurrentStatus.read(() -> node.get("/api/status").encode())
+                            .getJsonArray("problems", JsonArray.of())
+                            .isEmpty());
+        } catch (AssertionError timeout) {
+            throw new AssertionError(node.get("/api/status").getValue("problems") + "\n" + node.log(), timeout);
+        }
+    }
+}
