@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.lock.LockStore.Lock;
 import io.github.indexercoordinator.lock.LockStore.View;
 import io.github.indexercoordinator.lock.LockStore.Write;
@@ -23,44 +23,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What every lock store does: each row of the table in {@link LockStore.Write}, and what makes it safe to rely on. */
-public abstract class LockStoreContract {
-    protected static final Duration TTL = Duration.ofMinutes(5);
+/** What every lock store must do. It adds reads, application locks and contention to the rules for writes. */
+public abstract class LockStoreContract extends LockWriteContract {
     protected static final List<String> NAMES = List.of("price", "group.catalog");
 
     private static final int CLIENTS = 8;
     private static final int ROUNDS = 25;
     private static final String LEDGER = "{\"fence\":1}";
 
-    /** The store under test, empty at the start of each test. */
-    protected abstract LockStore store();
-
     /** Another client of the same store. */
     protected abstract LockStore another();
-
-    @CanIgnoreReturnValue
-    protected View hold(List<String> names, String seen, String next, String token, Duration ttl) {
-        return answer(store().write(new Write(names, seen, next, token, token, ttl, Optional.empty())));
-    }
-
-    @CanIgnoreReturnValue
-    protected View free(List<String> names, String seen, String next, String token, String owner) {
-        return answer(store().write(new Write(names, seen, next, token, owner, Duration.ZERO, Optional.empty())));
-    }
-
-    protected View look(String... names) {
-        return answer(store().read(List.of(names)));
-    }
-
-    protected List<View> lookEach(String... names) {
-        return store().readEach(List.of(names)).stream()
-                .map(look -> answer(look))
-                .toList();
-    }
-
-    private static List<String> owners(View view) {
-        return view.locks().stream().map(Lock::owner).toList();
-    }
 
     @Test
     void nothingIsKnownOfWhatWasNeverWritten() {
@@ -72,18 +44,6 @@ public abstract class LockStoreContract {
     }
 
     @Test
-    void freeLocksAreTakenAllAtOnce() {
-        View taken = hold(NAMES, "", LEDGER, "a", TTL);
-        assertTrue(taken.applied());
-        assertEquals(List.of("a", "a"), owners(taken));
-        View seen = look("price", "group.catalog");
-        assertEquals(LEDGER, seen.ledgerText());
-        assertEquals(List.of("a", "a"), owners(seen));
-        Duration left = seen.locks().get(0).remainingTtl().orElseThrow();
-        assertTrue(left.compareTo(TTL) <= 0 && left.compareTo(TTL.minusSeconds(30)) > 0, left::toString);
-    }
-
-    @Test
     void batchShowsEachNameWithItsOwnLedgerAndLock() {
         hold(NAMES, "", LEDGER, "a", TTL);
         free(List.of("stock"), "", "{}", "b", "");
@@ -92,7 +52,7 @@ public abstract class LockStoreContract {
 
         assertThat(views).extracting(View::ledgerText).containsExactly("{}", "", LEDGER, "");
         assertThat(views)
-                .map(LockStoreContract::owners)
+                .map(LockWriteContract::owners)
                 .containsExactly(List.of(""), List.of(""), List.of("a"), List.of("a"));
         assertThat(views.get(0).locks()).containsExactly(Lock.FREE);
         assertThat(views.get(2).locks().get(0).remainingTtl().orElseThrow()).isBetween(TTL.minusSeconds(30), TTL);
@@ -132,86 +92,71 @@ public abstract class LockStoreContract {
     }
 
     @Test
-    void oneLockOfSomebodyElseRefusesAll() {
-        hold(List.of("stock", "group.catalog"), "", "", "b", TTL);
-        View refused = hold(NAMES, "", LEDGER, "a", TTL);
-        assertFalse(refused.applied());
-        assertEquals(List.of("", "b"), owners(refused));
-        assertEquals("", refused.ledgerText());
-        assertEquals(List.of(""), owners(look("price")));
+    void everyApplicationLockIsListedUntilItIsReleasedEvenIfRevoked() {
+        List<String> names = List.of("app_lock:report", "app_lock:import");
+        hold(names, "", "{}", "a", TTL);
+        assertThat(answer(store().applicationLocks())).containsExactlyInAnyOrderElementsOf(names);
+
+        free(names, "{}", "{}", "a", "revoked:a");
+        assertThat(answer(store().applicationLocks())).containsExactlyInAnyOrderElementsOf(names);
+
+        free(names, "{}", "{}", "revoked:a", "");
+        assertThat(answer(store().applicationLocks())).isEmpty();
     }
 
     @Test
-    void aLedgerThatHasChangedRefusesAndIsShown() {
-        hold(NAMES, "", LEDGER, "a", TTL);
-        View refused = hold(NAMES, "", "{}", "a", TTL);
-        assertFalse(refused.applied());
-        assertEquals(LEDGER, refused.ledgerText());
+    void writesNeitherCompareNorChangeTheLedgersOfTheOtherLocks() {
+        free(List.of("group.catalog"), "", "{}", "-", "");
+
+        assertThat(hold(NAMES, "{}", LEDGER, "a", TTL).applied()).isFalse();
+        assertThat(hold(NAMES, "", LEDGER, "a", TTL).applied()).isTrue();
+        assertThat(look("group.catalog").ledgerText()).isEqualTo("{}");
+
+        assertThat(free(NAMES, "{}", "", "a", "").applied()).isFalse();
+        assertThat(free(NAMES, LEDGER, "", "a", "").applied()).isTrue();
+        assertThat(look("group.catalog").ledgerText()).isEqualTo("{}");
     }
 
     @Test
-    void aWriteWhoseAnswerWasLostIsAppliedAgain() {
-        hold(NAMES, "", LEDGER, "a", TTL);
-        assertTrue(hold(NAMES, LEDGER, LEDGER, "a", TTL).applied());
-        free(NAMES, LEDGER, LEDGER, "a", "");
-        assertTrue(free(NAMES, LEDGER, LEDGER, "a", "").applied());
-    }
-
-    @Test
-    void aRenewalGivesTheWholeTimeAgain() {
-        hold(NAMES, "", LEDGER, "a", Duration.ofSeconds(20));
-        hold(NAMES, LEDGER, LEDGER, "a", TTL);
-        assertTrue(look("price").locks().get(0).remainingTtl().orElseThrow().compareTo(Duration.ofMinutes(4)) > 0);
-    }
-
-    @Test
-    void whatIsTheTokensIsFreedAndTheRestStays() {
-        hold(List.of("group.catalog"), "", "", "b", TTL);
+    void eachLockIsReadWithItsOwnTtl() {
         hold(List.of("price"), "", LEDGER, "a", TTL);
-        View freed = free(NAMES, LEDGER, "{}", "a", "");
-        assertTrue(freed.applied());
-        assertEquals("{}", freed.ledgerText());
-        assertEquals(List.of("", "b"), owners(look("price", "group.catalog")));
+        hold(List.of("stock"), "", LEDGER, "b", Duration.ofHours(1));
+
+        List<Lock> locks = look("price", "stock").locks();
+
+        assertThat(locks.get(0).remainingTtl().orElseThrow()).isLessThanOrEqualTo(TTL);
+        assertThat(locks.get(1).remainingTtl().orElseThrow()).isGreaterThan(TTL);
     }
 
     @Test
-    void anotherOwnerKeepsTheTimeThatIsLeft() {
-        hold(NAMES, "", LEDGER, "a", TTL);
-        assertTrue(free(NAMES, LEDGER, LEDGER, "a", "revoked:a").applied());
-        View seen = look("price", "group.catalog");
-        assertEquals(List.of("revoked:a", "revoked:a"), owners(seen));
-        assertTrue(seen.locks().get(0).remainingTtl().orElseThrow().compareTo(Duration.ofMinutes(4)) > 0);
-        assertFalse(hold(NAMES, LEDGER, LEDGER, "b", TTL).applied());
-    }
+    void longestLedgerAndTokenAreReadInFull() {
+        String ledger = "x".repeat(Limits.LEDGER_BYTES);
+        String token = "T".repeat(Limits.OWNER_CHARACTERS);
+        hold(List.of("price"), "", ledger, token, TTL);
 
-    @Test
-    void nobodyHoldsALockWhoseTimeIsOver() throws Exception {
-        hold(NAMES, "", LEDGER, "a", Duration.ofMillis(200));
-        eventually("the lock has run out", () -> owners(look("price")).equals(List.of("")));
-        assertTrue(hold(NAMES, LEDGER, LEDGER, "b", TTL).applied());
-        assertFalse(hold(NAMES, LEDGER, LEDGER, "a", TTL).applied());
-    }
-
-    @Test
-    void everyByteCounts() {
-        hold(NAMES, "", "{\"run\":\"a\"}", "a", TTL);
-        assertFalse(hold(NAMES, "{\"run\":\"A\"}", "{}", "a", TTL).applied());
-        assertFalse(hold(NAMES, "{\"run\":\"a\"} ", "{}", "a", TTL).applied());
-        assertFalse(hold(NAMES, "{\"run\":\"a\"}", "{}", "A", TTL).applied());
-        assertFalse(hold(NAMES, "{\"run\":\"a\"}", "{}", "a ", TTL).applied());
-        String strange = "{\"who\":\"jürgen 😀 ' \\\" % ?\"}";
-        assertTrue(hold(NAMES, "{\"run\":\"a\"}", strange, "a", TTL).applied());
-        assertEquals(strange, look("price").ledgerText());
+        for (View view : List.of(look("price"), lookEach("price").get(0))) {
+            assertThat(view.ledgerText()).isEqualTo(ledger);
+            assertThat(owners(view)).containsExactly(token);
+        }
     }
 
     @Test
     void ofManyClientsAtOnceOneTakesTheLock() throws Exception {
+        assertOneHolderAtATime(NAMES);
+    }
+
+    @Test
+    void ofManyClientsAtOnceOneTakesASingleLock() throws Exception {
+        assertOneHolderAtATime(List.of("price"));
+    }
+
+    private void assertOneHolderAtATime(List<String> names) throws Exception {
         List<LockStore> clients = new ArrayList<>();
         for (int i = 0; i < CLIENTS; i++) {
             clients.add(another());
         }
         for (LockStore client : clients) {
-            eventually("connected", () -> client.read(NAMES).await() != null);
+            eventually("connected", () -> client.read(names).await() != null);
         }
         ExecutorService threads = Executors.newFixedThreadPool(CLIENTS);
         AtomicInteger holders = new AtomicInteger();
@@ -219,7 +164,7 @@ public abstract class LockStoreContract {
         for (int i = 0; i < CLIENTS; i++) {
             LockStore client = clients.get(i);
             String token = "t" + i;
-            all.add(threads.submit(() -> compete(client, token, holders)));
+            all.add(threads.submit(() -> compete(client, names, token, holders)));
         }
         int rounds = 0;
         for (Future<Integer> each : all) {
@@ -231,19 +176,19 @@ public abstract class LockStoreContract {
     }
 
     /** Counts in the ledger, under the lock: a count that is lost or made by two would show. */
-    private static int compete(LockStore client, String token, AtomicInteger holders) {
+    private static int compete(LockStore client, List<String> names, String token, AtomicInteger holders) {
         int won = 0;
-        View seen = answer(client.read(NAMES));
+        View seen = answer(client.read(names));
         while (won < ROUNDS) {
             int count = seen.ledgerText().isEmpty() ? 0 : Integer.parseInt(seen.ledgerText());
             String next = Integer.toString(count + 1);
             View taken = answer(
-                    client.write(new Write(NAMES, seen.ledgerText(), next, token, token, TTL, Optional.empty())));
+                    client.write(new Write(names, seen.ledgerText(), next, token, token, TTL, Optional.empty())));
             seen = taken;
             if (taken.applied()) {
                 assertEquals(1, holders.incrementAndGet());
                 holders.decrementAndGet();
-                seen = answer(client.write(new Write(NAMES, next, next, token, "", Duration.ZERO, Optional.empty())));
+                seen = answer(client.write(new Write(names, next, next, token, "", Duration.ZERO, Optional.empty())));
                 assertTrue(seen.applied());
                 won++;
             }
