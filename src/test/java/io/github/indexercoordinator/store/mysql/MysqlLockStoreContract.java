@@ -2,6 +2,8 @@ package io.github.indexercoordinator.store.mysql;
 
 import static io.github.indexercoordinator.testing.Eventually.answer;
 import static io.github.indexercoordinator.testing.Eventually.eventually;
+import static io.github.indexercoordinator.testing.Eventually.persistently;
+import static io.github.indexercoordinator.testing.Eventually.pollSlowly;
 import static io.github.indexercoordinator.testing.TestLinks.closedWith;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,20 +22,28 @@ import io.github.indexercoordinator.lock.LockStoreContract;
 import io.github.indexercoordinator.store.link.LinkFailure;
 import io.github.indexercoordinator.store.link.LinkListener;
 import io.github.indexercoordinator.store.link.MysqlAddress;
+import io.github.indexercoordinator.store.link.MysqlLink;
+import io.github.indexercoordinator.store.link.MysqlSession.Statement;
 import io.github.indexercoordinator.testing.MysqlProbe;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The contract on a MySQL or MariaDB, and what holds there beside it. */
 abstract class MysqlLockStoreContract extends LockStoreContract {
     private static final String GET_LOCK = "'contract|indexer_lock:price'";
+    private static final List<String> PRICE = List.of("price");
+    private static final String LEDGER_OF_A = "{\"run\":\"a\"}";
 
     // Set before each test: one instance may serve many.
     private Vertx vertx = Vertx.vertx();
@@ -236,5 +246,264 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
         String identity = answer(reached.identity());
         answer(reached.close());
         return identity;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"READ-COMMITTED", "REPEATABLE-READ"})
+    void acquisitionThatWaitsForARowSeesItsNewOwner(String isolation) throws Exception {
+        LockStore waiting = storeWithGlobal(isolationVariable(), isolation);
+        free(NAMES, "", LEDGER_OF_A, "-", "");
+        for (List<String> names : List.of(PRICE, NAMES)) {
+            String taken = names.get(names.size() - 1);
+            probe().tell("UPDATE indexer_lock SET owner = '', expires_at = 0");
+
+            View reply = writeDuring(
+                    update(taken, "owner = 'b', expires_at = 9e15"),
+                    waiting,
+                    new Write(names, LEDGER_OF_A, "{}", "a", "a", TTL, Optional.empty()));
+
+            assertThat(reply.applied()).as("applied to %s", names).isFalse();
+            assertThat(owners(look(taken))).containsExactly("b");
+            assertThat(look("price").ledgerText()).isEqualTo(LEDGER_OF_A);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"READ-COMMITTED", "REPEATABLE-READ"})
+    void renewalThatWaitsForARowSeesItsNewLedger(String isolation) throws Exception {
+        assertWaitingWriteSeesTheNewLedger(isolation, "a");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"READ-COMMITTED", "REPEATABLE-READ"})
+    void releaseThatWaitsForARowSeesItsNewLedger(String isolation) throws Exception {
+        assertWaitingWriteSeesTheNewLedger(isolation, "");
+    }
+
+    /** A write that overwrote the new ledger would lose the trigger that another node has just stored. */
+    private void assertWaitingWriteSeesTheNewLedger(String isolation, String newOwner) throws Exception {
+        LockStore waiting = storeWithGlobal(isolationVariable(), isolation);
+        String triggered = "{\"run\":\"a\",\"wanted\":1}";
+        for (List<String> names : List.of(PRICE, NAMES)) {
+            hold(names, look("price").ledgerText(), LEDGER_OF_A, "a", TTL);
+
+            View reply = writeDuring(
+                    update("price", "ledger = '" + triggered + "'"),
+                    waiting,
+                    new Write(names, LEDGER_OF_A, "{}", "a", newOwner, TTL, Optional.empty()));
+
+            assertThat(reply.applied()).as("applied to %s", names).isFalse();
+            View stored = answer(store().read(names));
+            assertThat(stored.ledgerText()).isEqualTo(triggered);
+            assertThat(owners(stored)).containsOnly("a");
+        }
+    }
+
+    /** The jobs' rows sort before the group's, so each writer has already locked its own row when it waits. */
+    @Test
+    void jobsThatWaitForTheSameGroupDoNotDeadlock() throws Exception {
+        List<String> catalog = List.of("catalog", "group.catalog");
+        List<String> feed = List.of("feed", "group.catalog");
+        free(List.of("catalog", "feed", "group.catalog"), "", "", "-", "");
+
+        assertOneAppliesWithoutDeadlock(
+                "group.catalog",
+                new Write(catalog, "", "{}", "a", "a", TTL, Optional.empty()),
+                new Write(feed, "", "{}", "b", "b", TTL, Optional.empty()));
+    }
+
+    @Test
+    void releaseAndRevocationThatWaitForTheSameRowDoNotDeadlock() throws Exception {
+        hold(NAMES, "", LEDGER_OF_A, "a", TTL);
+
+        assertOneAppliesWithoutDeadlock(
+                "price",
+                new Write(NAMES, LEDGER_OF_A, "{}", "a", "", Duration.ZERO, Optional.empty()),
+                new Write(NAMES, LEDGER_OF_A, "{}", "a", "revoked:a", Duration.ZERO, Optional.empty()));
+    }
+
+    /**
+     * Without FOR UPDATE, both writers would get a shared lock on the row, and deadlock when they upgrade it. The store
+     * repeats the write that loses, so only the server's count shows it.
+     */
+    private void assertOneAppliesWithoutDeadlock(String lock, Write first, Write second) throws Exception {
+        String countDeadlocks = "SELECT count FROM information_schema.innodb_metrics WHERE name = 'lock_deadlocks'";
+        String deadlocks = probe().tell(countDeadlocks);
+
+        List<View> replies =
+                writeDuring(update(lock, "writes = writes + 1"), Map.of(store(), first, connectedStore(), second));
+
+        assertThat(replies).extracting(View::applied).containsExactlyInAnyOrder(true, false);
+        assertThat(probe().tell(countDeadlocks)).as("deadlocks").isEqualTo(deadlocks);
+    }
+
+    private View writeDuring(String update, LockStore writer, Write write) throws Exception {
+        return writeDuring(update, Map.of(writer, write)).get(0);
+    }
+
+    /** Starts the writes while another session's update is uncommitted, and commits once they all wait for a row. */
+    private List<View> writeDuring(String update, Map<LockStore, Write> writes) throws Exception {
+        // InnoDB refreshes this table only after 100 ms without a read. It is current if it lists the new session.
+        String allWait = "SELECT SUM(trx_mysql_thread_id = CONNECTION_ID()) > 0 AND SUM(trx_state = 'LOCK WAIT') >= "
+                + writes.size() + " FROM information_schema.innodb_trx";
+        try (MysqlProbe rival = new MysqlProbe(vertx, serverUri())) {
+            rival.tell("BEGIN");
+            rival.tell(update);
+            List<Future<View>> replies = writes.entrySet().stream()
+                    .map(write -> write.getKey().write(write.getValue()))
+                    .toList();
+            pollSlowly(
+                    "the writes wait for the row",
+                    () -> replies.stream().anyMatch(Future::isComplete)
+                            || rival.tell(allWait).equals("1"));
+            rival.tell("COMMIT");
+            return replies.stream().map(reply -> answer(reply)).toList();
+        }
+    }
+
+    private static String update(String lock, String assignments) {
+        return "UPDATE indexer_lock SET " + assignments + " WHERE name = 'indexer_lock:" + lock + "'";
+    }
+
+    /** MariaDB before 11.1 has only the older name, and MySQL 8 only the newer. */
+    private String isolationVariable() throws Exception {
+        return probe().tell("SHOW GLOBAL VARIABLES WHERE Variable_name IN ('transaction_isolation', 'tx_isolation')");
+    }
+
+    /** A store whose sessions have started with this server setting, which the store does not override. */
+    private LockStore storeWithGlobal(String variable, String value) throws Exception {
+        String original = probe().tell("SELECT @@GLOBAL." + variable);
+        probe().tell("SET GLOBAL " + variable + " = '" + value + "'");
+        try {
+            return connectedStore();
+        } finally {
+            probe().tell("SET GLOBAL " + variable + " = '" + original + "'");
+        }
+    }
+
+    private LockStore connectedStore() throws Exception {
+        MysqlLockStore opened = store(serverUri());
+        eventually("connected", () -> opened.links().stream().allMatch(MysqlLink::isUp));
+        return opened;
+    }
+
+    @Test
+    void clockIsUtcInMicrosecondsInAnyTimeZone() throws Exception {
+        LockStore eastern = storeWithGlobal("time_zone", "+05:00");
+
+        long before = serverMicros();
+        long clock = answer(eastern.read(PRICE)).clockMicros();
+
+        assertThat(clock).isBetween(before, serverMicros());
+    }
+
+    private long serverMicros() throws Exception {
+        return Long.parseLong(probe().tell("SELECT CAST(UNIX_TIMESTAMP(NOW(6)) * 1000000 AS SIGNED)"));
+    }
+
+    @Test
+    void ledgerWithInvalidUtf8CanBeReplaced() throws Exception {
+        free(PRICE, "", "{}", "-", "");
+        probe().tell(update("price", "ledger = X'7BFF7D'"));
+
+        assertThat(hold(PRICE, look("price").ledgerText(), "{}", "a", TTL).applied())
+                .isTrue();
+
+        assertThat(look("price").ledgerText()).isEqualTo("{}");
+    }
+
+    @Test
+    void repairOfInvalidUtf8KeepsALedgerThatWasStoredMeanwhile() throws Exception {
+        free(PRICE, "", "{}", "-", "");
+        probe().tell(update("price", "ledger = X'7BFF7D'"));
+        Write acquisition = new Write(PRICE, look("price").ledgerText(), "{}", "a", "a", TTL, Optional.empty());
+
+        View reply = writeDuring(update("price", "ledger = '{\"wanted\":1}'"), store(), acquisition);
+
+        assertThat(reply.applied()).isFalse();
+        assertThat(look("price").ledgerText()).isEqualTo("{\"wanted\":1}");
+    }
+
+    /** A read relies on this to distinguish a node that came and went from an external holder of the GET_LOCK. */
+    @Test
+    void everyAppliedWriteIsVisibleAsAChangeOfItsRows() {
+        free(NAMES, "", LEDGER_OF_A, "-", "");
+        for (List<String> names : List.of(PRICE, NAMES)) {
+            for (String newOwner : List.of("a", "")) {
+                LockRows before = rows(names);
+
+                answer(store().write(new Write(names, LEDGER_OF_A, LEDGER_OF_A, "a", newOwner, TTL, Optional.empty())));
+
+                LockRows after = rows(names);
+                assertThat(names).noneMatch(name -> after.unchangedSince(before, name));
+            }
+        }
+    }
+
+    private LockRows rows(List<String> locks) {
+        MysqlNames names = MysqlNames.standard("contract");
+        Statement select = new Statements(names.table())
+                .look(locks.stream().map(names::row).toList());
+        MysqlLink link = ((MysqlLockStore) store()).link();
+        return new LockRows(locks, names, answer(link.run(List.of(select))).get(0), Map.of());
+    }
+
+    @Test
+    void programThatTakesTheGetLockDuringALeaseRefusesItsRenewal() throws Exception {
+        loseGetLockToProbe();
+        probe().tell(update("price", "expires_at = 1"));
+
+        View reply = persistently(() -> hold(PRICE, "{}", "{}", "a", TTL));
+
+        assertThat(reply.applied()).isFalse();
+        assertThat(owners(reply)).containsExactly(GetLocks.OWNER);
+    }
+
+    @Test
+    void olderNodeThatTookRowAndGetLockDuringALeaseIsNotAnExternalProgram() throws Exception {
+        loseGetLockToProbe();
+        probe().tell(update("price", "owner = 'version 0.1', expires_at = 1"));
+
+        assertThat(persistently(() -> hold(PRICE, "{}", "{}", "a", TTL)).applied())
+                .isTrue();
+    }
+
+    private void loseGetLockToProbe() throws Exception {
+        hold(PRICE, "", "{}", "a", TTL);
+        probe().tell("KILL " + probe().tell("SELECT IS_USED_LOCK(" + GET_LOCK + ")"));
+        assertThat(probe().tell("SELECT GET_LOCK(" + GET_LOCK + ", 10)")).isEqualTo("1");
+    }
+
+    @Test
+    void sweepDeletesOnlyApplicationLocksWhoseRetentionIsOver() throws Exception {
+        long now = serverMicros();
+        long retention = LockStore.APPLICATION_LEDGER_RETENTION.toNanos() / 1000;
+        insertRow("app_lock:held", "a", now + retention / 2);
+        insertRow("app_lock:recent", "", now - retention / 4);
+        insertRow("app_lock:old", "a", now - retention - 1);
+        insertRow("another_fleet:price", "", 1);
+        insertRow("indexer_lock:price", "", 1);
+
+        answer(store().deleteExpiredApplicationLocks());
+
+        assertThat(probe().tell("SELECT GROUP_CONCAT(name) FROM indexer_lock").split(",", -1))
+                .containsExactlyInAnyOrder(
+                        "app_lock:held",
+                        "app_lock:recent",
+                        "another_fleet:price",
+                        "indexer_lock:price",
+                        "indexer_lock:warm");
+    }
+
+    @Test
+    void expiredApplicationLockIsNotListed() throws Exception {
+        insertRow("app_lock:expired", "a", 1);
+
+        assertThat(answer(store().applicationLocks())).isEmpty();
+    }
+
+    private void insertRow(String name, String owner, long expiresAt) throws Exception {
+        probe().tell("INSERT INTO indexer_lock (name, owner, expires_at) VALUES ('%s', '%s', %s)"
+                .formatted(name, owner, expiresAt));
     }
 }
