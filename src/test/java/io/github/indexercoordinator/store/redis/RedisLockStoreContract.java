@@ -5,6 +5,8 @@ import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static io.github.indexercoordinator.testing.TestLinks.closedWith;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.within;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -17,16 +19,26 @@ import io.github.indexercoordinator.lock.LockStore.LockEvent;
 import io.github.indexercoordinator.lock.LockStore.View;
 import io.github.indexercoordinator.lock.LockStore.Write;
 import io.github.indexercoordinator.lock.LockStoreContract;
+import io.github.indexercoordinator.store.link.LinkFailure;
 import io.github.indexercoordinator.store.link.LinkListener;
 import io.github.indexercoordinator.store.link.RedisAddress;
 import io.github.indexercoordinator.store.link.RedisLink;
 import io.github.indexercoordinator.store.link.RedisServer;
 import io.github.indexercoordinator.testing.RedisProbe;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import io.vertx.redis.client.Command;
+import io.vertx.redis.client.Redis;
+import io.vertx.redis.client.RedisConnection;
+import io.vertx.redis.client.Request;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -234,5 +246,220 @@ abstract class RedisLockStoreContract extends LockStoreContract {
         } finally {
             tell("config", "set", "maxmemory", "0");
         }
+    }
+
+    @Test
+    void clockIsTheServersTimeInMicroseconds() throws Exception {
+        assertShowsServerTime(() -> look("price"));
+        assertShowsServerTime(() -> lookEach("price").get(0));
+    }
+
+    /** Redis reports microseconds without leading zeros, so this includes a read in the first tenth of a second. */
+    private void assertShowsServerTime(Supplier<View> read) throws Exception {
+        eventually("a read early in a second", () -> {
+            long before = serverMicros();
+            long clock = read.get().clockMicros();
+            assertThat(clock).isBetween(before, serverMicros());
+            return clock % 1_000_000 < 100_000;
+        });
+    }
+
+    private long serverMicros() throws Exception {
+        List<String> time = requireNonNull(probe).list("time");
+        return Long.parseLong(time.get(0)) * 1_000_000 + Long.parseLong(time.get(1));
+    }
+
+    @Test
+    void newPauseKeyRefusesAnAcquisition() throws Exception {
+        tell("set", keys.companion("price", "paused"), "deployment", "EX", "600");
+
+        View reply = hold(NAMES, "", "{}", "a", TTL);
+
+        assertThat(reply.applied()).isFalse();
+        assertThat(reply.ledgerText()).contains("deployment");
+        assertThat(owners(look("price", "group.catalog"))).containsOnly("");
+    }
+
+    @Test
+    void pauseEndsWhenItsKeyExpires() throws Exception {
+        long expiryMillis = serverMicros() / 1000 + 600_000;
+        tell("set", keys.companion("price", "paused"), "deployment", "PXAT", expiryMillis);
+
+        long untilMicros = new JsonObject(look("price").ledgerText()).getLong("pausedUntil");
+
+        assertThat(untilMicros / 1000).isCloseTo(expiryMillis, within(30_000L));
+    }
+
+    @Test
+    void serverWithoutMemoryAcceptsAReleaseThatKeepsTheLedger() throws Exception {
+        hold(NAMES, "", "{}", "a", TTL);
+        tell("config", "set", "maxmemory", "1");
+        try {
+            assertThat(free(NAMES, "{}", "{}", "a", "").applied()).isTrue();
+        } finally {
+            tell("config", "set", "maxmemory", "0");
+        }
+
+        assertThat(owners(look("price", "group.catalog"))).containsOnly("");
+    }
+
+    @Test
+    void serverWithoutMemoryPublishesAnEventThatItCannotStore() throws Exception {
+        LockEvent released = new LockEvent("a", "price", "released", "{}", false);
+        int published = requireNonNull(probe).calls("publish");
+        tell("config", "set", "maxmemory", "1");
+        try {
+            assertThatThrownBy(() -> publish(released)).isInstanceOf(LinkFailure.class);
+        } finally {
+            tell("config", "set", "maxmemory", "0");
+        }
+
+        assertThat(requireNonNull(probe).calls("publish")).isEqualTo(published + 1);
+    }
+
+    @Test
+    void newPauseKeyDoesNotRefuseTheHolderButIsShownToOthers() throws Exception {
+        hold(NAMES, "", "{}", "a", TTL);
+        tell("set", keys.companion("price", "paused"), "deployment", "EX", "600");
+
+        assertThat(hold(NAMES, "{}", "{}", "a", TTL).applied()).isTrue();
+
+        assertThat(look("price").ledgerText()).contains("deployment");
+    }
+
+    @Test
+    void validUtf8InALedgerIsReadUnchanged() {
+        // The first and last code point of each form in RFC 3629.
+        int[] boundaries = {
+            0x80, 0x7FF, 0x800, 0xFFF, 0x1000, 0xCFFF, 0xD000, 0xD7FF, 0xE000, 0xFFFF, 0x10000, 0x3FFFF, 0x40000,
+            0xFFFFF, 0x100000, 0x10FFFF
+        };
+        String ledger = new String(boundaries, 0, boundaries.length);
+
+        hold(NAMES, "", ledger, "a", TTL);
+
+        assertThat(look("price").ledgerText()).isEqualTo(ledger);
+        assertThat(lookEach("price").get(0).ledgerText()).isEqualTo(ledger);
+    }
+
+    @Test
+    void ledgerWithInvalidUtf8CanBeReplaced() throws Exception {
+        // Stray and missing continuation bytes, overlong forms, a surrogate, and code points above U+10FFFF.
+        for (String hex : List.of("80", "c3", "c3c3", "c1bf", "e09fbf", "f08fbfbf", "eda080", "f4908080", "f5808080")) {
+            tell(
+                    "hset",
+                    keys.ledger("price"),
+                    "ledger",
+                    Buffer.buffer(HexFormat.of().parseHex(hex)));
+            String seen = look("price").ledgerText();
+            assertThat(lookEach("price").get(0).ledgerText()).as(hex).isEqualTo(seen);
+
+            assertThat(hold(NAMES, seen, "{}", "a", TTL).applied()).as(hex).isTrue();
+
+            assertThat(look("price").ledgerText()).as(hex).isEqualTo("{}");
+        }
+    }
+
+    @Test
+    void listOfApplicationLocksDropsExpiredEntriesAndExpiresItself() throws Exception {
+        tell("zadd", keys.held(), "1", keys.lock("app_lock:expired"));
+        long before = serverMicros() / 1_000_000;
+
+        hold(List.of("app_lock:report"), "", "{}", "a", TTL);
+
+        assertThat(answer(store().applicationLocks())).containsExactly("app_lock:report");
+        long expiry = (long) Double.parseDouble(tell("zscore", keys.held(), keys.lock("app_lock:report")));
+        assertThat(expiry - TTL.toSeconds()).isBetween(before, serverMicros() / 1_000_000);
+        assertThat(Long.parseLong(tell("ttl", keys.held()))).isPositive();
+    }
+
+    @Test
+    void subscribersReceiveOnlyTheEventsOfAppliedWritesToJobs() throws Exception {
+        List<String> received = new CopyOnWriteArrayList<>();
+        RedisConnection subscriber =
+                answer(Redis.createClient(vertx, serverUri()).connect());
+        subscriber.handler(message -> {
+            if (message.get(0).toString().equals("pmessage")) {
+                received.add(message.get(2) + " " + message.get(3));
+            }
+        });
+        answer(subscriber.send(Request.cmd(Command.PSUBSCRIBE).arg("*")));
+        eventually("subscribed", () -> tell("pubsub", "numpat").equals("1"));
+
+        LockEvent refused = new LockEvent("a", "price", "lock-won", "{\"n\":1}", false);
+        answer(store().write(new Write(NAMES, "stale", "{}", "a", "a", TTL, Optional.of(refused))));
+        publish(new LockEvent("b", "app_lock:report", "lock-won", "{\"n\":2}", false));
+        publish(new LockEvent("c", "price", "released", "{\"n\":3}", false));
+
+        eventually("the last event", () -> !received.isEmpty());
+        assertThat(received)
+                .containsExactly(
+                        keys.channels() + ":released:price " + keys.tag().addTo("{\"n\":3}"));
+        answer(subscriber.close());
+    }
+
+    /** Uses tokens with characters that are special in a Lua pattern, and of which one starts with the other. */
+    @Test
+    void eachEventOfEachRunIsStoredOnceEvenIfRepeatedLater() throws Exception {
+        for (int attempt = 0; attempt < 2; attempt++) {
+            for (String run : List.of("web-1:10:ab", "web-1:10:a")) {
+                publish(new LockEvent(run, "price", "lock-won", "{}", false));
+                publish(new LockEvent(run, "price", "released", "{}", true));
+            }
+        }
+
+        assertThat(tell("xlen", keys.history())).isEqualTo("4");
+    }
+
+    @Test
+    void eventThatNeedsALockWonIgnoresThatOfAnotherRun() throws Exception {
+        publish(new LockEvent("ab", "price", "lock-won", "{}", false));
+
+        publish(new LockEvent("a", "price", "released", "{}", true));
+
+        assertThat(tell("xlen", keys.history())).isEqualTo("1");
+    }
+
+    @Test
+    void recordOfPublishedEventsIsBoundedAndKeepsTheNewest() throws Exception {
+        for (int run = 0; run < 20; run++) {
+            LockEvent won = new LockEvent("x".repeat(100) + run, "price", "lock-won", "{}", false);
+            publish(won);
+            publish(won);
+        }
+
+        assertThat(tell("xlen", keys.history())).isEqualTo("20");
+        assertThat(tell("hget", keys.ledger("price"), "told")).hasSizeLessThanOrEqualTo(1500);
+    }
+
+    @Test
+    void eventTrimsAHistoryThatIsTooLong() throws Exception {
+        fillHistory(2 * keys.maxEntries(), Duration.ofHours(1));
+
+        publish(new LockEvent("a", "price", "lock-won", "{}", false));
+
+        assertThat(Integer.parseInt(tell("xlen", keys.history())))
+                .isBetween(keys.maxEntries(), keys.maxEntries() * 3 / 2);
+    }
+
+    @Test
+    void eventTrimsAHistoryThatIsTooOld() throws Exception {
+        fillHistory(500, keys.keep().multipliedBy(2));
+
+        publish(new LockEvent("a", "price", "lock-won", "{}", false));
+
+        assertThat(Integer.parseInt(tell("xlen", keys.history()))).isLessThan(250);
+    }
+
+    private void fillHistory(int entries, Duration age) throws Exception {
+        String fill = "for i = 1, tonumber(ARGV[1]) do"
+                + " redis.call('XADD', KEYS[1], string.format('%.0f-0', ARGV[2] + i), 'event', '{}') end";
+        tell("eval", fill, "1", keys.history(), entries, serverMicros() / 1000 - age.toMillis());
+    }
+
+    /** Publishes an event with a write that changes neither lock nor ledger. */
+    private void publish(LockEvent event) {
+        Write write = new Write(List.of(event.job()), "", "", "-", "", Duration.ZERO, Optional.of(event));
+        assertThat(answer(store().write(write)).applied()).isTrue();
     }
 }
