@@ -105,6 +105,19 @@ public abstract class LockStoreContract extends LockWriteContract {
     }
 
     @Test
+    void firstAcquisitionOfANewJobIsRefusedWhileItsGroupIsHeld() {
+        hold(List.of("stock", "group.catalog"), "", "", "b", TTL);
+
+        View reply = hold(NAMES, "", LEDGER, "a", TTL);
+
+        assertThat(reply.applied()).isFalse();
+        for (View view : List.of(reply, look("price", "group.catalog"))) {
+            assertThat(view.ledgerText()).isEmpty();
+            assertThat(owners(view)).containsExactly("", "b");
+        }
+    }
+
+    @Test
     void writesNeitherCompareNorChangeTheLedgersOfTheOtherLocks() {
         free(List.of("group.catalog"), "", "{}", "-", "");
 

@@ -416,7 +416,13 @@ public abstract class LockWriteContract {
         void acquireAndAwaitExpiry(String token) throws Exception {
             long start = read().clockMicros();
             acquire(token, EXPIRING_TTL);
-            eventually("the expiry", () -> owners(read()).equals(all(FREE)));
+            eventually("the expiry", () -> {
+                View view = read();
+                for (Lock lock : view.locks()) {
+                    assertThat(lock.remainingTtl().orElse(Duration.ZERO)).isBetween(Duration.ZERO, EXPIRING_TTL);
+                }
+                return owners(view).equals(all(FREE));
+            });
             assertExpiringTtlHasPassedSince(start);
         }
 

@@ -496,6 +496,13 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
     }
 
     @Test
+    void externalGetLockIsShownForTheRightOneOfSeveralLocks() throws Exception {
+        probe().tell("SELECT GET_LOCK(" + GET_LOCK + ", 0)");
+
+        assertThat(owners(look("feed", "price", "stock"))).containsExactly("", GetLocks.OWNER, "");
+    }
+
+    @Test
     void expiredApplicationLockIsNotListed() throws Exception {
         insertRow("app_lock:expired", "a", 1);
 

@@ -378,7 +378,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
         List<String> received = new CopyOnWriteArrayList<>();
         RedisConnection subscriber =
                 answer(Redis.createClient(vertx, serverUri()).connect());
-        subscriber.handler(message -> {
+        var unused = subscriber.handler(message -> {
             if (message.get(0).toString().equals("pmessage")) {
                 received.add(message.get(2) + " " + message.get(3));
             }
