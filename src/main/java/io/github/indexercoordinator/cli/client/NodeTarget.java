@@ -68,7 +68,8 @@ public record NodeTarget(URI url, Secret token) {
         } catch (IllegalArgumentException e) {
             // Told below, as any other text that is no URL.
         }
-        throw new CommandFailure(ExitCode.USAGE, "the node must be a URL such as http://web1:8085, not '" + text + "'");
+        // The text is not quoted, because it may contain a password.
+        throw new CommandFailure(ExitCode.USAGE, "--node and " + VARIABLE + " must be a URL such as http://web1:8085");
     }
 
     /** The token that a node of this host and user has made; another host has another. */

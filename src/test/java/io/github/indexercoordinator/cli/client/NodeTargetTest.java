@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.cli.client;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -81,6 +82,12 @@ final class NodeTargetTest {
                 Secret.NONE,
                 NodeTarget.of(Optional.of("http://web2:1"), environment, noToken, () -> Secret.NONE)
                         .token());
+    }
+
+    @Test
+    void errorAboutAMalformedUrlDoesNotShowItsPassword() {
+        assertThatThrownBy(() -> urlWith(Map.of("COORDINATOR_NODE", "htps://ops:hunter2@web1")))
+                .hasMessage("--node and COORDINATOR_NODE must be a URL such as http://web1:8085");
     }
 
     private static String urlWith(Map<String, String> environment) throws CommandFailure {
