@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.lock.Decision.Answer;
 import io.github.indexercoordinator.lock.Decision.Kind;
@@ -11,6 +12,7 @@ import io.github.indexercoordinator.lock.Decision.Terms;
 import io.github.indexercoordinator.time.BootClock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -304,6 +306,221 @@ final class DecisionTest {
                         Decision.resume(afterExec(held, RunInfo.exec("web2")), free, "mine"),
                         Decision.resume(Ledger.NONE, free, "mine")))
                 .noneMatch(Answer::granted);
+    }
+
+    private static TriggerRequest receivedAgo(Duration age) {
+        return new TriggerRequest(Optional.empty(), "test", ASKED.minus(age));
+    }
+
+    private static TriggerRequest followUp(FollowUp followUp, String id) {
+        return new TriggerRequest(Optional.of(id), followUp.cause(), ASKED, Optional.of(followUp));
+    }
+
+    @Test
+    void runCoversOnlyTheTriggersThatArrivedUpToItsStart() {
+        TriggerRequest atStart = receivedAgo(Duration.ofSeconds(9));
+        TriggerRequest afterStart = receivedAgo(Duration.ofSeconds(9).minusNanos(1000));
+
+        assertThat(decide(begun(9), true, false, QUEUE, atStart, afterStart).perTrigger())
+                .containsExactly(Kind.COVERED, Kind.WAITS);
+        assertThat(decide(completed(begun(9)), false, false, QUEUE, atStart, afterStart)
+                        .perTrigger())
+                .containsExactly(Kind.SETTLED, Kind.GRANTED);
+        assertThat(decide(begun(0), true, false, QUEUE, ask("")).kind()).isEqualTo(Kind.COVERED);
+    }
+
+    @Test
+    void deadRunCoversNoTriggerWhileAGroupDelaysItsRepeat() {
+        Answer answer = decide(begun(9), false, true, SKIP, receivedAgo(Duration.ofSeconds(10)));
+
+        assertThat(answer.perTrigger()).containsExactly(Kind.WAITS);
+    }
+
+    @Test
+    void newRunsHaveLargerFencingTokensEvenIfTheClockWasSetBack() {
+        Ledger future = completed(begun(-9));
+        LockObservation free = new LockObservation(false, false, NOW, ASKED);
+
+        assertThat(List.of(
+                        decide(future, false, false, QUEUE, ask("t")),
+                        decide(begun(-9), false, false, QUEUE),
+                        Decision.exec(future, free, RunInfo.exec("web1"), "mine")))
+                .allMatch(Answer::granted)
+                .extracting(answer -> answer.ledger().fence())
+                .containsOnly(future.fence() + 1);
+    }
+
+    @Test
+    void runCoversAQueuedTriggerEvenIfTheClockWasSetBack() {
+        Ledger queued = Ledger.NONE.requested(NOW + SECOND, Ledger.Request.NONE);
+
+        assertThat(completed(decide(queued, false, false, QUEUE).ledger()).hasPendingRun())
+                .isFalse();
+    }
+
+    @Test
+    void idIsADuplicateOnlyWithinItsWindow() {
+        Terms window = new Terms("web1", true, Duration.ofSeconds(9));
+        Map<String, Long> nineSecondsOld = Map.of(TriggerRequest.key("t"), NOW - 9 * SECOND);
+        Map<String, Long> younger = Map.of(TriggerRequest.key("t"), NOW - 9 * SECOND + 1);
+        Ledger done = completed(begun(5));
+
+        assertThat(decide(done.withTriggerIds(younger), false, false, window, ask("t"))
+                        .kind())
+                .isEqualTo(Kind.SETTLED);
+        assertThat(decide(done.withTriggerIds(nineSecondsOld), false, false, window, ask("t"))
+                        .kind())
+                .isEqualTo(Kind.GRANTED);
+    }
+
+    @Test
+    void onlyAnIdThatMetARunInProgressIsMarkedAsSkipped() {
+        String key = TriggerRequest.key("t");
+        TriggerRequest early = new TriggerRequest(Optional.of("t"), "test", ASKED.minusSeconds(10));
+
+        assertThat(SkippedIds.contains(
+                        decide(begun(9), true, false, SKIP, ask("t")).ledger(), key))
+                .isTrue();
+        assertThat(SkippedIds.contains(
+                        decide(begun(9), false, false, SKIP, early).ledger(), key))
+                .isFalse();
+    }
+
+    @Test
+    void pauseRecordsADroppedTriggerButKeepsAPendingRun() {
+        Ledger paused = begun(9).paused(new Pause(1, NOW + SECOND, "ops", "", 0));
+
+        Answer dropped = decide(paused, false, false, QUEUE, ask("t"));
+
+        assertThat(DroppedTrigger.outstanding(dropped.ledger())).isPresent();
+        assertThat(dropped.mustBeStored()).isTrue();
+        assertThat(dropped.ledger().wantedFence()).isEqualTo(paused.wantedFence());
+        assertThat(List.of(
+                        decide(paused, false, false, QUEUE),
+                        decide(paused, false, false, QUEUE, receivedAgo(Duration.ofSeconds(10))),
+                        decide(paused, false, false, QUEUE, followUp(FollowUp.after("feed", 1), "f"))))
+                .allSatisfy(answer -> {
+                    assertThat(answer.ledger()).isEqualTo(paused);
+                    assertThat(answer.mustBeStored()).isFalse();
+                });
+    }
+
+    @Test
+    void followUpGetsItsOwnRunOnce() {
+        TriggerRequest after = followUp(FollowUp.after("feed", 1), "f");
+
+        Answer queued = decide(begun(9), true, false, SKIP, after);
+        Ledger done =
+                completed(decide(completed(queued.ledger()), false, false, SKIP).ledger());
+
+        assertThat(queued.kind()).isEqualTo(Kind.WAITS);
+        assertThat(decide(done.withTriggerIds(Map.of()), false, false, SKIP, after)
+                        .kind())
+                .isEqualTo(Kind.SETTLED);
+    }
+
+    @Test
+    void retryIsNoDuplicateOfItsTriggerAndCountsTheFailedAttempt() {
+        Ledger running = decide(Ledger.NONE, false, false, QUEUE, ask("t")).ledger();
+        LastRun failed = running.last().ended(RunOutcome.FAILED, "", NOW / 1000);
+        Ledger planned = Retry.plan(running, failed, List.of(Duration.ZERO), NOW)
+                .orElseThrow()
+                .storeIn(running.ended(failed, true));
+
+        Answer retry = Decision.decide(
+                planned,
+                List.of(followUp(FollowUp.retryOf(failed.fence()), "t")),
+                new LockObservation(false, false, NOW + SECOND, ASKED),
+                QUEUE,
+                "next");
+
+        assertThat(retry.kind()).isEqualTo(Kind.GRANTED);
+        assertThat(retry.ledger().last().info().attempt()).isEqualTo(2);
+    }
+
+    @Test
+    void slotThatAnExecHasTakenStartsNoRun() {
+        LockObservation free = new LockObservation(false, false, NOW - 9 * SECOND, ASKED.minusSeconds(9));
+        Ledger held = new SlotCall("slot", free.readAt(), "")
+                .decide(Ledger.NONE, free, RunInfo.exec("web2"), "exec")
+                .ledger();
+        Ledger ended = held.ended(held.last().execEnded(RunOutcome.SUCCEEDED, NOW / 1000), false);
+
+        assertThat(decide(ended, false, false, QUEUE, ask("slot"), ask("next slot"))
+                        .perTrigger())
+                .containsExactly(Kind.SETTLED, Kind.GRANTED);
+    }
+
+    @Test
+    void execWaitsForTheJobsLockAndForItsGroups() {
+        assertThat(List.of(new LockObservation(true, false, NOW, ASKED), new LockObservation(false, true, NOW, ASKED)))
+                .map(locks -> Decision.exec(Ledger.NONE, locks, RunInfo.exec("web1"), "mine"))
+                .containsOnly(new Answer(Kind.WAITS, Ledger.NONE, false, List.of()));
+    }
+
+    @Test
+    void runThatMayStartOnlyOnceIsAbandonedInsteadOfRepeated() {
+        Terms once = new Terms("web1", true, Duration.ofHours(12), /* atMostOnce= */ true);
+        Ledger dead = decide(Ledger.NONE, false, false, once, ask("t")).ledger();
+        LockObservation free = new LockObservation(false, false, NOW + SECOND, ASKED);
+
+        Answer poll = Decision.decide(dead, List.of(), free, QUEUE, "next");
+        Answer exec = Decision.exec(dead, free, RunInfo.exec("web2"), "next");
+
+        assertThat(poll.kind()).isEqualTo(Kind.GIVEN_UP);
+        assertThat(List.of(poll.ledger(), exec.ledger())).allSatisfy(ledger -> {
+            assertThat(ledger.hasPendingRun()).isFalse();
+            assertThat(AbandonedRun.newest(ledger)).isPresent();
+        });
+    }
+
+    @Test
+    void repeatOfAWholeRunStaysWholeAfterAPartialTrigger() {
+        TriggerRequest partial = new TriggerRequest(Optional.empty(), "changelog", ASKED);
+        Ledger whole = begun(9).started(new LastRun(
+                NOW - 8 * SECOND,
+                "other",
+                1,
+                RunInfo.started("web2", new Ledger.Request("", "test", 1), RunInfo.Reason.TRIGGER, NOW - 8 * SECOND)));
+
+        Ledger repeat = decide(whole, false, false, QUEUE, partial).ledger();
+        Ledger queuedBehindGroup = decide(whole, false, true, QUEUE, partial).ledger();
+        Ledger queuedBehindRun = decide(whole, true, false, QUEUE, receivedAgo(Duration.ofSeconds(10)), partial)
+                .ledger();
+
+        assertThat(repeat.last().info().source()).isEqualTo("test");
+        assertThat(queuedBehindGroup.nextTrigger().source()).isEqualTo("test");
+        assertThat(queuedBehindRun.nextTrigger().source()).isEqualTo("changelog");
+    }
+
+    @Test
+    void repeatIsNamedAfterTheQueuedTriggerIfThereIsOne() {
+        Ledger queued = decide(begun(9), true, false, QUEUE, ask("t")).ledger();
+
+        assertThat(nextRun(queued).triggerId()).isEqualTo("t");
+    }
+
+    @Test
+    void queuedRunKeepsItsTriggerAfterADeadExecOrARetractedGrant() {
+        Ledger queued = completed(decide(begun(9), true, false, QUEUE, ask("t")).ledger());
+        LockObservation free = new LockObservation(false, false, NOW, ASKED);
+        Ledger deadExec =
+                Decision.exec(queued, free, RunInfo.exec("web2"), "exec").ledger();
+
+        assertThat(List.of(nextRun(deadExec), nextRun(afterRetractedGrant(queued, true))))
+                .extracting(RunInfo::triggerId)
+                .containsOnly("t");
+    }
+
+    @Test
+    void deploymentKeepsTheFailureOfThePreviousOne() {
+        LockObservation free = new LockObservation(false, false, NOW, ASKED);
+        RunInfo deployment = RunInfo.exec("web1", RunKind.DEPLOYMENT).withStart(1);
+        Ledger first = Decision.exec(Ledger.NONE, free, deployment, "first").ledger();
+        Ledger failed = first.ended(first.last().execFailed(1, 2), false);
+
+        assertThat(Decision.exec(failed, free, deployment, "second").ledger().fields())
+                .containsKey("failure");
     }
 
     private static Ledger afterExec(Ledger ledger, RunInfo info) {

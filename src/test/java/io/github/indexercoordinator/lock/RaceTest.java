@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.lock;
 
+import static io.github.indexercoordinator.lock.Contender.TTL;
+import static io.github.indexercoordinator.lock.Contender.anyOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -9,106 +11,28 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.config.LockKeys;
 import io.github.indexercoordinator.event.RunOutcome;
-import io.github.indexercoordinator.lock.LockStores.Member;
 import io.github.indexercoordinator.testing.SilenceableStore;
 import io.github.indexercoordinator.testing.VirtualTime;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** From a trigger to a lease and its end, with two stores in hand and in virtual time. */
 final class RaceTest {
-    private static final Duration TTL = Duration.ofSeconds(60);
-
     private final VirtualTime time = new VirtualTime();
-    private final SilenceableStore redis = store("redis");
-    private final SilenceableStore mysql = store("mysql");
-    private final Node web1 = new Node("web1");
-    private final Node web2 = new Node("web2");
-
-    private SilenceableStore store(String name) {
-        return new SilenceableStore(name, () -> time.now().toNanos() / 1000);
-    }
-
-    /** One node's side of the indexer. */
-    private final class Node implements LockTerms.EventFactory, Lease.Listener {
-        final LedgerMemory memory = new LedgerMemory();
-        final LockStores stores;
-        final List<Lease.Loss> losses = new ArrayList<>();
-        final LockTerms contest;
-        final Race race;
-        private int tokens;
-
-        Node(String name) {
-            this(name, 1, "price");
-        }
-
-        /** @param quorum how many of the two stores are enough */
-        Node(String name, int quorum, String lock) {
-            contest = new LockTerms(List.of(lock), TTL, Duration.ofSeconds(10), Duration.ofSeconds(6), true, this);
-            Duration timeout = Duration.ofSeconds(1);
-            stores = new LockStores(
-                    List.of(new Member(redis, false, timeout), new Member(mysql, false, timeout)), quorum);
-            Decision.Terms terms = new Decision.Terms(name, true, Duration.ofHours(12));
-            race = new Race(
-                    contest,
-                    stores,
-                    memory,
-                    (ledger, asks, sight, token) -> Decision.decide(ledger, asks, sight, terms, token),
-                    () -> name + ":1:" + "0".repeat(15) + tokens++,
-                    time,
-                    time,
-                    new Random(1));
-        }
-
-        Future<RaceOutcome> ask() {
-            TriggerRequest ask = new TriggerRequest(Optional.empty(), "test", time.now());
-            return race.run(() -> List.of(ask), () -> false);
-        }
-
-        @CanIgnoreReturnValue
-        Grant granted() {
-            Future<RaceOutcome> outcome = ask();
-            time.advance(Duration.ofSeconds(1));
-            return assertInstanceOf(RaceOutcome.Granted.class, outcome.result()).grant();
-        }
-
-        @CanIgnoreReturnValue
-        Lease lease(Grant grant) {
-            Lease lease = new Lease(contest, grant, stores, memory, time, time, new Random(1), this);
-            lease.start();
-            return lease;
-        }
-
-        @Override
-        public LockStore.LockEvent lockWon(LastRun run, List<String> names) {
-            return new LockStore.LockEvent(run.ownerToken(), "price", "lock-won", "{}", false);
-        }
-
-        @Override
-        public LockStore.LockEvent neverStarted(LastRun run) {
-            return new LockStore.LockEvent(run.ownerToken(), "price", "released", "{}", true);
-        }
-
-        @Override
-        public void renewed(Duration until) {}
-
-        @Override
-        public void lost(Lease.Loss how) {
-            losses.add(how);
-        }
-    }
+    private final SilenceableStore redis = Contender.store("redis", time);
+    private final SilenceableStore mysql = Contender.store("mysql", time);
+    private final Contender web1 = new Contender("web1", time, anyOf(1, redis, mysql));
+    private final Contender web2 = new Contender("web2", time, anyOf(1, redis, mysql));
 
     @Test
     void unknownFieldsComeFromTheNewestStoredCopyAndNotFromMemory() {
         redis.remembers("price", JsonObject.of("pause", 1, "pausedUntil", Long.MAX_VALUE, "quota", 1, "removed", true));
         mysql.remembers("price", new JsonObject(redis.ledger("price")));
-        assertInstanceOf(RaceOutcome.Refused.class, web1.ask().result());
+        assertInstanceOf(RaceOutcome.Refused.class, web1.trigger().result());
         redis.remembers("price", JsonObject.of("pause", 2, "quota", 2));
 
         web1.granted();
@@ -124,7 +48,7 @@ final class RaceTest {
         mysql.remembers("price", JsonObject.of("pause", 1, "pausedUntil", Long.MAX_VALUE));
         redis.remembers("price", JsonObject.of("pausedUntil", "garbage"));
 
-        assertInstanceOf(RaceOutcome.Refused.class, web1.ask().result());
+        assertInstanceOf(RaceOutcome.Refused.class, web1.trigger().result());
 
         assertThat(new JsonObject(redis.ledger("price")).getLong("pausedUntil")).isEqualTo(Long.MAX_VALUE);
     }
@@ -140,7 +64,7 @@ final class RaceTest {
         assertThat(lease.release(ledger -> ledger, web1.neverStarted(grant.run()))
                         .succeeded())
                 .isTrue();
-        assertInstanceOf(RaceOutcome.Unavailable.class, web2.ask().result());
+        assertInstanceOf(RaceOutcome.Unavailable.class, web2.trigger().result());
 
         assertThat(redis.owner("price")).isEmpty();
         assertThat(redis.ledger("price")).isEqualTo("{\"format\":3}");
@@ -152,15 +76,15 @@ final class RaceTest {
         assertEquals(grant.run().ownerToken(), redis.owner("price"));
         assertEquals(grant.run().ownerToken(), mysql.owner("price"));
         RaceOutcome.Refused refused =
-                assertInstanceOf(RaceOutcome.Refused.class, web2.ask().result());
+                assertInstanceOf(RaceOutcome.Refused.class, web2.trigger().result());
         assertEquals(Optional.of("web1"), refused.holder().flatMap(Holder::node));
     }
 
     @Test
     void whereAMajorityDecidesAServerThatHasBegunAnewHasNoVoteForOneTtl() {
-        Node node = new Node("web3", 2, "price");
+        Contender node = new Contender("web3", time, anyOf(2, redis, mysql));
         mysql.age = TTL.minusSeconds(1);
-        assertInstanceOf(RaceOutcome.Recovering.class, node.ask().result());
+        assertInstanceOf(RaceOutcome.Recovering.class, node.trigger().result());
         mysql.age = TTL;
         node.granted();
     }
@@ -198,7 +122,7 @@ final class RaceTest {
         web1.granted();
         redis.answersLost = true;
         mysql.answersLost = true;
-        assertInstanceOf(RaceOutcome.Unavailable.class, web2.ask().result());
+        assertInstanceOf(RaceOutcome.Unavailable.class, web2.trigger().result());
     }
 
     @Test
@@ -206,12 +130,12 @@ final class RaceTest {
         redis.announces = true;
         redis.eventRepliesLost = true;
         mysql.silent = true;
-        assertInstanceOf(RaceOutcome.Unavailable.class, web1.ask().result());
+        assertInstanceOf(RaceOutcome.Unavailable.class, web1.trigger().result());
         assertEquals(List.of("lock-won"), redis.told);
         redis.eventRepliesLost = false;
         time.advance(TTL); // its lock has run out, and somebody else is faster
         web2.granted();
-        Future<RaceOutcome> refused = web1.ask();
+        Future<RaceOutcome> refused = web1.trigger();
         time.advance(Duration.ofSeconds(1));
         assertInstanceOf(RaceOutcome.Refused.class, refused.result());
         assertEquals(List.of("lock-won", "lock-won", "released"), redis.told);
@@ -226,10 +150,10 @@ final class RaceTest {
         redis.announces = true;
         redis.remembers("price", before);
         redis.eventRepliesLost = true;
-        assertInstanceOf(RaceOutcome.Unavailable.class, web1.ask().result());
+        assertInstanceOf(RaceOutcome.Unavailable.class, web1.trigger().result());
         redis.eventRepliesLost = false;
         undoLastWrite();
-        var nobodyAsks = web1.race.run(List::of, () -> false);
+        var nobodyAsks = web1.poll();
         time.advance(Duration.ofSeconds(1));
         assertInstanceOf(RaceOutcome.Refused.class, nobodyAsks.result());
         JsonObject shown = new JsonObject(redis.ledger("price"));
@@ -251,10 +175,10 @@ final class RaceTest {
         mysql.silent = true;
         redis.announces = true;
         redis.eventRepliesLost = true;
-        assertInstanceOf(RaceOutcome.Unavailable.class, web1.ask().result());
+        assertInstanceOf(RaceOutcome.Unavailable.class, web1.trigger().result());
         redis.eventRepliesLost = false;
         LockStore.Write late = undoLastWrite();
-        Future<RaceOutcome> nobodyAsks = web1.race.run(List::of, () -> false);
+        Future<RaceOutcome> nobodyAsks = web1.poll();
         time.advance(Duration.ofSeconds(1));
         assertInstanceOf(RaceOutcome.Refused.class, nobodyAsks.result());
         assertFalse(redis.write(late).result().applied());
@@ -302,7 +226,8 @@ final class RaceTest {
 
     @Test
     void aNameThatAProgramChoseAndNobodyHeldLatelyIsFree() {
-        Node node = new Node("web3", 1, LockKeys.chosen("report"));
+        Contender node = new Contender(
+                "web3", time, anyOf(1, redis, mysql), job -> job.locks = List.of(LockKeys.chosen("report")));
         Grant grant = node.granted();
         assertTrue(node.lease(grant)
                 .release(
@@ -311,7 +236,7 @@ final class RaceTest {
                 .succeeded());
         redis.forget();
         mysql.forget();
-        assertInstanceOf(RaceOutcome.Recovering.class, node.ask().result(), "too early for a store to forget it");
+        assertInstanceOf(RaceOutcome.Recovering.class, node.trigger().result(), "too early for a store to forget it");
         time.advance(LockStore.APPLICATION_LEDGER_RETENTION);
         node.granted();
     }
@@ -330,7 +255,7 @@ final class RaceTest {
         redis.silent = false;
         mysql.silent = false;
         time.advance(Duration.ofSeconds(1));
-        Future<RaceOutcome> look = web2.race.run(List::of, () -> false);
+        Future<RaceOutcome> look = web2.poll();
         assertEquals(
                 Decision.Kind.SETTLED,
                 assertInstanceOf(RaceOutcome.Refused.class, look.result())
@@ -362,7 +287,7 @@ final class RaceTest {
         mysql.silent = true;
         redis.announces = true;
         redis.eventRepliesLost = true;
-        assertInstanceOf(RaceOutcome.Unavailable.class, web1.ask().result());
+        assertInstanceOf(RaceOutcome.Unavailable.class, web1.trigger().result());
         String published = redis.owner("price");
         redis.eventRepliesLost = false;
         time.advance(Duration.ofSeconds(1));
@@ -372,11 +297,11 @@ final class RaceTest {
 
     @Test
     void retractionReachesAStoreThatWasUnreachable() {
-        Node node = new Node("web3", 2, "price");
+        Contender node = new Contender("web3", time, anyOf(2, redis, mysql));
         redis.announces = true;
         mysql.announces = true;
         redis.eventRepliesLost = true;
-        assertInstanceOf(RaceOutcome.Unavailable.class, node.ask().result());
+        assertInstanceOf(RaceOutcome.Unavailable.class, node.trigger().result());
         assertThat(node.race.giveUp().succeeded()).isTrue();
         redis.told.clear();
         redis.eventRepliesLost = false;
@@ -389,16 +314,13 @@ final class RaceTest {
         web1.granted();
         redis.forget();
         mysql.forget();
-        assertThat(assertInstanceOf(RaceOutcome.Recovering.class, web1.ask().result())
+        assertThat(assertInstanceOf(RaceOutcome.Recovering.class, web1.trigger().result())
                         .queued())
                 .isPresent();
         assertThat(Copy.of(redis.ledger("price")).ledger().hasPendingRun()).isTrue();
-        assertInstanceOf(
-                RaceOutcome.Recovering.class,
-                web1.race.run(List::of, () -> false).result());
+        assertInstanceOf(RaceOutcome.Recovering.class, web1.poll().result());
         time.advance(web1.race.recoveryTime());
-        assertInstanceOf(
-                RaceOutcome.Granted.class, web1.race.run(List::of, () -> false).result());
+        assertInstanceOf(RaceOutcome.Granted.class, web1.poll().result());
     }
 
     @Test
@@ -407,12 +329,12 @@ final class RaceTest {
         redis.announces = true;
         redis.eventRepliesLost = true;
         time.advance(TTL);
-        assertInstanceOf(RaceOutcome.Unavailable.class, web1.ask().result());
+        assertInstanceOf(RaceOutcome.Unavailable.class, web1.trigger().result());
         redis.eventRepliesLost = false;
         redis.forget();
         String holder = "web2:1:0123456789abcdef";
         redis.running("price", holder, Duration.ofSeconds(1), TTL);
-        assertInstanceOf(RaceOutcome.Refused.class, web1.ask().result());
+        assertInstanceOf(RaceOutcome.Refused.class, web1.trigger().result());
         assertThat(Copy.of(redis.ledger("price")).ledger().last().ownerToken()).isEqualTo(holder);
     }
 }

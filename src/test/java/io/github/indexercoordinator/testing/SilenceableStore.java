@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -27,6 +28,11 @@ public final class SilenceableStore implements LockStore {
 
     /** Replies to writes wait for this. */
     public volatile Future<?> writeReplies = Future.succeededFuture();
+
+    /** Called before each write reaches the store, to change the store between a node's read and its write. */
+    public volatile Consumer<Write> beforeWrite = write -> {};
+    /** The owner tokens whose session locks were released, in order. */
+    public final List<String> releasedSessionLocks = new CopyOnWriteArrayList<>();
 
     /** Whether it tells events. */
     public volatile boolean announces;
@@ -146,6 +152,7 @@ public final class SilenceableStore implements LockStore {
     @Override
     public Future<View> write(Write write) {
         writes.add(write);
+        beforeWrite.accept(write);
         return unlessSilent(() -> store.write(write).compose(view -> {
             write.event().filter(event -> view.applied()).ifPresent(event -> told.add(event.name()));
             boolean lost = answersLost || (eventRepliesLost && write.event().isPresent());
@@ -156,6 +163,12 @@ public final class SilenceableStore implements LockStore {
     @Override
     public boolean publishesEvents() {
         return announces;
+    }
+
+    @Override
+    public Future<Void> releaseSessionLocks(List<String> names, String ownerToken) {
+        releasedSessionLocks.add(ownerToken);
+        return Future.succeededFuture();
     }
 
     @Override

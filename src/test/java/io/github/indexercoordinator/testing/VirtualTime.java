@@ -38,6 +38,11 @@ public final class VirtualTime implements BootClock, Timers {
         now = end;
     }
 
+    /** Lets time pass until this time. */
+    public void advanceTo(Duration time) {
+        advance(time.minus(now));
+    }
+
     /** Lets time pass without any timer firing, as for a process that is stopped; what is due fires with the next advance. */
     public void freeze(Duration by) {
         now = now.plus(by);

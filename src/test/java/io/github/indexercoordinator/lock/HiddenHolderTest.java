@@ -1,0 +1,294 @@
+package io.github.indexercoordinator.lock;
+
+import static io.github.indexercoordinator.lock.Contender.JOB;
+import static io.github.indexercoordinator.lock.Contender.OTHER_NODE;
+import static io.github.indexercoordinator.lock.Contender.TTL;
+import static io.github.indexercoordinator.lock.Contender.anyOf;
+import static io.github.indexercoordinator.lock.Contender.grantOf;
+import static io.github.indexercoordinator.lock.Contender.ledgerIn;
+import static io.github.indexercoordinator.lock.Contender.refusalOf;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.indexercoordinator.lock.Decision.Kind;
+import io.github.indexercoordinator.lock.RaceOutcome.Recovering;
+import io.github.indexercoordinator.lock.RaceOutcome.Refused;
+import io.github.indexercoordinator.lock.RaceOutcome.Unavailable;
+import io.github.indexercoordinator.testing.SilenceableStore;
+import io.github.indexercoordinator.testing.VirtualTime;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A lock that looks free may be in use, because a store has lost it or is unreachable. */
+final class HiddenHolderTest {
+    private final VirtualTime time = new VirtualTime();
+    private final SilenceableStore redis = Contender.store("redis", time);
+    private final SilenceableStore mysql = Contender.store("mysql", time);
+    private final Contender web1 = new Contender("web1", time, anyOf(1, redis));
+    private final Contender web2 = new Contender("web2", time, anyOf(1, redis));
+    private final Duration recoveryTime = web1.race.recoveryTime();
+
+    private void loseDataThatWeb1HasRead() {
+        assertThat(web1.poll().result()).isInstanceOf(Refused.class);
+        redis.forget();
+    }
+
+    /** A process that starts under this name takes over the first token of its predecessor. */
+    private Contender execProcess(LockStores stores) {
+        return new Contender("exec", time, stores, job -> job.exec = true);
+    }
+
+    private Contender pollingNode() {
+        Contender node = new Contender("web3", time, anyOf(1, redis, mysql));
+        node.memory.waitFor(new UnreachableRuns());
+        return node;
+    }
+
+    @Test
+    void secondDataLossStartsANewWait() {
+        web2.lease(web2.granted());
+        loseDataThatWeb1HasRead();
+        assertThat(web1.poll().result()).isInstanceOf(Recovering.class);
+        time.advance(recoveryTime);
+
+        loseDataThatWeb1HasRead();
+
+        assertThat(web1.poll().result()).isInstanceOf(Recovering.class);
+    }
+
+    @Test
+    void dataLossAfterTheTakeoverStartsANewWait() {
+        web2.granted();
+        loseDataThatWeb1HasRead();
+        assertThat(web1.poll().result()).isInstanceOf(Recovering.class);
+        time.advance(recoveryTime);
+        grantOf(web1.poll());
+
+        redis.forget();
+
+        assertThat(web1.poll().result()).isInstanceOf(Recovering.class);
+    }
+
+    @Test
+    void dataLossIsNotMistakenForARestartBeforeTheLastHeartbeat() {
+        web1.lease(web1.granted());
+        time.advance(TTL.multipliedBy(5));
+        redis.age = TTL.multipliedBy(2);
+
+        redis.forget();
+
+        assertThat(web1.poll().result()).isInstanceOf(Recovering.class);
+    }
+
+    @Test
+    void dataLossIsNotMistakenForARestartBeforeTheLastRead() {
+        web2.lease(web2.granted());
+        redis.age = TTL.multipliedBy(2);
+
+        loseDataThatWeb1HasRead();
+
+        assertThat(web1.poll().result()).isInstanceOf(Recovering.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void runIsNotAbandonedWhileItMayRestoreItsLock(boolean deploymentWaits) {
+        Contender node = new Contender("web3", time, anyOf(1, redis), job -> job.yieldsTo = List.of(Deployment.LOCK));
+        Contender holder = new Contender("web4", time, anyOf(1, redis), job -> job.atMostOnce = true);
+        holder.lease(holder.granted());
+        assertThat(node.poll().result()).isInstanceOf(Refused.class);
+        redis.forget();
+        if (deploymentWaits) {
+            redis.held(Deployment.LOCK, OTHER_NODE, TTL);
+        }
+
+        assertThat(node.trigger().result()).isInstanceOf(Recovering.class);
+        time.advance(recoveryTime);
+
+        assertThat(refusalOf(node.poll()).kind()).isEqualTo(Kind.WAITS);
+        assertThat(AbandonedRun.newest(node.memory.ledger())).isEmpty();
+    }
+
+    @Test
+    void nodeThatOnlyQueuesRunsDoesNotHideTheLossFromTheOthers() {
+        Contender node = new Contender("web3", time, anyOf(1, redis), job -> job.ineligible = true);
+        web2.lease(web2.granted());
+        assertThat(node.poll().result()).isInstanceOf(Refused.class);
+        loseDataThatWeb1HasRead();
+
+        assertThat(node.trigger().result()).isInstanceOf(Recovering.class);
+
+        assertThat(web1.poll().result()).isInstanceOf(Recovering.class);
+    }
+
+    @Test
+    void visibleLockNeedsNoWaitAfterARestart() {
+        web2.granted();
+        redis.age = Duration.ZERO;
+
+        assertThat(refusalOf(web1.trigger()).kind()).isEqualTo(Kind.WAITS);
+    }
+
+    @Test
+    void pollRestoresALostPause() {
+        web2.granted();
+        time.advance(TTL);
+        String unpaused = redis.ledger(JOB);
+        var unused = new LockOperations(web2.stores).pause(JOB, new Pause.Order(TTL, "ops", ""));
+        assertThat(refusalOf(web1.poll()).kind()).isEqualTo(Kind.PAUSED);
+        redis.remembers(JOB, new JsonObject(unpaused));
+
+        assertThat(refusalOf(web1.poll()).kind()).isEqualTo(Kind.PAUSED);
+
+        assertThat(ledgerIn(redis).pause().by()).isEqualTo("ops");
+    }
+
+    @Test
+    void triggerThatWasQueuedDuringTheWaitSurvivesAnotherDataLoss() {
+        web2.runOnce();
+        loseDataThatWeb1HasRead();
+        assertThat(web1.trigger().result()).isInstanceOf(Recovering.class);
+
+        redis.forget();
+        time.advance(recoveryTime);
+
+        grantOf(web1.poll());
+    }
+
+    @Test
+    void triggerThatNoStoreHasQueuedIsNotAnswered() {
+        web2.runOnce();
+        loseDataThatWeb1HasRead();
+        redis.answersLost = true;
+
+        assertThat(web1.trigger().result()).isInstanceOf(Unavailable.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void idleJobsLedgerIsRestoredOnlyAfterTheWait(boolean groupTaken) {
+        Contender node = new Contender("web3", time, anyOf(1, redis), job -> job.locks = List.of(JOB, "group.a"));
+        LastRun run = web2.runOnce().run();
+        assertThat(node.poll().result()).isInstanceOf(Refused.class);
+        redis.forget();
+        if (groupTaken) {
+            redis.held("group.a", OTHER_NODE, TTL);
+        }
+
+        assertThat(node.poll().result()).isInstanceOf(Recovering.class);
+        assertThat(redis.ledger(JOB)).isEmpty();
+        time.advance(recoveryTime);
+
+        assertThat(refusalOf(node.poll()).kind()).isEqualTo(Kind.SETTLED);
+        assertThat(ledgerIn(redis).fence()).isEqualTo(run.fence());
+    }
+
+    @Test
+    void restartedStoreGrantsNothingForOneTtl() {
+        redis.age = TTL.minusMillis(1);
+        assertThat(web1.trigger().result()).isInstanceOf(Recovering.class);
+        assertThat(redis.owner(JOB)).isEmpty();
+
+        redis.age = TTL;
+
+        grantOf(web1.poll());
+    }
+
+    @Test
+    void takeoverWaitsAfterAReconnectForTheHolderToRestoreItsLock() {
+        web2.granted();
+        time.advance(TTL);
+        web1.memory.reconnects().connected("redis", time.now());
+
+        assertThat(web1.poll().result()).isEqualTo(new Recovering(recoveryTime, Optional.empty()));
+        time.advance(recoveryTime);
+
+        grantOf(web1.poll());
+    }
+
+    @Test
+    void resumedCommandRenewsTheLockThatARestartedStoreHasKept() {
+        Grant grant = grantOf(execProcess(anyOf(1, redis)).poll());
+        redis.age = Duration.ZERO;
+
+        assertThat(grantOf(execProcess(anyOf(1, redis)).race.resume()).run()).isEqualTo(grant.run());
+    }
+
+    @Test
+    void resumedCommandGetsNoNewLockFromARestartedStore() {
+        grantOf(execProcess(anyOf(1, redis)).poll());
+        time.advance(TTL);
+        redis.age = Duration.ZERO;
+
+        assertThat(execProcess(anyOf(1, redis)).race.resume().result()).isInstanceOf(Recovering.class);
+    }
+
+    @Test
+    void refusedResumeKeepsTheLocksThatItsCommandMayStillUse() {
+        LockStores both = anyOf(1, redis, mysql);
+        Grant grant = grantOf(execProcess(both).poll());
+        redis.forget();
+        redis.held(JOB, OTHER_NODE, TTL);
+
+        assertThat(execProcess(both).race.resume().result()).isInstanceOf(Refused.class);
+
+        assertThat(mysql.owner(JOB)).isEqualTo(grant.run().ownerToken());
+    }
+
+    @Test
+    void runInAStoreThatBecameUnreachableIsWaitedForOneTtl() {
+        Contender node = pollingNode();
+        web2.granted();
+        mysql.silent = true;
+        assertThat(refusalOf(node.poll()).kind()).isEqualTo(Kind.COVERED);
+        mysql.silent = false;
+        redis.silent = true;
+
+        assertThat(node.trigger().result()).isInstanceOf(Recovering.class);
+        for (int second = 0; second < TTL.toSeconds(); second++) {
+            assertThat(node.poll().result()).isInstanceOf(Recovering.class);
+            time.advance(ofSeconds(1));
+        }
+
+        grantOf(node.poll());
+    }
+
+    @Test
+    void runIsNotAbandonedAtOnceIfItsResultMayBeInAnUnreachableStore() {
+        Contender node = pollingNode();
+        new Contender("web4", time, anyOf(1, redis, mysql), job -> job.atMostOnce = true).granted();
+        time.advance(TTL);
+        redis.silent = true;
+
+        assertThat(node.poll().result()).isInstanceOf(Recovering.class);
+        time.advance(TTL);
+
+        assertThat(refusalOf(node.poll()).kind()).isEqualTo(Kind.GIVEN_UP);
+    }
+
+    @Test
+    void runThatDiedOnOneSideOfASplitIsReportedOnceBothStoresHaveRecovered() {
+        LockStores both = anyOf(1, redis, mysql);
+        mysql.silent = true;
+        new Contender("dead", time, both, job -> job.atMostOnce = true).granted();
+        mysql.silent = false;
+        redis.silent = true;
+        new Contender("web4", time, both).runOnce();
+        time.advance(TTL);
+        redis.silent = false;
+        Contender node = pollingNode();
+        node.memory.reconnects().connected("redis", time.now());
+
+        var unused = node.poll();
+        assertThat(AbandonedRun.newest(ledgerIn(mysql))).isEmpty();
+        time.advance(recoveryTime);
+        assertThat(node.poll().result()).isInstanceOf(Refused.class);
+
+        assertThat(AbandonedRun.newest(ledgerIn(mysql))).map(AbandonedRun::node).contains("dead");
+    }
+}

@@ -1,0 +1,267 @@
+package io.github.indexercoordinator.lock;
+
+import static io.github.indexercoordinator.lock.Contender.JOB;
+import static io.github.indexercoordinator.lock.Contender.OTHER_NODE;
+import static io.github.indexercoordinator.lock.Contender.TTL;
+import static io.github.indexercoordinator.lock.Contender.anyOf;
+import static io.github.indexercoordinator.lock.Contender.delayReplies;
+import static io.github.indexercoordinator.lock.Contender.grantOf;
+import static io.github.indexercoordinator.lock.Contender.ledgerIn;
+import static io.github.indexercoordinator.lock.Contender.refusalOf;
+import static io.github.indexercoordinator.lock.Contender.withRequired;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.indexercoordinator.lock.Decision.Kind;
+import io.github.indexercoordinator.lock.LockStore.Write;
+import io.github.indexercoordinator.lock.RaceOutcome.Unavailable;
+import io.github.indexercoordinator.testing.SilenceableStore;
+import io.github.indexercoordinator.testing.VirtualTime;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The two rounds of a grant, and the writes of a refusal, with several stores. MySQL is written first. */
+final class SeveralStoresTest {
+    private final VirtualTime time = new VirtualTime();
+    private final SilenceableStore redis = Contender.store("redis", time);
+    private final SilenceableStore mysql = Contender.store("mysql", time);
+    private final Contender web1 = new Contender("web1", time, anyOf(1, redis, mysql));
+    private final Contender web2 = new Contender("web2", time, anyOf(1, redis, mysql));
+
+    private static boolean recordsRun(Write write) {
+        return Copy.of(write.newLedger()).ledger().fence() > 0;
+    }
+
+    /** The store takes the locks, and is down when the run is recorded. */
+    private static void failInSecondRound(SilenceableStore store) {
+        store.beforeWrite = write -> store.silent |= recordsRun(write);
+    }
+
+    private Future<RaceOutcome> afterRetries(Future<RaceOutcome> outcome) {
+        time.advance(ofSeconds(5));
+        return outcome;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void lockInEitherStoreBlocksTheRun(boolean inRedis) {
+        (inRedis ? redis : mysql).held(JOB, OTHER_NODE, TTL);
+
+        assertThat(refusalOf(web1.trigger()).kind()).isEqualTo(Kind.WAITS);
+
+        assertThat(List.of(redis.owner(JOB), mysql.owner(JOB))).containsExactlyInAnyOrder(OTHER_NODE, "");
+        assertThat(List.of(ledgerIn(redis), ledgerIn(mysql))).allMatch(Ledger::hasQueuedTrigger);
+    }
+
+    @Test
+    void raceThatIsLostInTheSecondStoreLeavesNeitherALockNorARunInTheFirst() {
+        redis.beforeWrite = write -> redis.held(JOB, OTHER_NODE, TTL);
+
+        Future<RaceOutcome> outcome = web1.trigger();
+
+        assertThat(mysql.owner(JOB)).isEmpty();
+        assertThat(refusalOf(afterRetries(outcome)).kind()).isEqualTo(Kind.WAITS);
+        assertThat(mysql.writes).noneMatch(SeveralStoresTest::recordsRun);
+    }
+
+    @Test
+    void raceThatIsLostInTheFirstStoreDoesNotWriteToTheSecond() {
+        mysql.beforeWrite = write -> mysql.held(JOB, OTHER_NODE, TTL);
+
+        assertThat(web1.trigger().isComplete()).isFalse();
+
+        assertThat(redis.writes).isEmpty();
+    }
+
+    @Test
+    void conflictInTheSecondRoundStartsNoRunAndPublishesNothing() {
+        redis.announces = true;
+        mysql.beforeWrite = write -> {
+            if (recordsRun(write) && write.acquires()) {
+                mysql.forget();
+                mysql.held(JOB, OTHER_NODE, TTL);
+            }
+        };
+
+        assertThat(refusalOf(afterRetries(web1.trigger())).kind()).isEqualTo(Kind.WAITS);
+
+        assertThat(redis.told).isEmpty();
+        assertThat(redis.owner(JOB)).isEmpty();
+    }
+
+    @Test
+    void fencingTokenCoversATriggerThatArrivesWhileTheLocksAreTaken() {
+        redis.beforeWrite = write -> time.freeze(ofMillis(10));
+        long readAt = time.now().toNanos() / 1000;
+
+        assertThat(grantOf(web1.trigger()).run().fence()).isEqualTo(readAt + 10_000);
+    }
+
+    @Test
+    void triggerBetweenTheRoundsWaitsForTheRunThatCoversIt() {
+        Promise<Void> reply = delayReplies(mysql);
+        Future<RaceOutcome> first = web1.trigger();
+        mysql.writeReplies = Future.succeededFuture();
+        Future<RaceOutcome> second = web2.trigger();
+        time.advance(ofMillis(5));
+
+        reply.complete();
+
+        assertThat(refusalOf(afterRetries(second)).kind()).isEqualTo(Kind.COVERED);
+        assertThat(ledgerIn(mysql).wantedFence()).isEqualTo(grantOf(first).run().fence());
+    }
+
+    @Test
+    void nodeThatDiesBetweenTheRoundsDoesNotKeepATriggerFromBeingStored() {
+        var unused = delayReplies(mysql);
+        assertThat(web1.trigger().isComplete()).isFalse();
+        mysql.writeReplies = Future.succeededFuture();
+
+        assertThat(refusalOf(afterRetries(web2.trigger())).kind()).isEqualTo(Kind.WAITS);
+
+        assertThat(ledgerIn(mysql).hasQueuedTrigger()).isTrue();
+    }
+
+    @Test
+    void triggerIsQueuedAtOnceBehindARunOrAnotherProcess() {
+        web1.granted();
+        assertThat(refusalOf(web2.trigger()).kind()).isEqualTo(Kind.WAITS);
+        time.advance(TTL);
+
+        mysql.held(JOB, OTHER_NODE, TTL);
+
+        assertThat(refusalOf(web2.trigger()).kind()).isEqualTo(Kind.WAITS);
+    }
+
+    @Test
+    void optionalStoreThatFailsInTheSecondRoundDoesNotCountForTheLease() {
+        failInSecondRound(mysql);
+
+        assertThat(grantOf(web1.trigger()).leaseEnds()).containsOnlyKeys(redis);
+    }
+
+    @Test
+    void requiredStoreThatIsDownPreventsAnyWrite() {
+        mysql.silent = true;
+
+        assertThat(new Contender("web3", time, withRequired(redis, mysql))
+                        .trigger()
+                        .result())
+                .isInstanceOf(Unavailable.class);
+
+        assertThat(redis.writes).isEmpty();
+    }
+
+    @Test
+    void requiredStoreThatFailsInTheSecondRoundStartsNoRunAndPublishesNothing() {
+        redis.announces = true;
+        failInSecondRound(mysql);
+
+        assertThat(new Contender("web3", time, withRequired(redis, mysql))
+                        .trigger()
+                        .result())
+                .isInstanceOf(Unavailable.class);
+
+        assertThat(redis.told).isEmpty();
+    }
+
+    @Test
+    void storeThatTheJobRequiresMustConfirmTheGrant() {
+        Contender node =
+                new Contender("web3", time, anyOf(1, redis, mysql), job -> job.requiredStore = Optional.of("mysql"));
+        failInSecondRound(mysql);
+
+        assertThat(afterRetries(node.trigger()).result()).isInstanceOf(Unavailable.class);
+    }
+
+    @Test
+    void minorityStartsNoRunButKeepsTheLocksOfAGrantThatMayBeStored() {
+        failInSecondRound(redis);
+
+        assertThat(new Contender("web3", time, anyOf(2, redis, mysql)).trigger().result())
+                .isInstanceOf(Unavailable.class);
+
+        assertThat(mysql.owner(JOB)).isEqualTo(ledgerIn(mysql).last().ownerToken());
+    }
+
+    @Test
+    void locksAreFreedIfTheFirstRoundReachesOnlyAMinority() {
+        redis.beforeWrite = write -> redis.silent = true;
+
+        assertThat(new Contender("web3", time, anyOf(2, redis, mysql)).trigger().result())
+                .isInstanceOf(Unavailable.class);
+
+        assertThat(mysql.owner(JOB)).isEmpty();
+        assertThat(mysql.writes).noneMatch(SeveralStoresTest::recordsRun);
+    }
+
+    @Test
+    void restartedServerDoesNotCountForTheLeaseOfAMajority() {
+        SilenceableStore restarted = Contender.store("third", time);
+        restarted.age = TTL.minusMillis(1);
+
+        Grant grant = grantOf(new Contender("web3", time, anyOf(2, redis, mysql, restarted)).trigger());
+
+        assertThat(grant.leaseEnds()).containsOnlyKeys(redis, mysql);
+    }
+
+    @Test
+    void leftoverLockOfALostReplyIsFreedByTheNextRefusal() {
+        mysql.answersLost = true;
+        redis.silent = true;
+        assertThat(web1.trigger().result()).isInstanceOf(Unavailable.class);
+        assertThat(mysql.owner(JOB)).isNotEmpty();
+        mysql.answersLost = false;
+
+        assertThat(refusalOf(web1.poll()).kind()).isEqualTo(Kind.SETTLED);
+
+        assertThat(mysql.owner(JOB)).isEmpty();
+    }
+
+    @Test
+    void triggerCountsAsQueuedOnlyIfTheRequiredStoreHasIt() {
+        web2.granted();
+        mysql.beforeWrite = write -> mysql.silent = true;
+
+        assertThat(refusalOf(web1.trigger()).kind()).isEqualTo(Kind.WAITS);
+        mysql.silent = false;
+
+        assertThat(new Contender("web3", time, withRequired(redis, mysql))
+                        .trigger()
+                        .result())
+                .isInstanceOf(Unavailable.class);
+    }
+
+    @Test
+    void triggerCountsAsQueuedOnlyIfAMajorityHasIt() {
+        web2.granted();
+        redis.beforeWrite = write -> redis.silent = true;
+
+        assertThat(new Contender("web3", time, anyOf(2, redis, mysql)).trigger().result())
+                .isInstanceOf(Unavailable.class);
+    }
+
+    @Test
+    void pollCopiesAResultToTheStoreThatMissedIt() {
+        new Contender("web3", time, anyOf(1, redis)).runOnce();
+
+        assertThat(refusalOf(web1.poll()).kind()).isEqualTo(Kind.SETTLED);
+
+        assertThat(ledgerIn(mysql)).isEqualTo(ledgerIn(redis));
+    }
+
+    @Test
+    void pollDoesNotCopyARunInProgressWithoutItsLock() {
+        new Contender("web3", time, anyOf(1, redis)).granted();
+
+        assertThat(refusalOf(web1.poll()).kind()).isEqualTo(Kind.COVERED);
+
+        assertThat(ledgerIn(mysql).hasPendingRun()).isFalse();
+    }
+}
