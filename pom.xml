@@ -48,6 +48,8 @@
     <opentelemetry.version>1.69.1</opentelemetry.version>
     <palantir.version>2.89.0</palantir.version>
     <picocli.version>4.7.7</picocli.version>
+    <pitest.version>1.30.2</pitest.version>
+    <pitest-junit5.version>1.2.3</pitest-junit5.version>
     <!-- Keep all Prometheus artifacts at one version. -->
     <prometheus.version>1.10.0</prometheus.version>
     <quartz.version>2.5.2</quartz.version>
@@ -787,6 +789,35 @@
                 </path>
               </annotationProcessorPaths>
             </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- For scripts/mutate, which names the classes and the tests. -->
+      <id>mutate</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <version>${pitest.version}</version>
+            <configuration>
+              <parseSurefireConfig>false</parseSurefireConfig>
+              <parseSurefireArgLine>false</parseSurefireArgLine>
+              <argLine>${surefire.argLine} -XX:TieredStopAtLevel=1</argLine>
+              <excludedGroups>slow</excludedGroups>
+              <mutationUnitSize>60</mutationUnitSize>
+              <verbosity>NO_SPINNER</verbosity>
+              <outputFormats>HTML,CSV</outputFormats>
+            </configuration>
+            <dependencies>
+              <dependency>
+                <groupId>org.pitest</groupId>
+                <artifactId>pitest-junit5-plugin</artifactId>
+                <version>${pitest-junit5.version}</version>
+              </dependency>
+            </dependencies>
           </plugin>
         </plugins>
       </build>
