@@ -14,6 +14,8 @@ final class Cost
 
     private LargeCatalog $catalog;
     private CostCases $cases;
+    /** @var list<string> the names of the nodes' settings */
+    private array $nodeSides;
     private bool $passed = true;
 
     public function __construct(
@@ -22,6 +24,7 @@ final class Cost
         private PurgeLog $purges,
         int $products
     ) {
+        $this->nodeSides = Options::someOf('SETTINGS', array_keys(Nodes::SETTINGS)) ?? ['defaults'];
         $this->catalog = new LargeCatalog($shop, $products);
         $this->cases = new CostCases($shop, $this->catalog, $purges);
     }
@@ -52,7 +55,7 @@ final class Cost
         foreach (range(1, $rounds->count) as $round) {
             $usages = [];
             // The nodes come last, because cron leaves wrong prices that the final comparison would blame on them.
-            foreach (Rounds::order(['cron', 'nodes'], $rounds->count - $round + 1) as $side) {
+            foreach (Rounds::order(['cron', ...$this->nodeSides], $rounds->count - $round + 1) as $side) {
                 $usages[$side] = $this->measure($side, $case);
                 $figures = $usages[$side]->figures();
                 if ($case === 'backlog') {
@@ -61,8 +64,10 @@ final class Cost
                 }
                 $rounds->add($side, $figures);
             }
-            [$bound, $isMet] = self::judge($case, $usages['nodes'], $usages['cron']);
-            $this->report("$title, round $round", $usages['cron'], $usages['nodes'], $bound, $isMet);
+            foreach ($this->nodeSides as $side) {
+                [$bound, $isMet] = self::judge($case, $usages[$side], $usages['cron']);
+                $this->report("$title, $side, round $round", $usages['cron'], $usages[$side], $bound, $isMet);
+            }
         }
         $rounds->printSummary($title);
     }
@@ -75,6 +80,7 @@ final class Cost
         if ($side === 'cron') {
             return $this->underCron(fn () => $this->cases->apply($case));
         }
+        $this->nodes->settings = Nodes::SETTINGS[$side];
         $this->startNodes();
         $usage = $this->underNodes(fn () => $this->cases->apply($case));
         $this->nodes->stop();
@@ -130,7 +136,7 @@ final class Cost
 
     private function killDuringBacklog(): void
     {
-        $undisturbed = $this->measure('nodes', 'backlog');
+        $undisturbed = $this->measure($this->nodeSides[0], 'backlog');
         $this->startNodes();
         $kills = 0;
         $killed = $this->underNodes(function () use (&$kills): void {
@@ -146,7 +152,7 @@ final class Cost
         $title = "{$this->cases->titles()['backlog']} with $kills kills";
         $this->report($title, null, $killed, 'one more slice each', $isMet);
         echo "     without kills: $undisturbed\n";
-        $this->reportUrgentChanges('nodes');
+        $this->reportUrgentChanges($this->nodeSides[0]);
     }
 
     private function reportUrgentChanges(string $side): void

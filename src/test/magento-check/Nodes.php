@@ -7,6 +7,13 @@ namespace IndexerCoordinator\Check;
 /** Two nodes with the recommended Magento configuration, and their Redis. */
 final class Nodes
 {
+    /** The choices of the variable SETTINGS. */
+    public const SETTINGS = [
+        'defaults' => [],
+        'listings' => ['keepUnchangedListings' => true],
+        'economical' => ['keepUnchangedListings' => true, 'watchSpacing' => '15s'],
+    ];
+
     /** @var array<string, mixed> further keys of the section "magento", for the nodes that start from now on */
     public array $settings = [];
 

@@ -14,11 +14,6 @@ use IndexerCoordinator\Check\Varnish;
 final class Parts
 {
     private const PARTS = ['faults', 'changes', 'mixed', 'prices'];
-    private const SETTINGS = [
-        'defaults' => [],
-        'listings' => ['keepUnchangedListings' => true],
-        'economical' => ['keepUnchangedListings' => true, 'watchSpacing' => '15s'],
-    ];
 
     /** @var list<string> */
     private array $parts;
@@ -35,8 +30,8 @@ final class Parts
     ) {
         $this->parts = Options::someOf('PARTS', self::PARTS) ?? ['faults', 'changes', 'mixed'];
         $this->caches = Options::someOf('CACHES', [PageCache::BUILT_IN, PageCache::VARNISH]);
-        foreach (Options::someOf('SETTINGS', array_keys(self::SETTINGS)) ?? ['defaults', 'economical'] as $name) {
-            $this->nodeSides[$name] = new NodeIndexing($shop, $nodes, self::SETTINGS[$name]);
+        foreach (Options::someOf('SETTINGS', array_keys(Nodes::SETTINGS)) ?? ['defaults', 'economical'] as $name) {
+            $this->nodeSides[$name] = new NodeIndexing($shop, $nodes, Nodes::SETTINGS[$name]);
         }
     }
 
