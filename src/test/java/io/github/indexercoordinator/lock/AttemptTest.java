@@ -294,4 +294,38 @@ final class AttemptTest {
         assertThat(ledgerIn(redis).last().info().endedAtMillis())
                 .isEqualTo(time.now().toMillis());
     }
+
+    @Test
+    void newTriggerStartsARunAfterTheLastPermittedDeath() {
+        for (int death = 0; death < Decision.MAX_DEATHS; death++) {
+            node("dying" + death, job -> {}).granted();
+            time.advance(TTL);
+        }
+
+        assertThat(grantOf(web1.trigger(request("new"))).run().info().triggerId())
+                .isEqualTo("new");
+    }
+
+    @Test
+    void jobThatARunAwaitsStillYieldsToADeployment() {
+        Contender node = node("web3", job -> job.yieldsTo = List.of(Deployment.LOCK, Reservation.FLEET));
+        assertThat(AwaitedByRun.mark(new LockOperations(node.stores), JOB).succeeded())
+                .isTrue();
+        redis.held(Deployment.LOCK, OTHER_NODE, TTL);
+
+        assertThat(refusalOf(node.trigger()).kind()).isEqualTo(Kind.WAITS);
+    }
+
+    @Test
+    void externalHolderOfAGroupDoesNotCoverATriggerBehindARun() {
+        Contender node = node("web3", job -> {
+            job.locks = List.of(JOB, "group.catalog");
+            job.waitsForExternalLocks = false;
+        });
+        web2.granted();
+        redis.held("group.catalog", "external", TTL);
+
+        assertThat(refusalOf(node.trigger()).perTrigger()).containsExactly(Kind.WAITS);
+        assertThat(ledgerIn(redis).hasQueuedTrigger()).isTrue();
+    }
 }

@@ -291,4 +291,52 @@ final class HiddenHolderTest {
 
         assertThat(AbandonedRun.newest(ledgerIn(mysql))).map(AbandonedRun::node).contains("dead");
     }
+
+    /** Returns a node that has read another node's run, before both stores lost their data. */
+    private Contender loseDataInBothStores(int quorum) {
+        Contender holder = new Contender("web3", time, anyOf(quorum, redis, mysql));
+        Contender node = new Contender("web4", time, anyOf(quorum, redis, mysql));
+        holder.lease(holder.granted());
+        assertThat(node.poll().result()).isInstanceOf(Refused.class);
+        time.advance(ofSeconds(1));
+        redis.forget();
+        mysql.forget();
+        return node;
+    }
+
+    @Test
+    void restartOfOneStoreDoesNotExplainTheDataLossOfAnother() {
+        Contender node = loseDataInBothStores(1);
+        redis.age = Duration.ZERO;
+
+        assertThat(node.poll().result()).isInstanceOf(Recovering.class);
+    }
+
+    @Test
+    void triggerDuringRecoveryCountsAsQueuedOnlyIfAMajorityHasIt() {
+        Contender node = loseDataInBothStores(2);
+        redis.beforeWrite = write -> redis.silent = true;
+
+        assertThat(node.trigger().result()).isInstanceOf(Unavailable.class);
+    }
+
+    @Test
+    void missingLedgerOfAJobIsADataLossHoweverOldTheLastReadIs() {
+        web2.lease(web2.granted());
+        assertThat(web1.poll().result()).isInstanceOf(Refused.class);
+        time.advance(TTL.multipliedBy(5));
+
+        redis.forget();
+
+        assertThat(web1.poll().result()).isInstanceOf(Recovering.class);
+    }
+
+    @Test
+    void ownLockOfAnUnconfirmedGrantDoesNotSkipTheWaitAfterARestart() {
+        redis.beforeWrite = write -> redis.age = Duration.ZERO;
+        assertThat(web1.trigger().result()).isInstanceOf(Unavailable.class);
+        assertThat(redis.owner(JOB)).isNotEmpty();
+
+        assertThat(web1.trigger().result()).isInstanceOf(Recovering.class);
+    }
 }

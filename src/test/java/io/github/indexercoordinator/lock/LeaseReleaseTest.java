@@ -286,4 +286,17 @@ final class LeaseReleaseTest {
 
         assertThat(fleet.store().owner("work")).isEmpty();
     }
+
+    @Test
+    void releaseRestoresAQueuedTriggerThatTheStoresHaveLost() {
+        Grant grant = web1.granted();
+        Lease lease = web1.lease(grant);
+        assertThat(refusalOf(web1.trigger()).kind()).isEqualTo(Kind.WAITS);
+        redis.forget();
+        mysql.forget();
+
+        web1.complete(lease, grant);
+
+        assertThat(List.of(ledgerIn(redis), ledgerIn(mysql))).allMatch(Ledger::hasQueuedTrigger);
+    }
 }

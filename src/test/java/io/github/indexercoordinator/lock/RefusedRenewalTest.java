@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -60,5 +61,20 @@ final class RefusedRenewalTest {
         assertThat(refusal.loss(secondHolderIsAlive)).isEqualTo(Optional.ofNullable(loss));
         assertThat(refusal.isDisplaced()).isEqualTo(displaced);
         assertThat(refusal.allowsKeepingRevokedLocks()).isEqualTo(kept);
+    }
+
+    @Test
+    void freeLockWithALedgerInANewerFormatEndsTheLease() {
+        Copy stored = Copy.of(JsonObject.of("format", 99).encode());
+        assertThat(stored.newerFormat()).isTrue();
+
+        RefusedRenewal refusal = new RefusedRenewal(
+                new LastRun(10, OURS, 1, RunInfo.NONE),
+                List.of(LockStore.Lock.FREE),
+                stored,
+                /* held= */ true,
+                /* dispensable= */ true);
+
+        assertThat(refusal.loss(/* secondHolderIsAlive= */ false)).isPresent();
     }
 }

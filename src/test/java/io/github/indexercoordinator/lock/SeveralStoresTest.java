@@ -264,4 +264,28 @@ final class SeveralStoresTest {
 
         assertThat(ledgerIn(mysql).hasPendingRun()).isFalse();
     }
+
+    @Test
+    void triggerDuringARunIsQueuedEvenIfOneStoresClockIsBehindTheRunsStart() {
+        SilenceableStore lagging =
+                new SilenceableStore("mysql", () -> time.now().minusSeconds(30).toNanos() / 1000);
+        new Contender("web3", time, anyOf(1, redis, lagging)).granted();
+
+        Future<RaceOutcome> outcome = new Contender("web4", time, anyOf(1, redis, lagging)).trigger();
+
+        assertThat(refusalOf(outcome).kind()).isEqualTo(Kind.WAITS);
+        assertThat(ledgerIn(redis).hasQueuedTrigger()).isTrue();
+    }
+
+    @Test
+    void storeThatFailsInTheFirstRoundDoesNotEndItForTheRemainingStores() {
+        SilenceableStore writtenFirst = Contender.store("third", time);
+        mysql.beforeWrite = write -> mysql.silent = true;
+        redis.beforeWrite = write -> redis.held(JOB, OTHER_NODE, TTL);
+
+        Future<RaceOutcome> outcome = new Contender("web3", time, anyOf(2, redis, mysql, writtenFirst)).trigger();
+
+        assertThat(refusalOf(afterRetries(outcome)).kind()).isEqualTo(Kind.WAITS);
+        assertThat(writtenFirst.writes).noneMatch(SeveralStoresTest::recordsRun);
+    }
 }
