@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.indexercoordinator.lock.AtMostOnce;
 import io.github.indexercoordinator.testing.ObservedFleet;
 import io.github.indexercoordinator.testing.VirtualFleet;
+import io.github.indexercoordinator.trigger.Trigger;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,6 +45,19 @@ final class OnInterruptTest {
         assertThat(fleet.runs()).containsExactly("a@web1#1");
         assertThat(fleet.published("released", "abandoned")).containsExactly("true");
         assertThat(AtMostOnce.lastFailureWasAbandoned(fleet.ledger("a"))).isTrue();
+    }
+
+    @Test
+    void runThatIsStoppedBeforeItsCommandStartsIsNotAbandoned() throws Exception {
+        fleet.start(JOBS, "web1", "web2");
+        JobWorker job = fleet.job("web1", "a");
+
+        job.trigger(new Trigger("a", Optional.of("t1"), "test"), granted -> job.interrupt());
+        fleet.advanceSeconds(300);
+
+        assertThat(fleet.published("released", "outcome")).containsExactly("interrupted");
+        assertThat(fleet.runs()).hasSize(1);
+        assertThat(AtMostOnce.lastFailureWasAbandoned(fleet.ledger("a"))).isFalse();
     }
 
     @Test
