@@ -85,7 +85,6 @@ final class DoctorCommand extends Subcommand implements Callable<Integer> {
         try {
             node = target(null, configuration);
         } catch (CommandFailure malformedUrl) {
-            // The failure's message quotes the URL, which may contain a password.
             Finding notAsked = Finding.warning(
                     "nodes",
                     "COORDINATOR_NODE is not a valid URL, so doctor cannot ask the node whether a lock store has moved",
