@@ -169,6 +169,23 @@ final class AttemptTest {
     }
 
     @Test
+    void closedRaceRetractsItsUnconfirmedGrantWhenTheStoreReturns() {
+        redis.answersLost = true;
+        assertThat(web1.trigger().result()).isInstanceOf(Unavailable.class);
+        assertThat(web1.race.mayHoldPartialLocks()).isTrue();
+        redis.answersLost = false;
+        redis.silent = true;
+
+        assertThat(web1.race.close().succeeded()).isTrue();
+        time.advance(ofSeconds(25));
+        redis.silent = false;
+        time.advance(ofSeconds(10));
+
+        assertThat(redis.owner(JOB)).isEmpty();
+        assertThat(ledgerIn(redis).hasPendingRun()).isTrue();
+    }
+
+    @Test
     void eachRunHasItsOwnToken() {
         assertThat(web1.runOnce().run().ownerToken())
                 .isNotEqualTo(web1.runOnce().run().ownerToken());

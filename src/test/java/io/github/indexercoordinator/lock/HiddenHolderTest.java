@@ -16,6 +16,7 @@ import io.github.indexercoordinator.lock.RaceOutcome.Refused;
 import io.github.indexercoordinator.lock.RaceOutcome.Unavailable;
 import io.github.indexercoordinator.testing.SilenceableStore;
 import io.github.indexercoordinator.testing.VirtualTime;
+import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
@@ -124,6 +125,34 @@ final class HiddenHolderTest {
         assertThat(node.trigger().result()).isInstanceOf(Recovering.class);
 
         assertThat(web1.poll().result()).isInstanceOf(Recovering.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void majorityWaitsOnlyIfAMajorityHasLostTheLastRun(int flushed) {
+        List<SilenceableStore> servers = List.of(redis, mysql, Contender.store("third", time));
+        Contender node = new Contender("web3", time, anyOf(2, servers.toArray(LockStore[]::new)));
+        node.runOnce();
+
+        servers.subList(0, flushed).forEach(SilenceableStore::forget);
+
+        assertThat(node.trigger().result()).isInstanceOf(flushed == 1 ? RaceOutcome.Granted.class : Recovering.class);
+    }
+
+    @Test
+    void triggerIsStoredAgainAfterAConflictDuringTheWait() {
+        web2.runOnce();
+        loseDataThatWeb1HasRead();
+        redis.beforeWrite = write -> {
+            redis.beforeWrite = later -> {};
+            redis.remembers(JOB, JsonObject.of("pause", 1));
+        };
+
+        Future<RaceOutcome> outcome = web1.trigger();
+        time.advance(ofSeconds(1));
+
+        assertThat(outcome.result()).isInstanceOf(Recovering.class);
+        assertThat(ledgerIn(redis).hasPendingRun()).isTrue();
     }
 
     @Test

@@ -88,6 +88,17 @@ final class LedgerTest {
     }
 
     @Test
+    void runsWithTheSameFencingTokenMergeToTheSameRunInEitherOrder() {
+        LastRun run = RUNNING.last();
+        Ledger rival = Ledger.NONE.started(new LastRun(run.fence(), "rival", run.tries(), run.info()));
+        Ledger lateResult = ended(RUNNING, RunOutcome.SUCCEEDED, 3_000);
+
+        assertThat(RUNNING.merge(rival)).isEqualTo(rival.merge(RUNNING));
+        assertThat(List.of(INTERRUPTED.merge(lateResult), lateResult.merge(INTERRUPTED)))
+                .containsOnly(lateResult);
+    }
+
+    @Test
     void onlyACompletedRunIsSettled() {
         assertThat(List.of(RUNNING, INTERRUPTED)).allMatch(Ledger::hasPendingRun);
         assertThat(List.of(RUNNING, INTERRUPTED)).noneMatch(Ledger::hasQueuedTrigger);
