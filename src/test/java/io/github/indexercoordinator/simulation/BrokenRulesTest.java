@@ -73,15 +73,12 @@ final class BrokenRulesTest {
                 "a command ends with its lease, whatever its node does ~ indexer.LeasedWork ~ process.extend(GuardTerm.of(until, ~ process.extend(GuardTerm.of(until.plusSeconds(9), ~ mysql,queue",
             })
     void isNoticed(String rule, String type, String right, String wrong, String fleet) throws Exception {
-        // A broken job policy shows in many schedules, so fewer are enough.
-        long schedules = Fleet.of(fleet).atMostOnce() || Fleet.of(fleet).followsUp() ? SCHEDULES / 10 : SCHEDULES;
         compile(type, right, wrong);
         // The correct code's counts cover all schedules, so a part of the broken code's that exceeds them is enough.
         Predicate<Map<String, Long>> isNoticed = broken -> has(broken, "FAULT")
-                || broken.entrySet().stream()
-                        .anyMatch(found -> isWorse(found.getKey(), found.getValue(), fleet, schedules));
+                || broken.entrySet().stream().anyMatch(found -> isWorse(found.getKey(), found.getValue(), fleet));
 
-        assertThat(simulateUntil(isNoticed, fleet, schedules, BATCH)).matches(isNoticed);
+        assertThat(simulateUntil(isNoticed, fleet, BATCH)).matches(isNoticed);
     }
 
     @ParameterizedTest(name = "{0}")
@@ -95,8 +92,7 @@ final class BrokenRulesTest {
             })
     void isNoticedAmongDueRuns(String rule, String type, String right, String wrong, String fault) throws Exception {
         compile(type, right, wrong);
-        Map<String, Long> broken =
-                simulateUntil(found -> has(found, fault), Topology.ONE_STORE.fleet(), SCHEDULES, HISTORY_BATCH);
+        Map<String, Long> broken = simulateUntil(found -> has(found, fault), Topology.ONE_STORE.fleet(), HISTORY_BATCH);
         assertTrue(has(broken, fault), () -> "not detected: " + broken);
     }
 
@@ -111,20 +107,19 @@ final class BrokenRulesTest {
     void isNoticedWithTwoStores(String rule, String type, String right, String wrong, String fault) throws Exception {
         compile(type, right, wrong);
         Map<String, Long> broken =
-                simulateUntil(found -> has(found, fault), Topology.REDIS_AND_MYSQL.fleet(), SCHEDULES, HISTORY_BATCH);
+                simulateUntil(found -> has(found, fault), Topology.REDIS_AND_MYSQL.fleet(), HISTORY_BATCH);
         assertTrue(has(broken, fault), () -> "not detected: " + broken);
     }
 
     /** Counts the findings of the broken code, and stops after the batch that reveals it. */
-    private Map<String, Long> simulateUntil(
-            Predicate<Map<String, Long>> isNoticed, String fleet, long schedules, long batch)
+    private Map<String, Long> simulateUntil(Predicate<Map<String, Long>> isNoticed, String fleet, long batch)
             throws IOException, ReflectiveOperationException {
         Map<String, Long> found = new TreeMap<>();
         try (URLClassLoader loader = new Broken(classes)) {
             Method counts = loader.loadClass(Simulate.class.getName())
                     .getDeclaredMethod("counts", String.class, long.class, long.class);
             counts.setAccessible(true);
-            for (long first = 1; first <= schedules && !isNoticed.test(found); first += batch) {
+            for (long first = 1; first <= SCHEDULES && !isNoticed.test(found); first += batch) {
                 ((Map<?, ?>) counts.invoke(null, fleet, first, batch))
                         .forEach((what, times) -> found.merge((String) what, (Long) times, Long::sum));
             }
@@ -138,13 +133,13 @@ final class BrokenRulesTest {
     }
 
     /** Whether a documented exception occurs far more often than with the correct code. */
-    private static boolean isWorse(String what, long times, String fleet, long schedules) {
+    private static boolean isWorse(String what, long times, String fleet) {
         return BAD.matcher(what).find()
                 && times > 10
                 && times
                         > 10
                                 + 2
-                                        * USUAL.computeIfAbsent(fleet, known -> Simulate.counts(known, 1, schedules))
+                                        * USUAL.computeIfAbsent(fleet, known -> Simulate.counts(known, 1, SCHEDULES))
                                                 .getOrDefault(what, 0L);
     }
 
