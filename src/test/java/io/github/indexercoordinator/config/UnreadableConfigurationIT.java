@@ -64,7 +64,7 @@ final class UnreadableConfigurationIT {
                 "trigger a --slot --quiet",
                 "trigger --slot=10m -q a b",
                 "trigger a -q",
-                "exec a --wait=1h --slot -q -- x"
+                "exec a --wait=0s --slot -q -- x"
             })
     void socketFormsTakeTheirOptionsInAnyOrder(String arguments) throws Exception {
         Exit exit = call(arguments);
