@@ -125,7 +125,7 @@ final class IndexCronIT {
     @Test
     void secondWatchRunOfTheFleetWaitsForTheSpacing() throws Exception {
         watch = "100ms, watchSpacing: 8s";
-        Node node = start("web1");
+        start("web1");
         start("web2");
         shop.change("grid_view", 7);
         awaitTrace("purge grid_7");
@@ -133,11 +133,19 @@ final class IndexCronIT {
         shop.change("grid_view", 8);
 
         awaitTrace("purge grid_8");
-        List<Instant> starts = node.events().await(2, "lock-won", CRON).stream()
-                .map(event -> Instant.parse(event.getString("at")))
-                .toList();
+        eventually("both runs are announced", () -> cronStarts().size() >= 2);
+        List<Instant> starts = cronStarts();
         // The events follow the starts by a little.
         assertThat(Duration.between(starts.get(0), starts.get(1))).isGreaterThan(Duration.ofSeconds(7));
+    }
+
+    /** Either node can win a run, and its event bus carries only its own events. */
+    private List<Instant> cronStarts() {
+        return nodes.stream()
+                .flatMap(node -> node.events().of("lock-won", CRON).stream())
+                .map(event -> Instant.parse(event.getString("at")))
+                .sorted()
+                .toList();
     }
 
     @Test
