@@ -147,7 +147,9 @@ abstract class RedisLockStoreContract extends LockStoreContract {
         assertEquals("(not a string)", look("price").locks().get(0).owner());
         tell("set", keys.lock("stock"), "");
         assertEquals("(empty)", look("stock").locks().get(0).owner());
-        tell("eval", "redis.call('SET', KEYS[1], string.rep('x', 20000000))", "1", keys.lock("big"));
+        // Pads the value to 20 MB. Lua would build it byte by byte, which can exceed the timeout on a busy host.
+        tell("set", keys.lock("big"), "x".repeat(2 * Limits.OWNER_CHARACTERS));
+        tell("setrange", keys.lock("big"), 20_000_000, "x");
         assertEquals(
                 "x".repeat(Limits.OWNER_CHARACTERS), look("big").locks().get(0).owner());
     }
