@@ -127,6 +127,7 @@ final class IndexCronIT {
         watch = "100ms, watchSpacing: 8s";
         start("web1");
         start("web2");
+        Instant firstChange = Instant.now();
         shop.change("grid_view", 7);
         awaitTrace("purge grid_7");
 
@@ -134,9 +135,8 @@ final class IndexCronIT {
 
         awaitTrace("purge grid_8");
         eventually("both runs are announced", () -> cronStarts().size() >= 2);
-        List<Instant> starts = cronStarts();
-        // The events follow the starts by a little.
-        assertThat(Duration.between(starts.get(0), starts.get(1))).isGreaterThan(Duration.ofSeconds(7));
+        // The first run's event can be late on a busy host, but that run cannot start before its change.
+        assertThat(Duration.between(firstChange, cronStarts().get(1))).isGreaterThan(Duration.ofMillis(7900));
     }
 
     /** Either node can win a run, and its event bus carries only its own events. */
