@@ -5,7 +5,8 @@ declare(strict_types=1);
 namespace IndexerCoordinator\Cron;
 
 use IndexerCoordinator\Cron\Extension\ExtensionJobs;
+use IndexerCoordinator\Cron\Shop\Pass;
 use IndexerCoordinator\Cron\Shop\Shop;
 
 // Runs the due jobs that extensions have added to the index group.
-Shop::run(static fn (Shop $shop): bool => (new ExtensionJobs($shop))->runDue());
+Pass::run(static fn (Shop $shop): bool => (new ExtensionJobs($shop))->runDue());

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes with {@code magento.indexCron}, on a shop whose database is on a Unix socket by default. */
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class IndexCronIT {
     private static final String PRICE = "catalog_product_price";
     private static final String CRON = "index_cron";
+    private static final String EXTENSIONS = "index_cron_extensions";
     private static final String WARMER = "  warm: { command: [sh, -c, 'echo warm >> var/trace'], after: ['index:%s'] }";
     private static final String PRICE_FOLLOWER =
             WARMER.replace("warm", "export").formatted(PRICE);
@@ -208,7 +210,7 @@ final class IndexCronIT {
         Node node = start("web1");
         node.request(CRON, "minute");
         assertThat(node.events().first("released", PRICE).getString("outcome")).isEqualTo("succeeded");
-        assertThat(node.events().first("released", "index_cron_extensions").getString("outcome"))
+        assertThat(node.events().first("released", EXTENSIONS).getString("outcome"))
                 .isEqualTo("succeeded");
         assertThat(shop.trace()).contains("purge all_" + PRICE, "cron/index/first");
     }
@@ -219,7 +221,7 @@ final class IndexCronIT {
         Node node = start("web1");
         shop.set("fault-start", "throw");
 
-        node.request("index_cron_extensions", "outage");
+        node.request(EXTENSIONS, "outage");
         awaitFailing(node, true);
         node.request(CRON, "minute");
 
@@ -322,6 +324,7 @@ final class IndexCronIT {
                 .contains("grid_view");
         shop.set("fault-start", "hold");
         Node node = start("web2");
+        node.events().first("lock-won", CRON);
         awaitTrace("hold start");
         markAsCronWould("grid_view");
 
@@ -502,9 +505,31 @@ final class IndexCronIT {
         assertThat(released.getString("outcome")).isEqualTo("succeeded");
         assertThat(shop.root().resolve("var/log")).content().contains("slice 3");
 
-        shop.set("fault-start", "exit");
-        node.request(CRON, "minute");
-        awaitFailing(node, true);
+        // The node also starts PHP for the extensions' jobs, which would use up a fault that applies only once.
+        shop.set("fault-start", "always-exit");
+        assertThat(runCron(node, "minute").getString("outcome")).isEqualTo("failed");
+        awaitProblem(node, "failing", CRON + " failed");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', succeeded,",
+        "throw, failed, job-failed",
+        "exit, failed, PHP did not report the end of its work; check the job's command and output",
+        "kill, failed, PHP did not report the end of its work; check the job's command and output"
+    })
+    void wrapperHidesNoFailureOfAnExtensionJob(String fault, String outcome, String detail) throws Exception {
+        useWrapper("2>&1 | cat >>var/log");
+        shop.set("schedule-first", "* * * * *");
+        shop.set("fault-first", fault);
+        Node node = start("web1");
+
+        node.request(EXTENSIONS, "minute");
+
+        JsonObject released = node.events().first("released", EXTENSIONS);
+        assertThat(released.getString("outcome")).isEqualTo(outcome);
+        assertThat(released.getString("detail")).isEqualTo(detail);
+        assertThat(shop.trace()).contains("cron/index/first");
     }
 
     @Test

@@ -6,29 +6,43 @@ import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;
 
-/** Runs the jobs that extensions have added to Magento's {@code index} cron group. */
+/** Runs the jobs that extensions have added to Magento's {@code index} cron group, in a single pass. */
 final class ExtensionJobsPlan implements RunPlan {
+    /** PHP's exit code after a job has failed. A wrapper may have replaced it. */
+    private static final int JOB_FAILED = 1;
+
     private final List<String> command;
+    private final Passes passes;
     private final OutputSigns signs = new OutputSigns();
 
-    ExtensionJobsPlan(List<String> configured) {
+    ExtensionJobsPlan(List<String> configured, Passes passes) {
         command = PhpScript.EXTENSION_JOBS.expand(configured);
+        this.passes = passes;
     }
 
     @Override
     public Future<Next> begin() {
-        return Future.succeededFuture(new Next.Command(command, Duration.ZERO));
+        return Future.succeededFuture(new Next.Command(passes.begin(command), Duration.ZERO));
     }
 
     @Override
     public void onOutput(String line) {
         signs.add(line);
+        passes.onOutput(line);
     }
 
     @Override
     public Future<Next> ended(int exitCode) {
-        Verdict verdict = exitCode == 1 ? Verdict.JOB_FAILED : Verdict.ofCron(exitCode, signs.all(), CronJobs.UNKNOWN);
-        return Future.succeededFuture(
-                new Next.Done(new RunResult(exitCode, verdict == Verdict.SUCCEEDED, verdict.detail(), List.of())));
+        if (signs.all().contains(OutputSigns.Sign.CRON_DISABLED)) {
+            return Future.succeededFuture(done(exitCode));
+        }
+        return passes.ended(exitCode, command)
+                .map(next -> passes.hasReportedFailure() ? done(JOB_FAILED) : next.orElseGet(() -> done(exitCode)));
+    }
+
+    private Next done(int exitCode) {
+        Verdict verdict =
+                exitCode == JOB_FAILED ? Verdict.JOB_FAILED : Verdict.ofCron(exitCode, signs.all(), CronJobs.UNKNOWN);
+        return new Next.Done(new RunResult(exitCode, verdict == Verdict.SUCCEEDED, verdict.detail(), List.of()));
     }
 }

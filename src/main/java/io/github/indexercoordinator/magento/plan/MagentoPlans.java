@@ -66,7 +66,7 @@ public record MagentoPlans(
             return new ViewTracker(plan, run, views);
         }
         if (settings.runsExtensionJobs()) {
-            return new ExtensionJobsPlan(settings.command());
+            return new ExtensionJobsPlan(settings.command(), new Passes(run.indexer(), states));
         }
         RunPlan plan = ReindexCommand.in(settings.command())
                 .map(command -> RunPlan.deferred(interpreter(settings, command, current)

@@ -124,6 +124,11 @@ public final class Passes {
         return lacksEarlierReport || mayLackReport;
     }
 
+    /** Whether the last pass has reported that its work failed. */
+    synchronized boolean hasReportedFailure() {
+        return last && !succeeded;
+    }
+
     synchronized boolean seesOutput() {
         return seesOutput;
     }
