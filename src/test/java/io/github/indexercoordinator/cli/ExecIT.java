@@ -10,6 +10,7 @@ import io.github.indexercoordinator.testing.CoordinatorProcess;
 import io.github.indexercoordinator.testing.RedisProbe;
 import io.github.indexercoordinator.testing.RedisProcess;
 import io.vertx.core.Vertx;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -209,8 +210,11 @@ final class ExecIT {
     }
 
     /** A zombie is not: where nobody reaps, it stays for ever. */
-    private static boolean living(long pid) throws Exception {
-        Path stat = Path.of("/proc/" + pid + "/stat");
-        return Files.exists(stat) && !Files.readString(stat).contains(") Z ");
+    private static boolean living(long pid) {
+        try {
+            return !Files.readString(Path.of("/proc/" + pid + "/stat")).contains(") Z ");
+        } catch (IOException exited) {
+            return false;
+        }
     }
 }

@@ -80,11 +80,17 @@ final class DashboardStoryIT {
     }
 
     private static void aCrashAndATakeover(BrowserPage page, Node web1, RealNode web2) throws Exception {
+        // The next announcement replaces this one, and web1 may take over stock too.
+        page.run("""
+                window.announced = '';
+                const said = document.querySelector('#said');
+                new MutationObserver(() => window.announced += said.textContent).observe(said, { childList: true });
+                """);
         web2.process().close();
         page.awaitText(row("price") + " .badge", "running on web1");
         page.awaitText("#runs-table", "its node died");
         page.awaitText("#runs-table", "taken over from web2");
-        page.awaitText("#said", "web1 runs price: taken over from web2");
+        page.await("window.announced.includes('web1 runs price: taken over from web2')");
         web1.command("price").exit(0);
         page.awaitText(row("price") + " .badge[data-state=ok]", "idle");
     }

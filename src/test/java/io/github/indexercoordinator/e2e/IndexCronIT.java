@@ -105,6 +105,11 @@ final class IndexCronIT {
         cronSettings = ", command: [sh, wrapper, update-views.php]";
     }
 
+    /** Without a report, a node starts PHP after three seconds to find out whether an extension's job is due. */
+    private void reportNoExtensionJobs() throws Exception {
+        shop.database().tell("INSERT INTO m2_flag VALUES ('indexer_coordinator_report', '{\"indexers\": []}')");
+    }
+
     private void awaitTrace(String line) throws Exception {
         eventually(line, () -> shop.trace().contains(line));
     }
@@ -217,7 +222,7 @@ final class IndexCronIT {
 
     @Test
     void failureOfExtensionJobsResolvesAlthoughNoneIsEverDue() throws Exception {
-        shop.database().tell("INSERT INTO m2_flag VALUES ('indexer_coordinator_report', '{\"indexers\": []}')");
+        reportNoExtensionJobs();
         Node node = start("web1");
         shop.set("fault-start", "throw");
 
@@ -324,7 +329,6 @@ final class IndexCronIT {
                 .contains("grid_view");
         shop.set("fault-start", "hold");
         Node node = start("web2");
-        node.events().first("lock-won", CRON);
         awaitTrace("hold start");
         markAsCronWould("grid_view");
 
@@ -353,6 +357,7 @@ final class IndexCronIT {
 
     @Test
     void stoppedRebuildLogsTheRemedy() throws Exception {
+        reportNoExtensionJobs();
         shop.useTcp();
         shop.setStatus(PRICE, "invalid");
         shop.set("fault-rebuild-" + PRICE, "hold");
@@ -363,6 +368,7 @@ final class IndexCronIT {
     }
 
     private Node startHeldUpdate() throws Exception {
+        reportNoExtensionJobs();
         shop.set("fault-grid_view", "hold");
         shop.change("grid_view", 7);
         Node node = start("web1");

@@ -164,8 +164,12 @@ final class RedisLossIT {
     @Test
     void aGrantThatComesAfterALongPauseIsUndone() throws Exception {
         Node node = fleet.start("web1", PATIENT);
-        fleet.probe().tell("client", "pause", 4000);
-        assertEquals("unavailable", node.request("price", "t-1").getString("reason"));
+        redis.freeze();
+        try {
+            assertEquals("unavailable", node.request("price", "t-1").getString("reason"));
+        } finally {
+            redis.thaw();
+        }
         fleet.awaitListening();
         eventually("the late grant is undone", () -> !locked());
         assertEquals(0, fleet.count("lock-won", "price"));

@@ -2,6 +2,7 @@ package io.github.indexercoordinator.e2e;
 
 import static io.github.indexercoordinator.testing.Eventually.answer;
 import static io.github.indexercoordinator.testing.Eventually.eventually;
+import static io.github.indexercoordinator.testing.Eventually.pollSlowly;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -13,6 +14,7 @@ import io.github.indexercoordinator.testing.ScriptedLauncher.Command;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -61,7 +63,12 @@ final class RedlockIT {
         for (Node node : nodes) {
             node.awaitReady();
         }
-        // New servers have no vote before one ttl is over.
+        // New servers have no vote before one ttl is over, and each node times that wait by itself.
+        pollSlowly("web1 can win", () -> {
+            JsonObject decision =
+                    nodes.get(0).request("stock", UUID.randomUUID().toString());
+            return decision.getString("event").equals("lock-won");
+        });
         work.askOf(nodes);
         work.goesOn();
         assertEquals("lock-won", nodes.get(0).request("price", "long").getString("event"));

@@ -82,6 +82,14 @@ final class ReindexIT {
         return node;
     }
 
+    /**
+     * Starts a node, and waits for its first check of the shop, which also runs the extensions' jobs. That check could
+     * otherwise start a rebuild so soon that the command takes it for an earlier run, and repeats it.
+     */
+    private void startSettledNode() throws Exception {
+        startNode().events().first("released", "index_cron_extensions");
+    }
+
     private Configuration load() throws ConfigurationException {
         MagentoInstallations installations = new MagentoInstallations(Map.of(), "no-php", shop.root(), false);
         return new ConfigurationLoader(Map.of(), shop.root(), List.of(), () -> "web1", installations)
@@ -124,7 +132,7 @@ final class ReindexIT {
 
     @Test
     void rebuildsEveryIndexOnceAndSourcesFirst() throws Exception {
-        startNode();
+        startSettledNode();
 
         String output = run(0, "reindex");
 
@@ -149,7 +157,7 @@ final class ReindexIT {
     @Test
     void extensionIsRebuiltAfterTheCatalogButNotBecauseOfIt() throws Exception {
         discoverExtension();
-        startNode();
+        startSettledNode();
 
         run(0, "reindex feed " + PRICE);
         run(0, "reindex " + SEARCH);
@@ -163,7 +171,7 @@ final class ReindexIT {
     @Test
     void pausedExtensionIsNotRebuiltByTheCatalog() throws Exception {
         discoverExtension();
-        startNode();
+        startSettledNode();
         run(0, "pause feed");
         shop.setStatus("feed", "invalid");
 
@@ -211,7 +219,7 @@ final class ReindexIT {
     @Test
     void retryStillChecksTheSearchWrites() throws Exception {
         reconfigure("catalog_product_price: {", "catalog_product_price: { retries: [1s, 1s],");
-        startNode();
+        startSettledNode();
         shop.set("search", "429 cluster_block_exception");
 
         assertThat(run(1, "reindex " + PRICE)).contains("status 429");

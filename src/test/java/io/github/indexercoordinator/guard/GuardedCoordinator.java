@@ -17,12 +17,13 @@ import java.util.concurrent.TimeUnit;
 /** A process of its own that keeps one command under a guard, renewing ten times a second, until somebody ends it. */
 final class GuardedCoordinator {
     /** What each renewal grants. */
-    static final Duration TTL = Duration.ofMillis(2500);
+    static final Duration TTL = Duration.ofSeconds(5);
 
     /** Said on standard error once the lease is no longer than that. */
     static final String RENEWING = "renewing";
 
-    private static final Duration GRACE = Duration.ofMillis(500);
+    /** Covers the guard's search for processes, which precedes TERM and is slow on a busy host. */
+    private static final Duration GRACE = Duration.ofSeconds(2);
 
     /** A fresh JVM on a busy host needs seconds for its first steps. */
     private static final Duration STARTING = Duration.ofSeconds(20);
