@@ -133,6 +133,7 @@ final class Storage
             $this->query('START TRANSACTION');
         }
         match ($fault) {
+            'open-transaction' => null,
             'kill', 'always-kill' => posix_kill(getmypid(), SIGKILL),
             'exit', 'always-exit' => exit(0),
             'memory', 'always-memory' => self::exhaustMemory(),

@@ -111,12 +111,16 @@ final class Database
         return $this->hasMd5 ? "CRC32(MD5($text))" : "CRC32(SHA2($text, 256))";
     }
 
+    public function isInTransaction(): bool
+    {
+        return $this->resource->getConnection()->getTransactionLevel() > 0;
+    }
+
     /** Ends a transaction that a failed job left open. It would otherwise swallow all later writes. */
     public function rollBack(): void
     {
-        $connection = $this->resource->getConnection();
-        while ($connection->getTransactionLevel() > 0) {
-            $connection->rollBack();
+        while ($this->isInTransaction()) {
+            $this->resource->getConnection()->rollBack();
         }
     }
 

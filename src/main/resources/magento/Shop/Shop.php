@@ -188,6 +188,9 @@ final class Shop
         CatalogCaches::clear($this->objects);
         try {
             $this->objects->create($job['instance'], $arguments)->{$job['method']}($schedule);
+            if ($this->database->isInTransaction()) {
+                throw new RuntimeException('The job left a transaction open, which is now rolled back.');
+            }
         } catch (Throwable $error) {
             $this->database->rollBack();
             throw $error;

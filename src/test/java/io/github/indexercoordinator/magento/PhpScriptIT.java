@@ -215,6 +215,29 @@ final class PhpScriptIT extends PhpScriptFixture {
     }
 
     @Test
+    void extensionJobThatLeavesATransactionOpenFailsAlone() throws Exception {
+        shop.set("schedule-first", "* * * * *");
+        shop.set("schedule-second", "* * * * *");
+        shop.set("time", "3660");
+        shop.set("fault-first", "open-transaction");
+
+        assertThat(run(1, PhpScript.EXTENSION_JOBS)).contains("first: error", "transaction open", "second: succeeded");
+        assertThat(run(0, PhpScript.EXTENSION_JOBS)).isEmpty();
+    }
+
+    @Test
+    void viewThatLeavesATransactionOpenIsRetriedAndLosesNoWrites() throws Exception {
+        shop.set("fault-" + PRICE, "open-transaction");
+        shop.change(PRICE, 1);
+        shop.change(GRID, 2);
+
+        assertThat(scheduledRun())
+                .containsSubsequence(PRICE + ": error: The job left a transaction open", PRICE + ": 1 change indexed");
+
+        assertThat(scheduledRun()).as("both views have stored their versions").doesNotContain("updating");
+    }
+
+    @Test
     void extensionJobsRunOncePerDueMinute() throws Exception {
         shop.set("schedule-first", "* * * * *");
         shop.set("schedule-second", "2 * * * *");

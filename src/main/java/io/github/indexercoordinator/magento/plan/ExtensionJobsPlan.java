@@ -5,6 +5,7 @@ import io.github.indexercoordinator.indexer.RunResult;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** Runs the jobs that extensions have added to Magento's {@code index} cron group, in a single pass. */
 final class ExtensionJobsPlan implements RunPlan {
@@ -36,8 +37,14 @@ final class ExtensionJobsPlan implements RunPlan {
         if (signs.all().contains(OutputSigns.Sign.CRON_DISABLED)) {
             return Future.succeededFuture(done(exitCode));
         }
-        return passes.ended(exitCode, command)
-                .map(next -> passes.hasReportedFailure() ? done(JOB_FAILED) : next.orElseGet(() -> done(exitCode)));
+        return passes.ended(exitCode, command).map(next -> afterPass(exitCode, next));
+    }
+
+    private Next afterPass(int exitCode, Optional<Next> next) {
+        if (exitCode == 0 && passes.hasReportedFailure()) {
+            return done(JOB_FAILED);
+        }
+        return next.orElseGet(() -> done(exitCode));
     }
 
     private Next done(int exitCode) {
