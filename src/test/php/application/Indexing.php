@@ -141,6 +141,7 @@ final class Indexing
             $this->setStatus($id, $status);
             $this->setView($view, "status = 'idle'");
         }
+        $this->storage->fault("rebuilt-$id");
     }
 
     public function update(Stub $view, object $walker): void

@@ -52,9 +52,7 @@ final class InvalidIndexes
                 continue;
             }
             try {
-                if ($this->purges->hasLostTags($id)) {
-                    $this->shop->invalidate($id);
-                }
+                $this->invalidateIfUnfinished($id);
                 $isInvalid = $this->shop->indexer($id)->isInvalid();
                 if ($isInvalid && $isUsed) {
                     return new Pass($results, followsProgress: true);
@@ -67,10 +65,19 @@ final class InvalidIndexes
             } catch (Throwable $error) {
                 $this->shop->report($id, $error);
                 $this->purges->fail($id, $error);
+                $this->invalidateIfUnfinished($id);
                 $results[$id] = false;
             }
         }
         return !in_array(false, $results, true);
+    }
+
+    /** A rebuild can fail after Magento has marked its index valid, and nodes repeat only those of invalid indexes. */
+    private function invalidateIfUnfinished(string $id): void
+    {
+        if ($this->purges->hasLostTags($id)) {
+            $this->shop->invalidate($id);
+        }
     }
 
     private function rebuild(string $id): void

@@ -129,6 +129,19 @@ final class PhpScriptIT extends PhpScriptFixture {
         assertThat(shop.trace()).contains("purge all_" + STOCK).doesNotContain("rebuild " + PRICE);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"open-transaction", "throw"})
+    void rebuildThatFailsAfterItsIndexIsValidIsRequiredAgain(String fault) throws Exception {
+        shop.setStatus(PRICE, "invalid");
+        shop.set("fault-rebuilt-" + PRICE, fault);
+
+        run(1, PhpScript.REINDEX_INVALID, PRICE);
+        assertThat(shop.database().state(PRICE)).isEqualTo("invalid");
+
+        run(0, PhpScript.REINDEX_INVALID, PRICE);
+        assertThat(shop.database().state(PRICE)).isEqualTo("valid");
+    }
+
     @Test
     void rebuildKilledBeforeItsPurgeIsRepeated() throws Exception {
         shop.change(PRICE, 1);
