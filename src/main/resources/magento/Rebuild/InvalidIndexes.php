@@ -46,8 +46,9 @@ final class InvalidIndexes
             if (!in_array($id, StandardIndexers::ALL, true) && $this->shop->indexer($id)->isInvalid()) {
                 $sources = [...$sources, ...array_intersect(array_keys($results), StandardIndexers::CATALOG)];
             }
-            if (array_intersect($sources, array_keys($results, false, true))) {
-                echo "$id: skipped, because an index that it reads could not be built\n";
+            $failed = array_intersect(array_keys($results, false, true), $sources);
+            if ($failed) {
+                printf("%s: skipped, because an index that it reads could not be built: %s\n", $id, reset($failed));
                 $results[$id] = false;
                 continue;
             }
@@ -57,22 +58,23 @@ final class InvalidIndexes
                 if ($isInvalid && $isUsed) {
                     return new Pass($results, followsProgress: true);
                 }
+                $results[$id] = true;
                 if ($isInvalid && !$this->tryToDefer($id, $sources)) {
                     $isUsed = true;
-                    $this->rebuild($id);
+                    $results[$id] = $this->rebuild($id);
                 }
-                $results[$id] = true;
             } catch (Throwable $error) {
                 $this->shop->report($id, $error);
-                $this->purges->fail($id, $error);
+                $this->shop->database->rollBack();
                 $this->invalidateIfUnfinished($id);
+                $this->purges->fail($id, $error);
                 $results[$id] = false;
             }
         }
         return !in_array(false, $results, true);
     }
 
-    /** A rebuild can fail after Magento has marked its index valid, and nodes repeat only those of invalid indexes. */
+    /** The purge comes after Magento has marked the index valid, and nodes rebuild only invalid indexes. */
     private function invalidateIfUnfinished(string $id): void
     {
         if ($this->purges->hasLostTags($id)) {
@@ -80,7 +82,8 @@ final class InvalidIndexes
         }
     }
 
-    private function rebuild(string $id): void
+    /** Returns false if Magento's job failed after it had built the index. Any other failure is thrown. */
+    private function rebuild(string $id): bool
     {
         $started = time();
         SearchWrites::check($this->shop);
@@ -89,12 +92,13 @@ final class InvalidIndexes
         }
         $this->purges->begin($id);
         RebuildCheckpoint::record($this->shop, [$id]);
-        $selection = new SelectedIndexers($this->shop->indexers(), $this->shop->sharingIndex($id));
-        $processor = $this->shop->objects->create(Processor::class, ['config' => $selection]);
         $rulePrices = $this->rememberRulePrices($id);
-        $this->shop->runJob(Shop::REINDEX_INVALID, $started, ['processor' => $processor]);
+        $succeeded = $this->runJob($id, $started);
         $this->compareOrInvalidate(fn () => $rulePrices?->queueDifferences());
         $this->purges->complete($id);
+        if (!$succeeded) {
+            return false;
+        }
 
         $indexer = $this->shop->indexer($id);
         if ($indexer->isValid()) {
@@ -102,6 +106,27 @@ final class InvalidIndexes
             echo "{$indexer->getTitle()} index has been rebuilt successfully in $duration\n";
         } else {
             echo "$id: still {$indexer->getStatus()}; Magento skipped it, or it was invalidated during the build\n";
+        }
+        return true;
+    }
+
+    /**
+     * A plugin can fail after the index is valid. Such a build is kept, as under Magento's cron: repeating it would
+     * purge the shop and block the dependent indexes for as long as the plugin fails.
+     */
+    private function runJob(string $id, int $started): bool
+    {
+        $selection = new SelectedIndexers($this->shop->indexers(), $this->shop->sharingIndex($id));
+        $processor = $this->shop->objects->create(Processor::class, ['config' => $selection]);
+        try {
+            $this->shop->runJob(Shop::REINDEX_INVALID, $started, ['processor' => $processor]);
+            return true;
+        } catch (Throwable $error) {
+            if (!$this->shop->indexer($id)->isValid()) {
+                throw $error;
+            }
+            $this->shop->report($id, $error);
+            return false;
         }
     }
 

@@ -232,8 +232,10 @@ final class CachedPagesIT extends PhpScriptFixture {
         assertCurrent("1:10 3:30 2:35");
     }
 
-    @Test
-    void purgeOfARebuildIsHeldToo() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"", "always-throw"})
+    void purgeOfARebuildIsHeldToo(String faultAfterTheBuild) throws Exception {
+        shop.set("fault-rebuilt-" + PRICE, faultAfterTheBuild);
         shop.set("search", "down");
         shop.set("tag-of-rebuilds", "cat_p");
         shop.setStatus(PRICE, "invalid");

@@ -165,6 +165,21 @@ final class CatalogRulesIT extends PhpScriptFixture {
         assertThat(indexed(PRICE)).containsExactlyInAnyOrder(2, 3, 6);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"open-transaction", "always-throw"})
+    void rebuildThatFailsAfterTheRulesAreValidRepricesTheDifferences(String fault) throws Exception {
+        shop.change(RULE, 4);
+        shop.setStatus(RULE, "invalid");
+        shop.set("fault-rebuilt-" + RULE, fault);
+        PhpRun php = holdAt("rebuild-" + RULE, PhpScript.REINDEX_INVALID, RULE);
+        applyRules();
+        shop.set("release", "now");
+        finish(1, php);
+        scheduledRun();
+
+        assertThat(indexed(PRICE)).containsExactlyInAnyOrder(2, 3, 6);
+    }
+
     @Test
     void tooManyRulePricesInvalidateThePriceIndex() throws Exception {
         sql("INSERT INTO m2_catalogrule_product_price SELECT seq, '2030-01-01', 1, 1, 0 FROM seq_5_to_500001");

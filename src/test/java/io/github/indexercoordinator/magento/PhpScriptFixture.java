@@ -115,7 +115,7 @@ abstract class PhpScriptFixture {
     }
 
     @CanIgnoreReturnValue
-    private static String finish(int exitCode, PhpRun php) throws Exception {
+    static String finish(int exitCode, PhpRun php) throws Exception {
         assertThat(php.exitCode()).as(php.output()).isEqualTo(exitCode);
         return php.output();
     }

@@ -125,21 +125,40 @@ final class PhpScriptIT extends PhpScriptFixture {
     void failedRebuildBlocksOnlyItsDependents() throws Exception {
         shop.database().tell("UPDATE m2_indexer_state SET status = 'invalid'");
         shop.set("fault-rebuild-" + RULE, "throw");
-        run(1, PhpScript.REINDEX_INVALID, PRICE, RULE, STOCK);
+        assertThat(run(1, PhpScript.REINDEX_INVALID, PRICE, RULE, STOCK))
+                .contains(PRICE + ": skipped, because an index that it reads could not be built: " + RULE);
         assertThat(shop.trace()).contains("purge all_" + STOCK).doesNotContain("rebuild " + PRICE);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"open-transaction", "throw"})
-    void rebuildThatFailsAfterItsIndexIsValidIsRequiredAgain(String fault) throws Exception {
+    @ValueSource(strings = {"open-transaction", "always-throw"})
+    void rebuildThatFailsAfterItsIndexIsValidIsPurgedAndNotRepeated(String fault) throws Exception {
+        shop.setStatus(RULE, "invalid");
         shop.setStatus(PRICE, "invalid");
-        shop.set("fault-rebuilt-" + PRICE, fault);
+        shop.set("fault-rebuilt-" + RULE, fault);
 
-        run(1, PhpScript.REINDEX_INVALID, PRICE);
+        assertThat(run(1, PhpScript.REINDEX_INVALID, RULE, PRICE))
+                .contains(RULE + ": error: ")
+                .doesNotContain("rebuilt successfully");
+        assertThat(shop.trace()).contains("purge all_" + RULE);
+
+        run(0, PhpScript.REINDEX_INVALID, RULE, PRICE);
+        assertThat(shop.trace())
+                .filteredOn(line -> line.startsWith("rebuild"))
+                .containsExactly("rebuild " + RULE, "rebuild " + PRICE);
+    }
+
+    @Test
+    void rebuildWhosePurgeFailsIsRequiredAgain() throws Exception {
+        shop.setStatus(PRICE, "invalid");
+        shop.set("fault-purge", "always-throw");
+
+        run(255, PhpScript.REINDEX_INVALID, PRICE);
         assertThat(shop.database().state(PRICE)).isEqualTo("invalid");
 
+        shop.set("fault-purge", "");
         run(0, PhpScript.REINDEX_INVALID, PRICE);
-        assertThat(shop.database().state(PRICE)).isEqualTo("valid");
+        assertThat(shop.trace()).contains("purge all_" + PRICE);
     }
 
     @Test
