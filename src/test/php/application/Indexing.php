@@ -139,6 +139,7 @@ final class Indexing
         } finally {
             $this->storage->query('ROLLBACK');
             $this->setStatus($id, $status);
+            $this->storage->fault("resume-$id");
             $this->setView($view, "status = 'idle'");
         }
         $this->storage->fault("rebuilt-$id");

@@ -46,9 +46,10 @@ final class InvalidIndexes
             if (!in_array($id, StandardIndexers::ALL, true) && $this->shop->indexer($id)->isInvalid()) {
                 $sources = [...$sources, ...array_intersect(array_keys($results), StandardIndexers::CATALOG)];
             }
-            $failed = array_intersect(array_keys($results, false, true), $sources);
-            if ($failed) {
-                printf("%s: skipped, because an index that it reads could not be built: %s\n", $id, reset($failed));
+            if (array_intersect($sources, array_keys($results, false, true))) {
+                if ($this->shop->indexer($id)->isInvalid()) {
+                    echo "$id: skipped, because the rebuild of an earlier index failed\n";
+                }
                 $results[$id] = false;
                 continue;
             }
@@ -122,12 +123,21 @@ final class InvalidIndexes
             $this->shop->runJob(Shop::REINDEX_INVALID, $started, ['processor' => $processor]);
             return true;
         } catch (Throwable $error) {
-            if (!$this->shop->indexer($id)->isValid()) {
+            if (!$this->isBuilt($id)) {
                 throw $error;
             }
             $this->shop->report($id, $error);
             return false;
         }
+    }
+
+    /** Magento marks the index valid before it resumes the views, so a rollback can leave them suspended. */
+    private function isBuilt(string $id): bool
+    {
+        $sql = "SELECT 1 FROM {mview_state} WHERE view_id = ? AND status = 'suspended'";
+        $isSuspended = fn (string $indexer): bool
+            => (bool) $this->shop->database->value($sql, [$this->shop->indexers()[$indexer]['view_id']]);
+        return $this->shop->indexer($id)->isValid() && !array_filter($this->shop->sharingIndex($id), $isSuspended);
     }
 
     /** Usually prices and search are invalid too, and their rebuilds follow. */

@@ -126,7 +126,7 @@ final class PhpScriptIT extends PhpScriptFixture {
         shop.database().tell("UPDATE m2_indexer_state SET status = 'invalid'");
         shop.set("fault-rebuild-" + RULE, "throw");
         assertThat(run(1, PhpScript.REINDEX_INVALID, PRICE, RULE, STOCK))
-                .contains(PRICE + ": skipped, because an index that it reads could not be built: " + RULE);
+                .contains(PRICE + ": skipped, because the rebuild of an earlier index failed");
         assertThat(shop.trace()).contains("purge all_" + STOCK).doesNotContain("rebuild " + PRICE);
     }
 
@@ -146,6 +146,29 @@ final class PhpScriptIT extends PhpScriptFixture {
         assertThat(shop.trace())
                 .filteredOn(line -> line.startsWith("rebuild"))
                 .containsExactly("rebuild " + RULE, "rebuild " + PRICE);
+    }
+
+    @Test
+    void errorOfARebuildIsTheLastLineIfNoDependentNeedsARebuild() throws Exception {
+        shop.setStatus(RULE, "invalid");
+        shop.set("fault-rebuilt-" + RULE, "throw");
+
+        assertThat(run(1, PhpScript.REINDEX_INVALID, RULE, PRICE, SEARCH).strip())
+                .endsWith(RULE + ": error: injected at rebuilt-" + RULE);
+    }
+
+    @Test
+    void rebuildWhoseViewStaysSuspendedIsRequiredAgain() throws Exception {
+        shop.setStatus(PRICE, "invalid");
+        shop.set("fault-resume-" + PRICE, "open-transaction");
+
+        run(1, PhpScript.REINDEX_INVALID, PRICE);
+        assertThat(shop.database().state(PRICE)).isEqualTo("invalid");
+
+        run(0, PhpScript.REINDEX_INVALID, PRICE);
+        shop.change(PRICE, 1);
+        run(0, PhpScript.UPDATE_VIEWS);
+        assertThat(indexed(PRICE)).contains(1);
     }
 
     @Test
