@@ -59,7 +59,8 @@ class ZoneWarningTest {
     private Spoken run(String arguments, String zone) throws IOException {
         Path file = Files.writeString(
                 folder.resolve("c.yaml"),
-                "redis: { topology: none }\nindexers: { a: { schedule: '@daily', scheduleZone: '" + zone + "' } }");
+                "redis: { topology: none }\nindexers: { a: { directory: /, schedule: '@daily', scheduleZone: '" + zone
+                        + "' } }");
         ConfigurationLoader loader = new ConfigurationLoader(Map.of(), folder, List.of(file), () -> "web1");
         CliEnvironment host =
                 new CliEnvironment(() -> Duration.ZERO, Map.of("TZDIR", folder.toString()), ScriptedLauncher::new);

@@ -24,7 +24,8 @@ public final class Signal {
             throw new AssertionError("no process for signal " + name);
         }
         try {
-            int code = new ProcessBuilder("kill", "-s", name, "--", Long.toString(process))
+            // Bash has its own kill. The program of that name is part of procps, which slim containers lack.
+            int code = new ProcessBuilder("bash", "-c", "kill -s \"$1\" -- \"$2\"", "kill", name, Long.toString(process))
                     .inheritIO()
                     .start()
                     .waitFor();
