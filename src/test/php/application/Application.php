@@ -84,7 +84,7 @@ final class Application
             'ReindexRuleGroupWebsite' => $this->indexing->ruleGroups,
             'Index' => $this->indexing->searchIndex,
             'Elasticsearch' => $this->search,
-            'Config' => new Stub(prepareClientOptions: []),
+            'Config' => new Stub(prepareClientOptions: ['timeout' => Storage::setting('search-timeout')]),
             'ConnectionManager' => new Stub(getConnection: self::searchClient()),
             'IndexNameResolver' => new Stub(getIndexNameForAlias: fn ($store, $type) => "{$type}_$store"),
             'Full' => new Stub(rebuildStoreIndex: fn ($store, $ids) => yield from array_fill_keys($ids, 'red blue')),

@@ -1,4 +1,5 @@
 -- The tables that the fake application adds to the stand-in shop.
+CREATE TABLE m2_catalog_category_entity (entity_id INT, path TEXT);
 CREATE TABLE m2_flag (flag_code VARCHAR(100) PRIMARY KEY, flag_data MEDIUMTEXT);
 CREATE TABLE m2_cataloginventory_stock_cl LIKE m2_catalog_product_price_cl;
 CREATE TABLE m2_grid_view_cl LIKE m2_catalog_product_price_cl;

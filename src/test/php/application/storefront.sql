@@ -15,4 +15,3 @@ INSERT INTO m2_store VALUES (2, 2, 1);
 CREATE TABLE m2_inventory_stock_sales_channel SELECT 'website' AS type, code, website_id AS stock_id FROM m2_store_website;
 CREATE TABLE m2_inventory_source_item SELECT entity_id + 500 AS source_item_id, sku FROM m2_catalog_product_entity;
 CREATE TABLE m2_inventory_stock_2 SELECT sku, 1 AS is_salable FROM m2_catalog_product_entity;
-CREATE TABLE m2_catalog_category_entity (entity_id INT, path TEXT);

@@ -12,8 +12,8 @@ use Throwable;
 
 /**
  * Makes sure that each rebuild is purged. A rebuild does not hold index_cron's lock, so it cannot write the journal.
- * During a search outage, it leaves its tags in its own record, and index_cron moves them to the journal. An earlier
- * release takes that record for an interrupted rebuild, and repeats it.
+ * During a search outage, or if the purge throws, it leaves its tags in its own record, and index_cron moves them to
+ * the journal. An earlier release takes that record for an interrupted rebuild, and repeats it.
  */
 final class RebuildPurges
 {
@@ -41,16 +41,20 @@ final class RebuildPurges
         $this->purger->defer();
     }
 
-    public function complete(string $indexer): void
+    /** Returns false if the purge has thrown. The error is then reported, and the tags are left to index_cron. */
+    public function complete(string $indexer): bool
     {
-        $held = $this->purgeUnlessSearchIsDown();
-        $record = [];
-        if ($held) {
-            $record = ['id' => bin2hex(random_bytes(8)), 'tags' => CachePurger::compact($held)];
-            $this->report->markHeld(rebuilt: $this->shop->sharingIndex($indexer));
-            echo "$indexer: its purge is left to index_cron, because search is unavailable\n";
+        $tags = $this->takeTags($indexer);
+        if (!$this->probeSearch()) {
+            $this->leaveToIndexCron($indexer, $tags, 'search is unavailable');
+            return true;
         }
-        $this->shop->database->setFlag(self::FLAG . $indexer, $record);
+        if (!$this->tryToPurge($indexer, $tags)) {
+            $this->leaveToIndexCron($indexer, $tags, 'the purge failed');
+            return false;
+        }
+        $this->shop->database->setFlag(self::FLAG . $indexer, []);
+        return true;
     }
 
     /** A failed rebuild is repeated, and then yields its tags again. */
@@ -60,7 +64,10 @@ final class RebuildPurges
             $this->recordOutage();
             return;
         }
-        $this->purgeUnlessSearchIsDown();
+        $tags = $this->purger->take();
+        if ($this->probeSearch()) {
+            $this->tryToPurge($indexer, $tags);
+        }
     }
 
     public function moveTo(PurgeJournal $journal, SearchOutage $outage): void
@@ -85,16 +92,53 @@ final class RebuildPurges
         }
     }
 
-    /** @return list<string> the tags that were not purged */
-    private function purgeUnlessSearchIsDown(): array
+    /** @return list<string> */
+    private function takeTags(string $indexer): array
     {
         $tags = $this->purger->take();
-        if (!(new SearchOutage($this->shop))->isAvailable()) {
-            $this->recordOutage();
+        if ($indexer !== Views::SEARCH || CachePurger::categoriesAmong($tags)) {
             return $tags;
         }
-        $this->purger->purge($tags);
-        return [];
+        // A parallel rebuild registers the categories' tags in forked workers, which exit without purging them.
+        $categories = $this->shop->database->ids('SELECT entity_id FROM {catalog_category_entity}');
+        return [...$tags, ...array_map(fn (int $id): string => "cat_c_$id", $categories)];
+    }
+
+    /** Returns whether search is available, and records an outage. */
+    private function probeSearch(): bool
+    {
+        $isAvailable = (new SearchOutage($this->shop))->isAvailable();
+        if (!$isAvailable) {
+            $this->recordOutage();
+        }
+        return $isAvailable;
+    }
+
+    /** @param list<string> $tags */
+    private function tryToPurge(string $indexer, array $tags): bool
+    {
+        try {
+            $this->purger->purge($tags);
+            return true;
+        } catch (Throwable $error) {
+            $this->shop->database->rollBack();
+            $this->shop->report("$indexer: purge", $error);
+            // Magento keeps the tags of a failed purge, and would send them with the next one.
+            $this->purger->take();
+            return false;
+        }
+    }
+
+    /** @param list<string> $tags */
+    private function leaveToIndexCron(string $indexer, array $tags, string $reason): void
+    {
+        $record = [];
+        if ($tags) {
+            $record = ['id' => bin2hex(random_bytes(8)), 'tags' => CachePurger::compact($tags)];
+            $this->report->markHeld(rebuilt: $this->shop->sharingIndex($indexer));
+            echo "$indexer: its purge is left to index_cron, because $reason\n";
+        }
+        $this->shop->database->setFlag(self::FLAG . $indexer, $record);
     }
 
     private function recordOutage(): void

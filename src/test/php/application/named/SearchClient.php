@@ -4,6 +4,7 @@ declare(strict_types=1);
 
 namespace Magento\OpenSearch\Model;
 
+use IndexerCoordinator\Fake\BadRequest400Exception;
 use IndexerCoordinator\Fake\Documents;
 use IndexerCoordinator\Fake\ServerErrorResponseException;
 use IndexerCoordinator\Fake\Storage;
@@ -18,12 +19,24 @@ class SearchClient
         return Storage::setting('search') !== 'down';
     }
 
-    /** The setting "search-status" is the HTTP status of a failing query. */
+    /**
+     * The setting "search-status" is the HTTP status of a failing query, and "search-body" its response instead.
+     * "search-seconds" is the time that an answer would take, and "search-forbids" a parameter that a proxy refuses.
+     */
     public function query(array $query): array
     {
         Storage::trace('search query');
         if (!$this->ping()) {
             throw new RuntimeException('No alive nodes found in your cluster');
+        }
+        if ((int) Storage::setting('search-seconds') > $query['client']['timeout']) {
+            throw new RuntimeException('cURL error 28: Operation timed out');
+        }
+        if (isset($query[Storage::setting('search-forbids')])) {
+            throw new RuntimeException('Forbidden', 403);
+        }
+        if (Storage::setting('search-body') !== '') {
+            throw new BadRequest400Exception(Storage::setting('search-body'));
         }
         if (Storage::setting('search-status') === 'omitted') {
             throw new ServerErrorResponseException('all shards failed');

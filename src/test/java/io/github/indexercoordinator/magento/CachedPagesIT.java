@@ -156,9 +156,35 @@ final class CachedPagesIT extends PhpScriptFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"500, true", "503, true", "omitted, true", "404, false", "403, false"})
-    void onlyAServerErrorHoldsPurges(String status, boolean held) throws Exception {
-        shop.set("search-status", status);
+    @CsvSource({
+        "search-status, 500, true",
+        "search-status, 503, true",
+        "search-status, omitted, true",
+        "search-status, 429, true",
+        "search-status, 401, true",
+        "search-status, 403, true",
+        "search-status, 400, false",
+        "search-status, 404, false",
+        "search-body, '{\"error\":{\"type\":\"circuit_breaking_exception\"},\"status\":429}', true",
+        "search-body, '{\"error\":{\"reason\":\"unknown key at column 429\"},\"status\":400}', false",
+        "search-body, 429 Too Many Requests /product_1/_search, true",
+        "search-body, Unknown 429 error from OpenSearch, true",
+        "search-forbids, ignore_unavailable, false"
+    })
+    void onlyAnErrorThatTheStorefrontSharesHoldsPurges(String setting, String value, boolean held) throws Exception {
+        shop.set(setting, value);
+        shop.change(GRID, 1);
+
+        watchRun();
+
+        assertThat(purged()).hasSize(held ? 0 : 1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', 14, false", "5, 4, false", "5, 6, true", "60, 16, true"})
+    void slowAnswerHoldsPurgesOnlyAfterTheShopsTimeout(String timeout, String seconds, boolean held) throws Exception {
+        shop.set("search-timeout", timeout);
+        shop.set("search-seconds", seconds);
         shop.change(GRID, 1);
 
         watchRun();
@@ -250,6 +276,25 @@ final class CachedPagesIT extends PhpScriptFixture {
         scheduledRun();
 
         assertThat(shop.trace()).containsOnlyOnce("rebuild " + PRICE, "purge all_" + PRICE);
+    }
+
+    @Test
+    void searchRebuildWhoseWorkersKeepTheirTagsPurgesAllCategories() throws Exception {
+        shop.setStatus(SEARCH, "invalid");
+
+        run(0, PhpScript.REINDEX_INVALID, SEARCH);
+
+        assertThat(purged()).contains("cat_c_2", "cat_c_3", "cat_c_4");
+    }
+
+    @Test
+    void serialSearchRebuildPurgesOnlyItsOwnCategories() throws Exception {
+        shop.set("tag-of-rebuilds", "cat_c_3");
+        shop.setStatus(SEARCH, "invalid");
+
+        run(0, PhpScript.REINDEX_INVALID, SEARCH);
+
+        assertThat(purged()).containsExactlyInAnyOrder("all_" + SEARCH, "cat_c_3");
     }
 
     @Test

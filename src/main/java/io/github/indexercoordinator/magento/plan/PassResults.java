@@ -17,9 +17,9 @@ import java.util.stream.Stream;
  * @param changed the views that may have written their index
  * @param updated those of them whose followers must run after a purge
  * @param purged whether all cache tags are purged, including those of earlier runs
- * @param held whether they are held, because search is unavailable
+ * @param held whether they are held, because search is unavailable or a purge has failed
  * @param behind the views that are postponed or wait for others
- * @param heldRebuilds the rebuilt indexes whose purge is left to {@code index_cron}, because search is unavailable
+ * @param heldRebuilds the rebuilt indexes whose purge is left to {@code index_cron}
  * @param error the fatal error of that view
  */
 record PassResults(
