@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # Runs the steps of .ci/run under time limits, and reports their times.
 
-# shellcheck source=src/build/test-times.sh
-. src/build/test-times.sh
+# shellcheck source=src/build/test-reports.sh
+. src/build/test-reports.sh
 
 logs=target/ci
 overall_limit=0 # seconds; set by .ci/run
