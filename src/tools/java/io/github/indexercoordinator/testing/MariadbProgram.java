@@ -114,9 +114,7 @@ record MariadbProgram(Path base, Path installer, Path server, Path client) {
     void install(Path data) throws Exception {
         String version =
                 Integer.toHexString((server + " " + Files.getLastModifiedTime(server) + commonOptions()).hashCode());
-        Path template = CachedDirectory.get(
-                        Path.of("target", "database-templates", version),
-                        folder -> runInstaller(Files.createDirectory(folder.resolve("data"))))
+        Path template = CachedDirectory.get(Path.of("target", "database-templates", version), this::createTemplate)
                 .resolve("data");
         try (Stream<Path> files = Files.walk(template)) {
             for (Path file : files.toList()) {
@@ -127,11 +125,24 @@ record MariadbProgram(Path base, Path installer, Path server, Path client) {
         Files.deleteIfExists(data.resolve("auto.cnf"));
     }
 
-    private void runInstaller(Path data) throws Exception {
+    /** The installer splits its paths at spaces, so it reaches the clone only through links. */
+    private void createTemplate(Path folder) throws Exception {
+        Path links = Files.createTempDirectory("mariadb-install");
+        try {
+            Path template = Files.createSymbolicLink(links.resolve("template"), folder);
+            runInstaller(
+                    Files.createSymbolicLink(links.resolve("base"), base),
+                    Files.createDirectory(template.resolve("data")));
+        } finally {
+            CachedDirectory.deleteTree(links);
+        }
+    }
+
+    private void runInstaller(Path linkedBase, Path data) throws Exception {
         List<String> command = new ArrayList<>(List.of(
-                installer.toString(),
+                linkedBase.resolve(base.relativize(installer)).toString(),
                 "--no-defaults",
-                "--basedir=" + base,
+                "--basedir=" + linkedBase,
                 "--datadir=" + data,
                 "--tmpdir=" + data.getParent(),
                 isMysql() ? "--initialize-insecure" : "--auth-root-authentication-method=normal"));
@@ -142,7 +153,9 @@ record MariadbProgram(Path base, Path installer, Path server, Path client) {
         installing.environment().putAll(environment());
         Process process = installing.start();
         if (!process.waitFor(60, TimeUnit.SECONDS) || process.exitValue() != 0) {
-            throw new AssertionError("MariaDB made no data directory: " + Files.readString(log));
+            throw new AssertionError("cannot create a data directory with " + server
+                    + ". If that program cannot run on this host, install the package mariadb-server. "
+                    + Files.readString(log));
         }
     }
 

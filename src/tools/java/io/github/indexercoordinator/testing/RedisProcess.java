@@ -9,11 +9,12 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import redis.embedded.core.ExecutableProvider;
+import redis.embedded.model.OsArchitecture;
 
 /** The Redis server of Maven Central as a process of its own, on a free port, without persistence: to be killed, stopped, started. */
 public final class RedisProcess extends ServerProcess {
@@ -103,18 +104,33 @@ public final class RedisProcess extends ServerProcess {
         }
     }
 
+    /** The amd64 build needs glibc 2.34 and OpenSSL 3. The 32-bit build is static, so it runs without them. */
     private static Path unpacked() {
         try {
-            File executable = ExecutableProvider.newJarResourceProvider().get();
-            executable.deleteOnExit();
-            executable.getParentFile().deleteOnExit();
-            return Files.exists(executable.toPath()) ? executable.toPath() : fail(executable);
+            Path preferred = unpack(ExecutableProvider.newJarResourceProvider());
+            if (canRun(preferred)) {
+                return preferred;
+            }
+            Path fallback = unpack(ExecutableProvider.newJarResourceProvider(
+                    Map.of(OsArchitecture.UNIX_x86_64, "/redis-server-6.2.7-linux-386")));
+            if (canRun(fallback)) {
+                return fallback;
+            }
+            throw new IOException("cannot run " + preferred
+                    + "; it needs glibc 2.34, OpenSSL 3, and a directory that is not mounted noexec");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private static Path fail(File executable) throws IOException {
-        throw new IOException("no Redis at " + executable);
+    private static Path unpack(ExecutableProvider provider) throws IOException {
+        File executable = provider.get();
+        executable.getParentFile().deleteOnExit();
+        executable.deleteOnExit();
+        return executable.toPath();
+    }
+
+    private static boolean canRun(Path executable) {
+        return HostPrograms.succeeds(executable.toString(), "--version");
     }
 }

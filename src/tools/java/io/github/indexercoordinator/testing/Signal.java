@@ -25,7 +25,8 @@ public final class Signal {
         }
         try {
             // Bash has its own kill. The program of that name is part of procps, which slim containers lack.
-            int code = new ProcessBuilder("bash", "-c", "kill -s \"$1\" -- \"$2\"", "kill", name, Long.toString(process))
+            int code = new ProcessBuilder(
+                            "bash", "-c", "kill -s \"$1\" -- \"$2\"", "kill", name, Long.toString(process))
                     .inheritIO()
                     .start()
                     .waitFor();
