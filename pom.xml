@@ -25,12 +25,14 @@
     <assertj.version>3.27.7</assertj.version>
     <axe-core.version>4.6.3</axe-core.version>
     <class.archive>${project.build.directory}/test-classes.jsa</class.archive>
+    <!-- The quick tests start too few JVMs to recover the time that the archive takes to build. -->
+    <class.archive.skip>true</class.archive.skip>
     <db-scheduler.version>16.12.0</db-scheduler.version>
     <embedded-redis.version>1.4.4</embedded-redis.version>
     <!-- Later releases need a JDK 21. -->
     <errorprone.version>2.42.0</errorprone.version>
-    <!-- The tags that only -Dall runs. -->
-    <excluded.tests>slow</excluded.tests>
+    <!-- The tags that the quick tests leave out. -->
+    <excluded.tests>slow,gate</excluded.tests>
     <greenmail.version>2.1.19</greenmail.version>
     <hikari.version>7.1.0</hikari.version>
     <japicmp.version>0.27.0</japicmp.version>
@@ -66,7 +68,13 @@
     <!-- A node closes an idle connection after 10 s, and the JDK's client does not repeat a POST that meets that moment. -->
     <surefire.argLine>-Duser.timezone=UTC -XX:+UseSerialGC -Xmx512m -Djdk.httpclient.keepalive.timeout=2 -da:io.vertx.redis.client.impl.RedisStandaloneConnection</surefire.argLine>
     <!-- These change the advice in messages, and are set if the build itself runs in a container. -->
-    <surefire.excludedEnvironmentVariables>container,KUBERNETES_SERVICE_HOST,ECS_CONTAINER_METADATA_URI_V4</surefire.excludedEnvironmentVariables>
+    <variables.container>container,KUBERNETES_SERVICE_HOST,ECS_CONTAINER_METADATA_URI_V4</variables.container>
+    <!-- A JVM announces most of these in its output, which tests compare. -->
+    <variables.jvm>JAVA_OPTS,JAVA_TOOL_OPTIONS,JDK_JAVA_OPTIONS,_JAVA_OPTIONS</variables.jvm>
+    <variables.proxy>http_proxy,https_proxy,all_proxy,no_proxy,HTTP_PROXY,HTTPS_PROXY,ALL_PROXY,NO_PROXY</variables.proxy>
+    <!-- These change the operator's name, colors, and what Bash and Perl do at startup. -->
+    <variables.shell>SUDO_USER,NO_COLOR,CLICOLOR_FORCE,BASH_ENV,CDPATH,PERL5OPT,PERLIO</variables.shell>
+    <surefire.excludedEnvironmentVariables>${variables.container},${variables.jvm},${variables.proxy},${variables.shell}</surefire.excludedEnvironmentVariables>
     <failsafe.excludedEnvironmentVariables>${surefire.excludedEnvironmentVariables}</failsafe.excludedEnvironmentVariables>
   </properties>
 
@@ -421,7 +429,7 @@
               <executable>${java.home}/bin/java</executable>
               <classpathScope>test</classpathScope>
               <commandlineArgs>-XX:TieredStopAtLevel=1 -classpath %classpath io.github.indexercoordinator.testing.ClassArchive "${class.archive}"</commandlineArgs>
-              <skip>${maven.test.skip}</skip>
+              <skip>${class.archive.skip}</skip>
             </configuration>
           </execution>
         </executions>
@@ -496,6 +504,7 @@
           </environmentVariables>
           <systemPropertyVariables>
             <class.archive>${class.archive}</class.archive>
+            <class.archive.skip>${class.archive.skip}</class.archive.skip>
           </systemPropertyVariables>
           <trimStackTrace>true</trimStackTrace>
         </configuration>
@@ -823,7 +832,20 @@
       </build>
     </profile>
     <profile>
-      <!-- -Dall adds the tests that are tagged slow or quiet. -->
+      <!-- -Dgate adds the tests that are tagged gate. -->
+      <id>gate</id>
+      <activation>
+        <property>
+          <name>gate</name>
+        </property>
+      </activation>
+      <properties>
+        <class.archive.skip>false</class.archive.skip>
+        <excluded.tests>slow</excluded.tests>
+      </properties>
+    </profile>
+    <profile>
+      <!-- -Dall adds the tests that are tagged gate, slow or quiet. -->
       <id>all</id>
       <activation>
         <property>
@@ -831,6 +853,7 @@
         </property>
       </activation>
       <properties>
+        <class.archive.skip>false</class.archive.skip>
         <excluded.tests />
         <!-- With more JVMs, two cores miss the timeouts of the stores. -->
         <test.forks>4</test.forks>

@@ -1,17 +1,19 @@
 package io.github.indexercoordinator;
 
-import static io.github.indexercoordinator.testing.Eventually.eventually;
+import static io.github.indexercoordinator.testing.Eventually.awaitLogged;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.indexercoordinator.testing.ClassArchive;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How a node reacts to the way it was started. {@code scripts/test-packages} covers a real systemd. */
+@Tag("gate")
 class ForegroundNodeIT {
     @TempDir
     Path folder;
@@ -41,13 +43,12 @@ class ForegroundNodeIT {
                 """);
         String java = Path.of(System.getProperty("java.home"), "bin/java").toString();
         ProcessBuilder builder = new ProcessBuilder("env", "--unset=NOTIFY_SOCKET", "--default-signal", envArgument);
-        builder.command()
-                .addAll(List.of(java, "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path")));
-        builder.command().addAll(List.of(Main.class.getName(), "-c", configuration.toString(), "run"));
+        builder.command().addAll(List.of(java, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+        builder.command().addAll(ClassArchive.options());
+        builder.command().addAll(List.of("-jar", ClassArchive.JAR.toString(), "-c", configuration.toString(), "run"));
         Process node = builder.redirectOutput(log.toFile()).start();
         try {
-            eventually(
-                    message, Duration.ofSeconds(60), () -> Files.readString(log).contains(message));
+            awaitLogged(node, log, message);
             node.destroy();
             assertThat(node.waitFor(60, TimeUnit.SECONDS)).isTrue();
             assertThat(node.exitValue()).isZero();

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The script that users call, and the archive of classes that makes it fast. */
+@Tag("gate")
 final class CommandScriptIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

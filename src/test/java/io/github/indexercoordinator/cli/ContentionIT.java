@@ -7,9 +7,11 @@ import io.github.indexercoordinator.cli.client.ExitCode;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code contention} on a real Redis with what nodes leave there. */
+@Tag("gate")
 final class ContentionIT extends OneRedis {
     @Test
     void anEmptyServerThatNoNodeHasUsedIsQuietButIncomplete() {

@@ -7,11 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.indexercoordinator.testing.DisguisedRedis;
 import io.github.indexercoordinator.testing.Eventually;
 import io.github.indexercoordinator.testing.RedisProcess;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code doctor} on a real Redis that is not what locks need. */
+@Tag("gate")
 final class DoctorRedisIT extends OneRedis {
     @Test
     void aReplicaIsAProblem() throws Exception {

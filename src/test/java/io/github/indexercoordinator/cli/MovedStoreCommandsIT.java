@@ -3,24 +3,35 @@ package io.github.indexercoordinator.cli;
 import static io.github.indexercoordinator.testing.Eventually.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.monitor.rules.DatabaseMismatchRule;
 import io.github.indexercoordinator.testing.CoordinatorProcess;
 import io.github.indexercoordinator.testing.RedisProcess;
+import io.github.indexercoordinator.testing.ScriptedLauncher;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands read the new Redis, which has no trace of the local node that is still connected to the old one. */
+@Tag("gate")
 final class MovedStoreCommandsIT {
     private final Vertx vertx = Vertx.vertx();
+    private final HttpClient client = vertx.createHttpClient();
     private final RedisProcess newRedis = new RedisProcess();
     private HttpServer node;
     private Path folder;
@@ -45,9 +56,12 @@ final class MovedStoreCommandsIT {
         Files.writeString(folder.resolve("node.yaml"), """
                 node: web1
                 http: { port: %d, token: not-a-secret }
-                redis: { uris: ["redis://localhost:%d"] }
+                redis: { uris: ["redis://localhost:%d"], commandTimeout: 10s }
                 jobs: { feed: { command: "true", directory: /, schedule: "* * * * *" } }
                 """.formatted(node.actualPort(), newRedis.port()));
+        // Commands wait only 3 s for the node. A busy machine can need longer to load the HTTP client and server.
+        answer(client.request(HttpMethod.GET, node.actualPort(), "127.0.0.1", "/")
+                .compose(request -> request.send().compose(HttpClientResponse::body)));
     }
 
     @AfterEach
@@ -57,7 +71,13 @@ final class MovedStoreCommandsIT {
     }
 
     private String run(int exitCode, String arguments) throws Exception {
-        CoordinatorProcess command = CoordinatorProcess.start(folder, ("-c node.yaml " + arguments).split(" "));
+        ConfigurationLoader loader =
+                new ConfigurationLoader(Map.of(), folder, List.of(folder.resolve("node.yaml")), () -> "web1");
+        CliEnvironment host = new CliEnvironment(
+                () -> Duration.ofNanos(System.nanoTime()),
+                Map.of("PATH", System.getenv("PATH")),
+                ScriptedLauncher::new);
+        Spoken command = Spoken.by(CommandLines.create(loader, configuration -> 0, host), arguments);
         assertThat(command.exitCode()).as(command.out() + command.err()).isEqualTo(exitCode);
         return command.out();
     }

@@ -11,9 +11,11 @@ import io.github.indexercoordinator.cli.client.ExitCode;
 import io.github.indexercoordinator.testing.ScriptedLauncher.Command;
 import io.vertx.core.json.JsonObject;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code pause}, {@code resume}, {@code release} and {@code status} with Redis and MySQL. */
+@Tag("gate")
 final class OperateFallbackIT extends TwoStores {
     @Test
     void aPauseStandsInBothAndEndsInBoth() throws Exception {

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,6 +56,7 @@ final class OptionsTest {
                 "trigger --node web1 price",
                 "runs --since=unlimited",
             })
+    @Tag("gate")
     void wrongWordsAreUsage(String arguments) throws Exception {
         Spoken spoken = run(arguments);
         assertEquals(ExitCode.USAGE.value(), spoken.exitCode(), spoken.err());

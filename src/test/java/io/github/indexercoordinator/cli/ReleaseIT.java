@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code release} on a real Redis. */
+@Tag("gate")
 final class ReleaseIT extends OneRedis {
     private static final String KEY = "indexer_lock:price";
     private static final String WEB2 = "web2:7:0123456789abcdef";

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.TimeZone;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,6 +29,7 @@ final class CalendarScheduleTest {
      */
     @Test
     @SuppressWarnings("JavaUtilDate")
+    @Tag("gate")
     void calendarFormsAgreeWithQuartzAcrossClockChanges() throws Exception {
         Random random = new Random(1);
         int atClockChange = 0;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -103,6 +104,7 @@ final class CommandWarningsTest {
     }
 
     @Test
+    @Tag("gate")
     void longShellLineIsParsed() {
         assertThat(warningsOf("command: [sh, -c, 'echo " + "a\"b\"".repeat(50_000) + " | grep x']"))
                 .hasSize(1);

@@ -9,6 +9,7 @@ import java.util.Random;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -40,6 +41,7 @@ class CronExpressionTest {
     }
 
     @Test
+    @Tag("gate")
     void generatedExpressionsAgreeWithAnEnumerationOfTheCalendar() throws Exception {
         for (int i = 0; i < 300; i++) {
             GeneratedField minute = field(0, 59);

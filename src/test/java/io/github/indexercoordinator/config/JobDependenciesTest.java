@@ -39,6 +39,7 @@ class JobDependenciesTest {
     }
 
     @Test
+    @Tag("gate")
     void parentsAreRefusedOnlyIfTheLedgerCannotHoldThem() {
         LoadedConfiguration loaded = new LoadedConfiguration(folder);
 
@@ -56,6 +57,7 @@ class JobDependenciesTest {
     }
 
     @Test
+    @Tag("gate")
     void tooManyDependentsAreRefused() {
         String yaml = "indexers:\n  first: {}\n" + repeat(900, i -> "  j" + i + ": { after: first }\n");
 
@@ -110,6 +112,7 @@ class JobDependenciesTest {
     }
 
     @Test
+    @Tag("gate")
     void tooManyDependentsOfAnIndexAreRefused() {
         String jobs = repeat(900, i -> "  j" + i + ": { command: [warm], after: 'index:search' }\n");
 

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.LocalDateTime;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +48,7 @@ final class ScheduleAdviceTest {
         0 */120 * * *           | 365  | @every 120h         | 73
         0 0 */73 * *            | 12   | @every 73d          | 5
         """)
+    @Tag("gate")
     void scheduleKeepsItsMeaningAndGetsTheRightForm(String written, long slots, String suggested, long meant)
             throws Exception {
         assertThat(warningsOf(written)).singleElement().asString().contains('"' + suggested + '"');

@@ -70,6 +70,7 @@ final class ShellWarningsTest {
                 "false; if [ $? != 0 ]; then exit 1; fi",
                 "false \"$${A:-it's}\""
             })
+    @Tag("gate")
     void warnsExactlyIfTheFailureIsHidden(String line) throws Exception {
         for (String shell : List.of("", "shell: bash")) {
             Configuration configuration = load.of(job(line, shell));

@@ -17,10 +17,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A password is changed in the server and in its file, as Vault and its like do it, while a run is under way. */
+@Tag("gate")
 final class ChangedPasswordIT {
     private final Vertx vertx = Vertx.vertx();
 

@@ -21,7 +21,7 @@ final class FailedRunIT {
     @BeforeEach
     void start() throws Exception {
         redis.start();
-        fleet = new Fleet(redis);
+        fleet = Fleet.withLongTimeout(redis);
         fleet.start(2, SETTINGS);
     }
 

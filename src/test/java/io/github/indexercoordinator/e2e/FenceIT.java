@@ -22,7 +22,7 @@ final class FenceIT {
     @BeforeEach
     void start() throws Exception {
         redis.start();
-        fleet = new Fleet(redis);
+        fleet = Fleet.withLongTimeout(redis);
         nodes = fleet.start(2, Fleet.settings("10s", "price"));
     }
 

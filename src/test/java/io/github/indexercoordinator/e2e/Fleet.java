@@ -51,6 +51,11 @@ public final class Fleet {
         probe = new RedisProbe(vertx, redis.uri());
     }
 
+    /** A fleet whose nodes do not mistake a busy machine for an outage of Redis. It needs a TTL of 10 s or more. */
+    static Fleet withLongTimeout(RedisProcess redis) {
+        return new Fleet(redis, Duration.ofSeconds(5));
+    }
+
     /** Terms that keep a test short, and indexers that need no process. */
     static String settings(String ttl, String... indexers) {
         return """

@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.github.indexercoordinator.testing.RedisProcess;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The fleet remembers a node that has died, and forgets one that was stopped. */
+@Tag("gate")
 final class GoneNodeIT {
     private static final String NODES = "indexer:history:nodes";
 
@@ -18,7 +20,7 @@ final class GoneNodeIT {
     @BeforeEach
     void start() throws Exception {
         redis.start();
-        fleet = new Fleet(redis);
+        fleet = Fleet.withLongTimeout(redis);
         fleet.start(3, Fleet.settings("30s", "price"));
         eventually("all are known", () -> fleet.probe().tell("hlen", NODES).equals("3"));
     }

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.e2e;
 
+import static io.github.indexercoordinator.testing.Eventually.awaitLogged;
 import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static io.github.indexercoordinator.testing.Eventually.pollSlowly;
 import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
@@ -69,8 +70,7 @@ final class InstalledFleet {
         }
 
         void awaitOutput(String text) throws Exception {
-            eventually("the command prints " + text, () -> !process.isAlive() || output().contains(text));
-            assertThat(output()).contains(text);
+            awaitLogged(process, log, text);
         }
 
         /** Waits for the command to exit with this code, and returns its output. */

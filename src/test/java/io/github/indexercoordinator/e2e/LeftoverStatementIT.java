@@ -15,9 +15,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A run that is ended while the server works on its statement, which does not end with its client. */
+@Tag("gate")
 final class LeftoverStatementIT {
     private static final Path CLIENT = Path.of("/usr/bin/mariadb");
     private static final String WORK = "INSERT INTO work SELECT seq + SLEEP(0.05) FROM seq_1_to_400";

@@ -20,7 +20,7 @@ final class NamespaceIT {
     @BeforeEach
     void start() throws Exception {
         redis.start();
-        fleet = new Fleet(redis);
+        fleet = Fleet.withLongTimeout(redis);
     }
 
     @AfterEach

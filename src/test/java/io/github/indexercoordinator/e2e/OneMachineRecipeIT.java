@@ -9,10 +9,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the guide's first recipe as it is written. Only the port and the state directory differ. */
+@Tag("gate")
 final class OneMachineRecipeIT {
     private static final String HEADING = "Run a job on one machine";
 
@@ -55,6 +57,8 @@ final class OneMachineRecipeIT {
                 .putAll(Map.of(
                         "PATH",
                         Path.of(System.getProperty("java.home"), "bin") + ":/usr/bin:/bin",
+                        "LC_ALL",
+                        "C.UTF-8",
                         "TZ",
                         "UTC",
                         "XDG_STATE_HOME",

@@ -8,7 +8,7 @@ import io.github.indexercoordinator.testing.RedisProcess;
 import io.github.indexercoordinator.testing.RespConnection;
 import io.github.indexercoordinator.testing.ScriptedLauncher.Command;
 import io.vertx.core.json.JsonObject;
-import java.util.List;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -31,9 +31,8 @@ final class QueueIT {
     @BeforeEach
     void start(TestInfo test) throws Exception {
         redis.start();
-        fleet = new Fleet(redis);
-        List<Node> nodes = fleet.start(NODES, SETTINGS.formatted(Leases.ttl(test, "3s")));
-        eventually("every node has looked which run is the last", () -> haveLooked(nodes));
+        fleet = new Fleet(redis, Duration.ofSeconds(2));
+        fleet.start(NODES, SETTINGS.formatted(Leases.ttl(test, "3s")));
         channels = ChannelLog.on(new RespConnection(redis.port()));
     }
 
@@ -43,18 +42,10 @@ final class QueueIT {
         redis.close();
     }
 
-    /** Before that a node takes no run for the answer to a trigger, for it may have begun before the trigger came. */
-    private boolean haveLooked(List<Node> nodes) throws Exception {
-        boolean looked = fleet.probe().calls("evalsha") >= NODES;
-        for (Node node : nodes) {
-            looked &= node.http("GET", "/api/indexers").body().contains("\"state\":\"idle\"");
-        }
-        return looked;
-    }
-
+    /** Without an id, a node that receives the trigger after the run has started would queue a second run. */
     @Test
     void aTriggerThatEveryNodeHearsIsRunOnce() throws Exception {
-        fleet.trigger("price");
+        fleet.trigger("price", "t-1");
         channels.await(NODES - 1, "skipped", "price").forEach(skip -> assertEquals("held", skip.getString("reason")));
         run(1).exit(0);
         channels.first("released", "price");
@@ -64,7 +55,7 @@ final class QueueIT {
 
     @Test
     void oneMoreRunFollowsHoweverManyAsk() throws Exception {
-        fleet.trigger("price");
+        fleet.trigger("price", "t-1");
         channels.await(NODES - 1, "skipped", "price");
         Command first = run(1);
         heardByAll();

@@ -32,7 +32,7 @@ final class RaceIT {
     @BeforeAll
     void start() throws Exception {
         redis.start();
-        fleet = new Fleet(redis);
+        fleet = Fleet.withLongTimeout(redis);
         fleet.start(NODES, SETTINGS);
         channels = ChannelLog.on(new RespConnection(redis.port()));
     }

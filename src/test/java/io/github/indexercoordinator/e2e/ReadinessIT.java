@@ -7,10 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.indexercoordinator.testing.CoordinatorProcess;
 import io.github.indexercoordinator.testing.RedisProcess;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A starting node is not ready while it could still miss a trigger on a healthy server. */
+@Tag("gate")
 final class ReadinessIT {
     @Test
     void nodeWaitsForItsSubscriptionOnTheSlowestRedlockServer(@TempDir Path folder) throws Exception {

@@ -10,10 +10,12 @@ import io.vertx.core.json.JsonObject;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two fleets on one Redis that differ only in their database numbers, and so share all channels. */
 @SuppressWarnings("NullAway.Init") // set before each test
+@Tag("gate")
 final class RedisDatabasesIT {
     private static final String SETTINGS = Fleet.settings("10s", "price", "stock");
 
@@ -24,7 +26,7 @@ final class RedisDatabasesIT {
 
     @BeforeEach
     void start() throws Exception {
-        fleet = new Fleet(redis.start());
+        fleet = Fleet.withLongTimeout(redis.start());
         production = fleet.start("production", 5, SETTINGS);
         staging = fleet.start("staging", 6, SETTINGS);
     }

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node's jobs change while it works. */
+@Tag("gate")
 final class ReloadIT {
     @TempDir
     Path folder;

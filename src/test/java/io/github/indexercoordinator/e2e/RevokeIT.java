@@ -9,6 +9,7 @@ import io.github.indexercoordinator.testing.Leases;
 import io.github.indexercoordinator.testing.RedisProcess;
 import io.github.indexercoordinator.testing.ScriptedLauncher.Command;
 import io.vertx.core.json.JsonObject;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
 /** A run whose lock somebody took away is ended by its node and repeated by none. */
+@Tag("gate")
 final class RevokeIT {
     private static final String KEY = "indexer_lock:price";
 
@@ -26,7 +28,7 @@ final class RevokeIT {
     @BeforeEach
     void start(TestInfo test) throws Exception {
         redis.start();
-        fleet = new Fleet(redis);
+        fleet = new Fleet(redis, Duration.ofSeconds(2));
         fleet.start(3, Fleet.settings(Leases.ttl(test, "3s"), "price"));
     }
 
@@ -60,7 +62,10 @@ final class RevokeIT {
         Command command = holder.command("price");
         eventually("the others have skipped it", () -> fleet.count("skipped", "price") == 2);
         fleet.cut(holder);
+        // The lease must outlast the request, however long that takes.
+        assertEquals("1", fleet.probe().tell("pexpire", KEY, "60000"));
         revoke(other(holder));
+        fleet.probe().tell("pexpire", KEY, "3000");
         answer(command.stopped());
         command.exit(143);
         nobodyRunsItOnceTheLockIsFree();

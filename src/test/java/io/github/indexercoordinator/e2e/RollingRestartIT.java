@@ -13,9 +13,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One node after the other is stopped and started again, as in a deploy, while a long run is under way and triggers come steadily. */
+@Tag("gate")
 final class RollingRestartIT {
     private static final List<String> NODES = List.of("web1", "web2", "web3");
     private static final List<String> ASKED = List.of("stock", "search", "category", "rule");

@@ -19,9 +19,11 @@ import java.io.StringWriter;
 import java.time.Instant;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code status} where no lock store responds to it: what a node saw itself. */
+@Tag("gate")
 final class SeenByANodeIT {
     private final RedisProcess redis = new RedisProcess();
     private final Fleet fleet = new Fleet(redis);

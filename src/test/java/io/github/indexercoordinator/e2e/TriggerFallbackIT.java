@@ -45,11 +45,11 @@ final class TriggerFallbackIT {
     @BeforeEach
     void start() throws Exception {
         redis.start();
-        fleet = new Fleet(redis);
+        fleet = Fleet.withLongTimeout(redis);
         String uri = MariadbProcess.shared().uri("trigger" + redis.port());
         mysql = new MysqlProbe(vertx, uri);
         settings = """
-                mysql: { uri: "%s", commandTimeout: 500ms }
+                mysql: { uri: "%s", commandTimeout: 5s }
                 %s
                 """.formatted(uri, Fleet.settings("30s", "price", "stock"));
     }

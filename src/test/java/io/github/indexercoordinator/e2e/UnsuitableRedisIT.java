@@ -11,10 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes on a Redis that accepts connections, but is sharded or too old. */
+@Tag("gate")
 final class UnsuitableRedisIT {
     private final List<Node> nodes = new ArrayList<>();
 

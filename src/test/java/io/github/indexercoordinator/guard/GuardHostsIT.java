@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.indexercoordinator.magento.plan.PhpScript;
+import io.github.indexercoordinator.testing.HostPrograms;
 import io.github.indexercoordinator.testing.Signal;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -21,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The guard on hosts that have less than this one, or more. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("gate")
 class GuardHostsIT {
     private static final String STUBBORN = "trap '' TERM; echo up; while :; do sleep 0.1; done";
 
@@ -29,8 +32,12 @@ class GuardHostsIT {
         GuardTools bare = new GuardTools(here.shell(), here.session(), here.session());
         GuardTools perl = new GuardTools(here.shell(), GuardTools.PERL, GuardTools.PERL);
         GuardTools ash = new GuardTools(GuardTools.BUSYBOX, here.session(), here.child());
-        boolean busybox = GuardTools.works(GuardTools.BUSYBOX, List.of("true"));
-        return busybox ? Stream.of(bare, perl, ash) : Stream.of(bare, perl);
+        return Stream.of(bare, perl, ash).filter(GuardHostsIT::isInstalled);
+    }
+
+    private static boolean isInstalled(GuardTools tools) {
+        return GuardTools.works(tools.shell(), List.of("true"))
+                && HostPrograms.succeeds(tools.session().get(0), "--version");
     }
 
     @ParameterizedTest

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The guard itself goes away; its run must be ended and seen to be gone. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("gate")
 class GuardLossIT {
     private static final Duration LONG = Duration.ofSeconds(60);
 

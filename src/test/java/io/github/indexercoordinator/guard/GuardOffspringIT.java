@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a command starts and leaves behind ends with it. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("gate")
 class GuardOffspringIT {
     private static final String STUBBORN = "trap '' TERM INT HUP; while :; do sleep 0.1; done";
 

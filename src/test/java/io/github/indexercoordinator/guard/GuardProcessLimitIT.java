@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Bash retries for 15 seconds, so these tests replace the guard's grep with a function that kills the shell.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("gate")
 final class GuardProcessLimitIT {
     private static final String KILL_GUARD = "kill -KILL $$";
     private static final String KILL_SUBSHELL = "read -r _ _ _ parent _ </proc/self/stat; kill -KILL $parent";

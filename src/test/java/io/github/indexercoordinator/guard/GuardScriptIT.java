@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules that the guard must enforce by itself, because its node may be frozen or dead. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("gate")
 final class GuardScriptIT {
     private static final long STOP = START + 1_000;
     private static final long KILL = STOP + 1_000;

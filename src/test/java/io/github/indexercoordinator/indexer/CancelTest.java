@@ -13,6 +13,7 @@ import io.github.indexercoordinator.testing.VirtualFleet;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -95,6 +96,7 @@ final class CancelTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("gate")
     void cancelledSlotIsNeitherMissedNorOverdue(boolean paused) throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: { schedule: '5 1 * * *' } }");
         if (paused) {

@@ -9,6 +9,7 @@ import io.github.indexercoordinator.testing.ObservedFleet;
 import io.github.indexercoordinator.testing.ObservedFleet.ExecProcess;
 import io.github.indexercoordinator.testing.VirtualFleet;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An {@code exec} holds the locks of jobs, but does their work only if it names exactly one. */
+@Tag("gate")
 final class DeploymentTest {
     private final VirtualFleet fleet;
 

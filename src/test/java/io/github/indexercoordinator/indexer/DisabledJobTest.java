@@ -6,12 +6,14 @@ import io.github.indexercoordinator.testing.ObservedFleet;
 import io.github.indexercoordinator.testing.VirtualFleet;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code enabled: false} starts nothing, loses no pending run, and causes no alert. */
+@Tag("gate")
 final class DisabledJobTest {
     private static final String GROUP = "jobs: { a: { enabled: %s, group: g }, b: { group: g } }";
 

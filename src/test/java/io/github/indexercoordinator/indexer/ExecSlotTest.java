@@ -11,12 +11,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code exec --slot} beside nodes, which must report what it loses and never run the job's command in its place. */
+@Tag("gate")
 final class ExecSlotTest {
     private static final String JOBS = "indexers: { a: { retries: [1s], group: g }, b: { group: g } }";
 

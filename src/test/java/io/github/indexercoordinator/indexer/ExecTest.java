@@ -29,6 +29,7 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,6 +59,7 @@ final class ExecTest {
 
     @ParameterizedTest
     @CsvSource({"report, report, 2000", "report, report, 10", "report, other report, 2000", "price, stock, 2000"})
+    @Tag("gate")
     void waiterIsNotStarvedByALoop(String looping, String waiting, long workMillis) {
         loop(looping, Duration.ofMillis(workMillis));
         for (int round = 0; round < 6; round++) {

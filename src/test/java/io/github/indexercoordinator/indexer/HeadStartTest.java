@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -99,6 +100,7 @@ final class HeadStartTest {
     /** Only web1 has the slot here, so nothing but its stored state can save the run. */
     @ParameterizedTest
     @ValueSource(strings = {"nothing", "stop", "kill", "reload", "pause", "deployment"})
+    @Tag("gate")
     void delayedSlotRunsOnce(String disruption) throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, TWO_JOBS);
         slotOn("web1", 0, List.of("a", "b"));

@@ -8,6 +8,7 @@ import io.github.indexercoordinator.testing.VirtualFleet;
 import io.github.indexercoordinator.trigger.Trigger;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -124,6 +125,7 @@ final class OnInterruptTest {
     }
 
     @Test
+    @Tag("gate")
     void cancelDoesNotHideACrashThatNoNodeHasNoticed() throws Exception {
         ObservedFleet shop = deploymentAfterCrash();
         shop.cancel("a");

@@ -17,6 +17,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class RunConnectionsTest {
@@ -69,6 +70,7 @@ final class RunConnectionsTest {
     }
 
     @Test
+    @Tag("gate")
     void runThatReconnectsOftenKeepsItsNewestAndItsOpenSessions() {
         TcpConnection lasting = new TcpConnection(CLIENT, DATABASE);
         for (int port = 10_000; port <= 15_000; port++) {

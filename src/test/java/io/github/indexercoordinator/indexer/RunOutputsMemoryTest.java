@@ -9,6 +9,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
@@ -19,6 +20,7 @@ final class RunOutputsMemoryTest {
     private final RunOutputs outputs = new RunOutputs(() -> Duration.ZERO);
 
     @Test
+    @Tag("gate")
     void shortLinesTakeLittleMoreMemoryThanTheirText() {
         long before = usedHeap();
 

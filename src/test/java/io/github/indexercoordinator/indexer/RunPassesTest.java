@@ -21,6 +21,7 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -82,6 +83,7 @@ final class RunPassesTest {
     }
 
     @Test
+    @Tag("gate")
     void thousandsOfPassesAreOneRun() throws Exception {
         startRun("repeat");
         for (int pass = 0; pass < 3000; pass++) {

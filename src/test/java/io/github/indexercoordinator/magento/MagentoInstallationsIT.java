@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -94,6 +95,7 @@ final class MagentoInstallationsIT {
     }
 
     @Test
+    @Tag("gate")
     void aPhpThatHangsIsDoneWithout() throws Exception {
         Path php = tree.program("php", "exec sleep 600");
         long begun = System.nanoTime();

@@ -2,10 +2,12 @@ package io.github.indexercoordinator.magento;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The choice of the next pass. */
+@Tag("gate")
 final class PassPlanIT {
     /** Prints the pass that follows each result. Brackets hold its views, and "!" marks a final attempt. */
     private static final String RUN = """

@@ -2,10 +2,12 @@ package io.github.indexercoordinator.magento;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The size of slices in a model shop, where a slice takes a fixed time and a time per product. */
+@Tag("gate")
 final class SliceSizeIT {
     private static final String MODEL = """
             [, $first, $later, $hidden, $perProduct] = array_map('floatval', $argv);

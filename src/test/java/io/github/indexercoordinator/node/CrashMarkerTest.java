@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -50,6 +51,7 @@ final class CrashMarkerTest {
     }
 
     @Test
+    @Tag("gate")
     void markerIsDeletedEvenIfTheStopHasGivenUpWaiting() throws Exception {
         Files.writeString(file, marker.put("process", "earlier").encode());
         CompletableFuture<Void> diskResponds = new CompletableFuture<>();

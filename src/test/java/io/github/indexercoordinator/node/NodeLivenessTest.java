@@ -31,10 +31,12 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node whose scheduler or event loop has failed says so in its health checks and its log. */
+@Tag("gate")
 final class NodeLivenessTest {
     /** More event loops than a node uses, so that a test can end one and still send requests. */
     private final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(32));

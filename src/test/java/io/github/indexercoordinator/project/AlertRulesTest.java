@@ -14,11 +14,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The alerts and the dashboard that are shipped can be loaded. */
 class AlertRulesTest {
     @Test
+    @Tag("gate")
     void promtoolFindsNoFaultInTheRules() throws Exception {
         assumeTrue(installed("promtool"), "promtool is not installed: the alert rules are not checked by it");
         Process check = new ProcessBuilder("promtool", "test", "rules", "src/test/resources/prometheus-rules-test.yml")

@@ -15,6 +15,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.github.indexercoordinator.magento.MagentoInstallations;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Enforces the layers, and the conventions that the compiler cannot check. */
+@ArchTag("gate")
 @AnalyzeClasses(packages = ArchitectureTest.ROOT, importOptions = DoNotIncludeTests.class)
 final class ArchitectureTest {
     static final String ROOT = "io.github.indexercoordinator";

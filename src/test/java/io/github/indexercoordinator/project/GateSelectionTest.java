@@ -7,12 +7,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks which slow tests {@code .ci/run} selects without {@code --full}. */
+@Tag("gate")
 final class GateSelectionTest {
     private static final String SLOW = "@Tag(\"slow\")\n";
     private static final String QUIET = "@Tag(\"quiet\")\n";

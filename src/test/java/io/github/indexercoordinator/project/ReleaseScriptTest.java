@@ -8,12 +8,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@code scripts/release} with stand-ins for {@code scripts/package}, Docker and GitHub's client. */
+@Tag("gate")
 final class ReleaseScriptTest {
     private static final String RELEASE = "GITHUB_SERVER_URL=https://git.example GITHUB_REPOSITORY=Shop/Coordinator"
             + " GITHUB_ACTOR=bot GH_TOKEN=hunter REGISTRY=registry.example scripts/release ";

@@ -19,10 +19,12 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Logins over TLS to a MySQL server that does not offer it. */
+@Tag("gate")
 final class CommandTlsErrorIT {
     private final Vertx vertx = Vertx.vertx();
     private final BootClock clock = SystemBootClock.ofThisHost();

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,6 +66,7 @@ final class ScheduleListTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"schedule", "expectSchedule"})
+    @Tag("gate")
     void missedTimeOfALaterItemIsOverdue(String key) throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, yaml(key + ": ['0 6 * * *', '10 1 * * *']"));
         fleet.advanceSeconds(14 * 60);

@@ -26,9 +26,9 @@ public final class ClassArchive {
 
     private ClassArchive() {}
 
-    /** False outside the build, where the jar may be older than the classes. */
+    /** False in the quick tests, and outside the build, where the jar may be older than the classes. */
     static boolean isUsed() {
-        return !FILE.isEmpty();
+        return !FILE.isEmpty() && !Boolean.getBoolean("class.archive.skip");
     }
 
     /** The JVM options that use the archive, if the build has named one. */

@@ -2,6 +2,9 @@ package io.github.indexercoordinator.testing;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.vertx.core.Future;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -10,6 +13,9 @@ import java.util.concurrent.locks.LockSupport;
 
 /** Waits for a condition that nothing announces. */
 public final class Eventually {
+    /** Allows for several JVMs that start at once on a busy machine. */
+    static final Duration START_LIMIT = Duration.ofMinutes(3);
+
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final Duration LOOK = Duration.ofMillis(5);
     private static final Duration SLOW_INTERVAL = Duration.ofMillis(150);
@@ -32,6 +38,26 @@ public final class Eventually {
      */
     public static void eventually(String what, Duration limit, Callable<Boolean> condition) throws Exception {
         poll(what, limit, LOOK, condition);
+    }
+
+    /**
+     * Waits until a process has written this text to its log.
+     *
+     * @throws AssertionError with the log, if the process exits first or three minutes pass
+     */
+    public static void awaitLogged(Process process, Path log, String text) throws Exception {
+        Callable<String> output = () -> new String(Files.readAllBytes(log), StandardCharsets.UTF_8);
+        try {
+            eventually(
+                    "the process prints " + text,
+                    START_LIMIT,
+                    () -> !process.isAlive() || output.call().contains(text));
+        } catch (AssertionError timeout) {
+            throw new AssertionError(timeout.getMessage() + ". Its output:\n" + output.call(), timeout);
+        }
+        if (!output.call().contains(text)) {
+            throw new AssertionError("the process exited without printing " + text + ". Its output:\n" + output.call());
+        }
     }
 
     /** Like {@link #eventually}, for a condition whose evaluation takes CPU time from the processes under test. */

@@ -6,7 +6,6 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -16,9 +15,6 @@ import java.util.concurrent.TimeUnit;
  */
 public final class NodeProcess {
     public static final String TOKEN = "not-a-secret";
-
-    // Several JVMs that start at once on a busy machine.
-    private static final Duration START_LIMIT = Duration.ofSeconds(60);
 
     private final String name;
     private final int port;
@@ -103,7 +99,12 @@ public final class NodeProcess {
 
     /** Returns once the node says over HTTP that it is ready. */
     public void awaitReady() throws Exception {
-        Eventually.eventually(name + " is ready", START_LIMIT, this::ready);
+        try {
+            Eventually.eventually(name + " is ready", Eventually.START_LIMIT, this::ready);
+        } catch (AssertionError notReady) {
+            throw new AssertionError(
+                    notReady.getMessage() + ". Its log ends with:\n" + String.join("\n", lastLines(20)), notReady);
+        }
     }
 
     private boolean ready() throws IOException {

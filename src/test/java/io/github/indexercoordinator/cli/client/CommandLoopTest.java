@@ -9,6 +9,7 @@ import io.vertx.core.VertxOptions;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class CommandLoopTest {
@@ -18,6 +19,7 @@ final class CommandLoopTest {
     }
 
     @Test
+    @Tag("gate")
     void busyHostCausesNoWarningForCronToMail() throws Exception {
         long stall = VertxOptions.DEFAULT_MAX_EVENT_LOOP_EXECUTE_TIME
                 + TimeUnit.MILLISECONDS.toNanos(VertxOptions.DEFAULT_BLOCKED_THREAD_CHECK_INTERVAL + 500);

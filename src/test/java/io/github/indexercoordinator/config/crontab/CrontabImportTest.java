@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -191,6 +192,7 @@ final class CrontabImportTest {
     }
 
     @Test
+    @Tag("gate")
     void anyTextGivesAValidFileWithAtMostOneJob() throws Exception {
         String[] parts =
                 "cd ,flock ,-c ,/a ,a,&& ,&,;,|,',\",\\,%,${,},$(,),#, ,\t,>/dev/null,: ,if ,\u2028  b: {},\u0001,ü,~,null,<<"

@@ -6,16 +6,19 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.github.indexercoordinator.config.host.ThisUser;
 import io.github.indexercoordinator.testing.CoordinatorProcess;
 import io.github.indexercoordinator.testing.Eventually;
+import io.github.indexercoordinator.testing.HostPrograms;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compares the files that an import takes from {@code /etc/cron.d} with those that Debian's cron runs. */
+@Tag("gate")
 final class IgnoredCrontabsIT {
     /** Private mounts hide the host's crontabs. Each file has a line that records its name when cron starts. */
     private static final String FILES = """
@@ -41,6 +44,7 @@ final class IgnoredCrontabsIT {
     @BeforeEach
     void needsRootAndCron() {
         assumeTrue(ThisUser.isRoot() && Files.exists(Path.of("/usr/sbin/cron")), "needs root and cron");
+        assumeTrue(HostPrograms.succeeds("unshare", "--mount", "true"), "needs a mount namespace");
     }
 
     @Test

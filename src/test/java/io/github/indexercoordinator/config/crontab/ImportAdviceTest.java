@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -298,6 +299,7 @@ final class ImportAdviceTest {
         "4000, V%1$d=x⏎@daily bin/a%1$d",
         "4000, @daily cd /srv/shop/current && bin/a%1$d --store=de >> var/log/a.log"
     })
+    @Tag("gate")
     void resultThatNoNodeWouldReadIsRefused(int lines, String line) {
         String crontab = IntStream.range(0, lines)
                 .mapToObj(number -> line.formatted(number).replace('⏎', '\n'))

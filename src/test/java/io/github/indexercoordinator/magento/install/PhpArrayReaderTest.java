@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -103,6 +104,7 @@ final class PhpArrayReaderTest {
     }
 
     @Test
+    @Tag("gate")
     void aFileThatIsCutOffAnywhereIsNotTakenForWhole() throws Exception {
         String whole = Files.readString(Path.of("src/test/magento/app/etc/env.php"));
         assertTrue(PhpArrayReader.read(whole).whole());
@@ -113,6 +115,7 @@ final class PhpArrayReaderTest {
     }
 
     @Test
+    @Tag("gate")
     void nestingHasAnEnd() {
         PhpArray read = PhpArrayReader.read("<?php return " + "[".repeat(100_000) + "]".repeat(100_000) + ";");
         assertEquals(Map.of(), read.values());

@@ -26,12 +26,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Monitors read a cron_schedule table in MariaDB, and share one record store. */
+@Tag("gate")
 final class CronMonitorIT {
     private final Vertx vertx = Vertx.vertx();
     private final SharedRecords records =

@@ -26,12 +26,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The heartbeats, health rules and notifiers of nodes whose links to Redis and an optional MySQL can break. */
+@Tag("gate")
 final class TwoStoresTest {
     private static final Instant START = Instant.parse("2027-01-04T03:00:00Z");
     private static final int TWO_TTLS = 120;

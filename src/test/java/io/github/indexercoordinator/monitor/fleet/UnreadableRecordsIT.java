@@ -23,10 +23,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A damaged shared record is reported, hides no other record, resolves nothing, and can be overwritten. */
+@Tag("gate")
 final class UnreadableRecordsIT {
     private static final String JOBS = "indexers: { feed: { expectEvery: 1m } }";
     private static final String FUTURE = "4000000000000";

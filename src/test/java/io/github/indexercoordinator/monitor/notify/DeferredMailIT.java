@@ -13,9 +13,11 @@ import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.time.Instant;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("gate")
 final class DeferredMailIT {
     private final Vertx vertx = Vertx.vertx();
     private Instant now = Instant.EPOCH;

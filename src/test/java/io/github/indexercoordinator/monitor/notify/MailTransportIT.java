@@ -20,12 +20,14 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each TLS setting against each kind of relay. The loopback address 127.0.0.2 counts as a remote host. */
+@Tag("gate")
 final class MailTransportIT {
     private final Configuration configuration = Fleet.configuration("web1", "");
     private static final Map<String, SelfSigned> CERTIFICATES = new HashMap<>();

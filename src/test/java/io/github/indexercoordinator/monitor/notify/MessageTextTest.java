@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -78,6 +79,7 @@ final class MessageTextTest {
 
     @ParameterizedTest
     @CsvSource({"11, 11", "60, 60", "3000, 60"})
+    @Tag("gate")
     void chatMessageFitsDiscordAndNamesAsManyJobsAsItCan(int jobs, int named) {
         Notification message = new Notification(
                 Notification.Status.OPENED,

@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -109,6 +110,7 @@ final class TargetNotifierTest {
 
     @ParameterizedTest
     @CsvSource({"60", "0"})
+    @Tag("gate")
     void jobThatPrintsInEverySecondRunIsDampedLikeOneThatFails(int secondsShown) {
         for (int run = 0; run < 25; run++) {
             Problem output = Problem.warning(ProblemKind.UNEXPECTED_OUTPUT, "feed", "feed printed output.", "")
@@ -234,6 +236,7 @@ final class TargetNotifierTest {
     }
 
     @Test
+    @Tag("gate")
     void openedAndResolvedAreRetriedUntilTheyArrive() {
         remind = Duration.ZERO;
         refusal = Optional.of(Duration.ZERO);
@@ -252,6 +255,7 @@ final class TargetNotifierTest {
 
     @ParameterizedTest
     @CsvSource({"web1, web2, 60", "web1 web2, web3, 100"})
+    @Tag("gate")
     void senderWhoseRelayTimesOutHandsOver(String broken, String successor, int seconds) {
         brokenRelays.addAll(List.of(broken.split(" ")));
         pass(seconds, failing("feed", 1));
@@ -322,6 +326,7 @@ final class TargetNotifierTest {
     }
 
     @Test
+    @Tag("gate")
     void riseInSeverityIsSentAtOnceButNotAtEachSwing() {
         Problem warning = Problem.warning(ProblemKind.FAILING, "feed", "feed fails on web2.", "Read the log.");
         pass(60, warning);

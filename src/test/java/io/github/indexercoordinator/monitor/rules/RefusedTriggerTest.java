@@ -9,12 +9,14 @@ import io.github.indexercoordinator.trigger.Trigger;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A trigger that a node refuses during a store outage is a missed run, until it is made up for or dismissed. */
+@Tag("gate")
 final class RefusedTriggerTest {
     private static final String JOB = "indexers: { a: {} }";
     private static final String NIGHTLY = "indexers: { a: { schedule: '5 1 * * *' } }";

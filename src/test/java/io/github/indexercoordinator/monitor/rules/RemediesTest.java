@@ -11,10 +11,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Following a problem's remedy neither loses nor doubles a run. */
+@Tag("gate")
 final class RemediesTest {
     private static final Duration HOUR = Duration.ofHours(1);
 

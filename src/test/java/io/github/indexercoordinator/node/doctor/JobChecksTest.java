@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,6 +25,7 @@ final class JobChecksTest {
         maskFile: .env                                  ¦ ´´                                      ¦ ´´
         maskFile: .env.local                            ¦ ´´                                      ¦ .env.local does not exist
         """)
+    @Tag("gate")
     void silentMistakeIsAWarning(String job, String settings, String warning) throws Exception {
         Files.writeString(folder.resolve(".env"), "A=${B}");
         Path file = Files.writeString(

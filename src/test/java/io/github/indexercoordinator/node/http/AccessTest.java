@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,6 +60,7 @@ class AccessTest {
         "127.1, 421",
         "2130706433, 421"
     })
+    @Tag("gate")
     void onlyAddressesAndOurOwnNamesAreThisNode(String host, int status) throws Exception {
         String request = "GET /health/live HTTP/1.1\r\nHost: %s\r\nConnection: close\r\n\r\n".formatted(host);
 
@@ -86,6 +88,7 @@ class AccessTest {
     }
 
     @Test
+    @Tag("gate")
     void commandCanProveTheTokenUnderAServiceName() throws Exception {
         RawHttp http = new TestNode(vertx).start("0.0.0.0", Duration.ofSeconds(10));
         String refusal = getByServiceName(http, "/api/indexers", "").text();
@@ -219,6 +222,7 @@ class AccessTest {
     }
 
     @Test
+    @Tag("gate")
     void connectionsThatAreKeptOpenKeepNobodyOut() throws Exception {
         RawHttp http = new TestNode(vertx).start("127.0.0.1", Duration.ofMinutes(1));
         byte[] request = "GET /health/live HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.US_ASCII);

@@ -26,6 +26,7 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -143,6 +144,7 @@ class EventRoutesTest {
     }
 
     @Test
+    @Tag("gate")
     void aReaderThatDoesNotReadIsDropped() throws IOException {
         Reader reader = read("/api/events");
         int told = 40_000;

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,6 +50,7 @@ class ProxyLoginTest {
         "POST /api/cancellations/price, jobs.example.com, http://jobs.example.com, 403",
         "POST /api/cancellations/price, jobs.example.com:8443, https://jobs.example.com:8443, 403"
     })
+    @Tag("gate")
     void userNeedsThePublicHostAndForChangesItsOrigin(String request, String host, String origin, int status)
             throws IOException {
         RawHttp.Answer answer =

@@ -16,6 +16,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -71,6 +72,7 @@ class TokenProofTest {
     }
 
     @Test
+    @Tag("gate")
     void nodesWithDifferentClocksNeedNoLookupThroughRotationsAndAnOutage() {
         time.advance(Duration.ofSeconds(25));
         TokenProof other = start(() -> time.now().plusDays(3));

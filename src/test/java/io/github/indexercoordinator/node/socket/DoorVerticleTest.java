@@ -17,6 +17,7 @@ import io.github.indexercoordinator.config.host.ThisUser;
 import io.github.indexercoordinator.indexer.ExecMessages;
 import io.github.indexercoordinator.node.HostResources;
 import io.github.indexercoordinator.node.NodeVerticle;
+import io.github.indexercoordinator.testing.HostPrograms;
 import io.github.indexercoordinator.testing.Program;
 import io.github.indexercoordinator.testing.ScriptedLauncher;
 import io.github.indexercoordinator.time.SystemBootClock;
@@ -41,6 +42,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -205,8 +207,10 @@ final class DoorVerticleTest {
     }
 
     @Test
+    @Tag("gate")
     void whoIsNotInTheGroupCannotConnect() throws Exception {
         assumeTrue(ThisUser.isRoot(), "only root can become another user");
+        assumeTrue(HostPrograms.succeeds("setpriv", "perl", "-MSocket", "-e1"), "needs setpriv and Perl");
         Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
         assertEquals("refused", connectingAs("--clear-groups"));
         assertEquals("ok", connectingAs("--groups=" + Files.getAttribute(folder.resolve("door"), "unix:gid")));

@@ -18,6 +18,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -108,6 +109,7 @@ final class SocketClientIT {
     }
 
     @Test
+    @Tag("gate")
     void nodeOfAnotherUserChoosesNoProgramForASlot() throws Exception {
         assumeTrue(System.getProperty("user.name").equals("root"), "needs root to give the socket away");
         Files.copy(

@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Finding the primary in a cluster that reports no host for it. */
+@Tag("gate")
 final class ClusterSlotIT {
     private final Vertx vertx = Vertx.vertx();
 

@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -77,6 +78,7 @@ final class LoginGateTest {
 
     @ParameterizedTest
     @EnumSource(names = {"SILENT", "ABORTED"})
+    @Tag("gate")
     void dayHasFewerThanAHundredUnfinishedHandshakes(Failure kind) {
         fault = kind;
 
@@ -114,6 +116,7 @@ final class LoginGateTest {
 
     @ParameterizedTest
     @EnumSource(names = {"SILENT", "ABORTED"})
+    @Tag("gate")
     void loginsAreAtMostFifteenSecondsOrAQuarterOfTheOutageApart(Failure kind) {
         fault = kind;
         Duration start = time.now();

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which sessions a node finds, and which of them it kills. */
+@Tag("gate")
 final class MysqlSessionsIT {
     private static final String OWN_HOST = "SELECT HOST FROM information_schema.PROCESSLIST WHERE ID = CONNECTION_ID()";
 

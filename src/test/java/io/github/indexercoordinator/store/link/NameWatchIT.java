@@ -26,12 +26,14 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A store's host name gets a new address while the connections to the old one stay open. */
+@Tag("gate")
 final class NameWatchIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final NameWatch.Move MOVE = new NameWatch.Move(MovableName.HOST, InetAddress.getLoopbackAddress());

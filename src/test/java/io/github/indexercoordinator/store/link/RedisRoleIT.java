@@ -18,9 +18,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Only a primary will do: an address may lead to a replica, and a server that becomes one keeps its clients. */
+@Tag("gate")
 class RedisRoleIT {
     private final RedisProcess primary = new RedisProcess();
     private final RedisProcess replica = new RedisProcess();

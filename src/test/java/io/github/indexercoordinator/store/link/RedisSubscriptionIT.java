@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RedisSubscriptionIT {
@@ -108,6 +109,7 @@ class RedisSubscriptionIT {
     }
 
     @Test
+    @Tag("gate")
     void noticesAServerThatHasStopped() throws Exception {
         RedisSubscription subscription = subscribed();
         redis.freeze();

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Messages that arrive between a subscription's keep-alive and its reply. */
+@Tag("gate")
 final class SubscriptionKeepAliveIT {
     private final Vertx vertx = Vertx.vertx();
 

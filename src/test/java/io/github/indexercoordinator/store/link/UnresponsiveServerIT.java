@@ -20,9 +20,11 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A connection that times out must really be closed, or each reconnect would leave one more socket open. */
+@Tag("gate")
 final class UnresponsiveServerIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 

@@ -24,9 +24,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What repeated batch reads cost the server. It has no other clients, because its counters are global. */
+@Tag("gate")
 class MysqlBatchReadIT {
     private static final MariadbProcess SERVER = new MariadbProcess();
     private static final String LEDGER = "a".repeat(2_500);

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.testcontainers.containers.GenericContainer;
 
 /** The contract on each MySQL and MariaDB that can be had. */
+@Tag("gate")
 final class MysqlLockStoreIT {
     /** One that is installed, or else that of Maven Central, which runs wherever the build does. */
     @Nested

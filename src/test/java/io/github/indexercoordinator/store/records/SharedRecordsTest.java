@@ -11,6 +11,7 @@ import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Stores that miss writes. Their clocks differ by a few seconds. */
@@ -143,6 +144,7 @@ final class SharedRecordsTest {
     }
 
     @Test
+    @Tag("gate")
     void repairOfThousandsOfRecordsStopsAtTheFirstFailureAndResumes() {
         records.validate(KIND, value -> true);
         for (int i = 0; i < 3000; i++) {

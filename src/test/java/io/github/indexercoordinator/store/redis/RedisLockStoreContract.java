@@ -46,6 +46,9 @@ import org.junit.jupiter.api.Test;
 
 /** The contract on a Redis, and what holds there beside it. */
 abstract class RedisLockStoreContract extends LockStoreContract {
+    /** The first connection of a JVM also loads the client, which takes seconds on a busy machine. */
+    static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(30);
+
     private final RedisKeys keys = new RedisKeys(
             new LockKeys(namespace(), "indexer_lock:"),
             namespace() + "indexer:events",
@@ -70,7 +73,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
 
     /** How a store finds the server. */
     protected RedisServer server() {
-        return RedisAddress.of(serverUri(), Duration.ofSeconds(2), "contract");
+        return RedisAddress.of(serverUri(), COMMAND_TIMEOUT, "contract");
     }
 
     @BeforeEach

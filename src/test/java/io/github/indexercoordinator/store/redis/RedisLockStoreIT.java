@@ -43,6 +43,7 @@ final class RedisLockStoreIT {
     /** The server that has the slot of our keys. */
     @Nested
     @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+    @Tag("gate")
     final class Cluster extends RedisLockStoreContract {
         private final RedisCluster cluster;
         private String owner = "";
@@ -75,7 +76,7 @@ final class RedisLockStoreIT {
         @Override
         protected RedisServer server() {
             List<RedisAddress> some = cluster.servers().stream()
-                    .map(server -> RedisAddress.of(server.uri(), Duration.ofSeconds(2), "contract"))
+                    .map(server -> RedisAddress.of(server.uri(), COMMAND_TIMEOUT, "contract"))
                     .toList();
             return new ClusterSlot(some, namespace());
         }

@@ -32,6 +32,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -268,6 +269,7 @@ final class DiskHistoryTest {
     }
 
     @Test
+    @Tag("gate")
     void frequentAndVerboseJobsDoNotPushOutANightlyOne() throws IOException {
         Node node = new Node(20_000_000, 1_000_000);
         List<SampleRun> nightly = List.of(node.run("nightly", 5_000), node.run("nightly", 5_000));
@@ -321,6 +323,7 @@ final class DiskHistoryTest {
     }
 
     @Test
+    @Tag("gate")
     void aHangingDiskBlocksNoJobAndTheBufferKeepsBothEnds() {
         CompletableFuture<Void> disk = new CompletableFuture<>();
         freeSpace = (directory, bytes) -> disk.join();
@@ -390,6 +393,7 @@ final class DiskHistoryTest {
     }
 
     @Test
+    @Tag("gate")
     void runsInQuickSuccessionAreAllStoredAndTheLastOneOutlastsItsSegment() {
         Node node = new Node();
         List<SampleRun> all = new ArrayList<>();

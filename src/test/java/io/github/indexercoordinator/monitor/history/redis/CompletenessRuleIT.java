@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The history and the journal reach the same verdict from each kind of evidence, with the documented ACL. */
@@ -86,6 +87,7 @@ final class CompletenessRuleIT {
     }
 
     @Test
+    @Tag("gate")
     void aNodeThatFellSilentMayHaveTakenEventsWithIt() throws Exception {
         join("web1");
         EventId position = position(link);

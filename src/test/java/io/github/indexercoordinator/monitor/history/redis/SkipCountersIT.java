@@ -35,6 +35,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The hourly skip counters, from the publisher to the contention report. */
@@ -104,6 +105,7 @@ class SkipCountersIT {
     }
 
     @Test
+    @Tag("gate")
     void largeCountersAreReadInBoundedPieces() throws Exception {
         for (int hour = 0; hour < 24; hour++) {
             count(NAMES, HOUR.minus(hour, ChronoUnit.HOURS), "price", "pod" + hour + "-", 5_000);
