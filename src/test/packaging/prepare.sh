@@ -4,24 +4,13 @@
 set -euo pipefail
 procedures=("${@:2}")
 cache=${RELEASE_CACHE:-$PROJECT/target/releases}
+# shellcheck source=src/build/debian-root.sh
+. "$PROJECT/src/build/debian-root.sh"
 
 bootstrap_root() {
-  local suite mirror cached
   local packages=apache2-utils,ca-certificates,cron,curl,dbus,jq,needrestart,nginx-light,php-cli,procps
   packages+=,sudo,systemd-sysv,tzdata
-  # shellcheck source=/dev/null
-  suite=$(. /etc/os-release && echo "$VERSION_CODENAME")
-  cached=$cache/debian-$suite-$(sha256sum <<<"$packages" | cut -c1-8).tar
-  if [ -f "$cached" ]; then
-    tar --extract --numeric-owner --file "$cached" --directory "$WORK"
-    return
-  fi
-  # shellcheck disable=SC2016 # apt expands the field
-  mirror=$(apt-get indextargets --no-release-info --format '$(REPO_URI)' "Release: $suite" | sed -n 1p)
-  mmdebstrap --variant=apt --dpkgopt=force-unsafe-io "--include=$packages" "$suite" "$WORK/root" "deb $mirror $suite main"
-  mkdir -p "$cache"
-  tar --create --numeric-owner --file "$cached.${WORK##*.}" --directory "$WORK" root
-  mv "$cached.${WORK##*.}" "$cached"
+  create_debian_root "$WORK" "$cache" "$packages"
 }
 
 provide_current_release() {
