@@ -4,6 +4,8 @@ declare(strict_types=1);
 
 namespace IndexerCoordinator\Check;
 
+use RuntimeException;
+
 /** Two nodes with the recommended Magento configuration, and their Redis. */
 final class Nodes
 {
@@ -16,6 +18,8 @@ final class Nodes
 
     /** @var array<string, mixed> further keys of the section "magento", for the nodes that start from now on */
     public array $settings = [];
+    /** Their MAGE_INDEXER_THREADS_COUNT. */
+    public int $threads = 1;
 
     /** @var array<string, Process> */
     private array $running = [];
@@ -42,7 +46,7 @@ final class Nodes
                 'redis' => ['uris' => ["redis://127.0.0.1:$this->redisPort"]],
                 'magento' => ['root' => getcwd(), 'discover' => true, 'indexCron' => true, 'watch' => '1s']
                     + $this->settings,
-            ], JSON_UNESCAPED_SLASHES));
+            ] + $this->optionalSections($name), JSON_UNESCAPED_SLASHES));
             $this->running[$name] = new Process("$name.log", $this->launcher, '-c', $file, 'run');
         }
         foreach ($ports as $name => $port) {
@@ -93,6 +97,12 @@ final class Nodes
         return preg_match_all('/lock-won.* indexer=index_cron /', self::logs());
     }
 
+    /** How often the nodes have left a rebuild for later, because a different process held an application lock. */
+    public function deferrals(): int
+    {
+        return substr_count(self::logs(), 'deferred, because another process holds');
+    }
+
     /** @return list<int> the sizes of the slices that have ended so far */
     public function slices(): array
     {
@@ -110,6 +120,22 @@ final class Nodes
     {
         $times = array_map(fn (Process $each): array => $each->cpuSeconds(), [$this->redis, ...$this->running]);
         return [array_sum(array_column($times, 0)), array_sum(array_column($times, 1))];
+    }
+
+    /** @return array<string, mixed> */
+    private function optionalSections(string $node): array
+    {
+        $sections = [];
+        if ($this->threads > 1) {
+            $sections['defaults'] = ['env' => ['MAGE_INDEXER_THREADS_COUNT' => "$this->threads"]];
+        }
+        // Both nodes use one copy of the shop, so one of them serves the lock module.
+        if ($node === 'web1' && !empty((require 'app/etc/config.php')['modules']['IndexerCoordinator_Locks'])) {
+            $socket = (require 'app/etc/env.php')['indexer_coordinator']['socket']
+                ?? throw new RuntimeException('Set indexer_coordinator/socket in app/etc/env.php to an unused path.');
+            $sections['door'] = ['socket' => $socket];
+        }
+        return $sections;
     }
 
     private function configuration(): string

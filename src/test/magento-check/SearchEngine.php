@@ -31,6 +31,18 @@ final class SearchEngine
         $this->request('PUT', "$this->indexes/_settings", ['index.blocks.read_only_allow_delete' => $blocked ?: null]);
     }
 
+    /** Starts or ends the 429 responses of a full heap. This affects all indexes on the server. */
+    public function overload(bool $overloaded): void
+    {
+        $limit = $overloaded ? '1mb' : null;
+        $this->request('PUT', '_cluster/settings', ['transient' => ['indices.breaker.total.limit' => $limit]]);
+    }
+
+    public function statusOfSearch(): int
+    {
+        return (int) explode(' ', get_headers("http://$this->host:$this->port/$this->indexes/_search")[0])[1];
+    }
+
     /** The number of documents that have been written so far. */
     public function writes(): int
     {

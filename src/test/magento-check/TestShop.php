@@ -174,6 +174,11 @@ final class TestShop
         return $id;
     }
 
+    public function usesApplicationLock(): bool
+    {
+        return !empty((require 'app/etc/env.php')['indexer']['use_application_lock']);
+    }
+
     public function canSuspendIndexers(): bool
     {
         return str_contains(Process::run(PHP_BINARY, 'bin/magento', 'list', '--raw'), 'indexer:set-status');

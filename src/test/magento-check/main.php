@@ -23,7 +23,7 @@ putenv('XDG_STATE_HOME=' . realpath(TestShop::WORK));
 $purges = new PurgeLog();
 $shop = new TestShop();
 $varnish = new Varnish();
-$usesVarnish = in_array($argv[2], ['overlap', 'storefront'], true);
+$usesVarnish = in_array($argv[2], ['overlap', 'storefront', 'collisions'], true);
 $shop->prepare($usesVarnish ? "$purges->address,$varnish->address" : $purges->address);
 $nodes = new Nodes($argv[1]);
 $check = match ($argv[2]) {
@@ -33,6 +33,7 @@ $check = match ($argv[2]) {
     'reindex' => new RebuildCost($shop, $nodes),
     'feed' => new RandomFeed($shop, $nodes),
     'storefront' => new Storefront\Parts($shop, $nodes, $purges, $varnish),
+    'collisions' => new Collision\Collisions($shop, $nodes, $varnish),
     'cost' => new Cost($shop, $nodes, $purges, (int) $argv[3]),
 };
 $passed = $check->run();

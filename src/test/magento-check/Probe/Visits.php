@@ -21,4 +21,9 @@ class Visits
         }
         return $result;
     }
+
+    public function afterExecuteFull(object $action, mixed $result): mixed
+    {
+        return $this->afterExecute($action, $result);
+    }
 }

@@ -12,10 +12,10 @@ use IndexerCoordinator\Check\TestShop;
  */
 final class Assortment
 {
+    public const REPRICED = 'maple';
+    public const UNCHANGED = 'cedar';
     private const SOLD_OUT = 'walnut';
-    private const REPRICED = 'maple';
     private const RENAMED = 'birch';
-    private const UNCHANGED = 'cedar';
     private const COLD = 'poplar';
     private const CATEGORIES = [self::SOLD_OUT, self::REPRICED, self::RENAMED, self::UNCHANGED, self::COLD];
 
@@ -116,10 +116,15 @@ final class Assortment
         $this->shop->sql('COMMIT');
     }
 
-    private function listing(string $category): string
+    public function categoryId(string $category): int
     {
         $rows = $this->shop->sql("SELECT * FROM {catalog_category_entity_varchar} WHERE value = 'Probe $category'");
-        return "catalog/category/view/id/{$rows[0]['entity_id']}";
+        return $rows[0]['entity_id'];
+    }
+
+    private function listing(string $category): string
+    {
+        return "catalog/category/view/id/{$this->categoryId($category)}";
     }
 
     private function firstId(string $category): int

@@ -10,6 +10,7 @@ enum Fault: string
     case None = 'none';
     case Outage = 'outage';
     case OutageWhileTagsWait = 'late-outage';
+    case Overload = 'overload';
     case BlockedWrites = 'blocked';
     case Exception = 'exception';
     case Memory = 'memory';

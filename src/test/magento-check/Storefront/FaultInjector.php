@@ -22,6 +22,7 @@ final class FaultInjector
         $this->search = new SearchEngine($shop);
         $this->relay = new SearchRelay($shop, $this->search);
         // An interrupted check must leave a shop that can index.
+        register_shutdown_function($this->search->overload(...), false);
         register_shutdown_function($this->search->block(...), false);
         register_shutdown_function(self::removeLastingFaults(...));
     }
@@ -59,6 +60,8 @@ final class FaultInjector
                     $this->relay->stop();
                 });
                 return $this->finishOutage($observe);
+            case Fault::Overload:
+                return $this->overload($work);
             case Fault::BlockedWrites:
                 return $this->blockWrites($work);
             case Fault::Exception:
@@ -88,6 +91,20 @@ final class FaultInjector
         }
         $this->relay->start();
         return sprintf('search was down for %d s, and an uncached listing had %s', time() - $started, $content);
+    }
+
+    private function overload(callable $work): string
+    {
+        $this->search->overload(true);
+        $work();
+        $status = $this->search->statusOfSearch();
+        $content = $this->cache->render($this->listing);
+        $evidence = "search answered $status, and an uncached listing had $content";
+        if ($status !== 429 || !$content->isEmpty()) {
+            throw new RuntimeException("The overload did not happen: $evidence.");
+        }
+        $this->search->overload(false);
+        return $evidence;
     }
 
     private function blockWrites(callable $work): string

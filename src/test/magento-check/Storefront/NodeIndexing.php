@@ -13,6 +13,7 @@ use RuntimeException;
 final class NodeIndexing implements Indexing
 {
     private const JOURNAL = "flag_code = 'indexer_coordinator_purge'";
+    private const REPAIRS = "flag_code RLIKE '^indexer_coordinator_(outdated|pending_rebuild|unpurged)_'";
 
     /** @param array<string, mixed> $settings keys of the section "magento" */
     public function __construct(private TestShop $shop, private Nodes $nodes, private array $settings)
@@ -93,7 +94,14 @@ final class NodeIndexing implements Indexing
 
     private function isSettled(): bool
     {
-        return $this->shop->isSettled() && $this->nodes->areIdle() && $this->pendingTags() === [];
+        // A run can record a repair just before it ends, or turn one into an invalid index.
+        return !$this->hasPendingWork() && $this->nodes->areIdle() && !$this->hasPendingWork();
+    }
+
+    private function hasPendingWork(): bool
+    {
+        $repairs = $this->shop->sql('SELECT 1 FROM {flag} WHERE ' . self::REPAIRS);
+        return $repairs || !$this->shop->isSettled() || $this->pendingTags();
     }
 
     /** @return list<string> */

@@ -15,4 +15,17 @@
     <type name="Magento\CatalogImportExport\Model\Import\Product\Option">
         <plugin name="probe_import_faults" type="IndexerCoordinator\Probe\ImportFaults"/>
     </type>
+    <type name="Magento\Framework\Indexer\ActionInterface">
+        <plugin name="probe_visits" type="IndexerCoordinator\Probe\Visits"/>
+        <plugin name="probe_rebuilds" type="IndexerCoordinator\Probe\Rebuilds"/>
+    </type>
+    <type name="Magento\Indexer\Model\Indexer\State">
+        <plugin name="probe_rebuilds" type="IndexerCoordinator\Probe\Rebuilds"/>
+    </type>
+    <type name="Magento\Indexer\Model\ProcessManager">
+        <plugin name="probe_rebuilds" type="IndexerCoordinator\Probe\Rebuilds"/>
+    </type>
+    <type name="Magento\Catalog\Model\ResourceModel\Indexer\ActiveTableSwitcher">
+        <plugin name="probe_rebuilds" type="IndexerCoordinator\Probe\Rebuilds"/>
+    </type>
 </config>
