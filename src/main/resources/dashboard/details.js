@@ -155,7 +155,7 @@ function alive(indexer, now) {
   return `${indexer.lock.holder ? `renewed ${renewed}; ` : ""}expires in ${left(rest)}`;
 }
 
-const EXTRAS = { backlog: "Backlog", backlogFaults: "View faults", reindexes: "Reindexes", nextScheduledAt: "Next scheduled", nextExpectedAt: "Next expected" };
+const EXTRAS = { backlog: "Backlog", backlogFaults: "View faults", magentoLock: "Locked by another process", reindexes: "Reindexes", nextScheduledAt: "Next scheduled", nextExpectedAt: "Next expected" };
 
 function extras(indexer) {
   const all = { ...indexer.lock };

@@ -93,8 +93,11 @@ export function kind(run) {
 
 /** For example "409 succeeded, 2 failed, 1 cancelled". */
 export function counts(runs) {
-  const groups = Map.groupBy(runs, (run) => (isCancelled(run) ? "cancelled" : kind(run).replace("cut", "interrupted")));
-  return ["succeeded", "failed", "interrupted", "cancelled", "running"].filter((word) => groups.has(word))
+  const groups = Map.groupBy(runs, (run) => {
+    if (isCancelled(run)) return "cancelled";
+    return run.outcome === "deferred" ? "deferred" : kind(run).replace("cut", "interrupted");
+  });
+  return ["succeeded", "failed", "interrupted", "cancelled", "deferred", "running"].filter((word) => groups.has(word))
     .map((word) => `${groups.get(word).length.toLocaleString("en")} ${word}`).join(", ");
 }
 

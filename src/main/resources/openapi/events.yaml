@@ -94,7 +94,7 @@ ReleasedEvent:
   required: [event, outcome, detail, exitCode, durationMs, heldMs, outputTail]
   properties:
     event: { type: string, const: released }
-    outcome: { type: string, description: "succeeded, failed, timed-out, lock-lost or interrupted." }
+    outcome: { type: string, description: "succeeded, failed, timed-out, lock-lost, interrupted or deferred." }
     detail: { type: [string, "null"] }
     exitCode: { type: [integer, "null"], format: int64 }
     durationMs: { type: integer, format: int64 }

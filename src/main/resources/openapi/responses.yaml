@@ -211,6 +211,7 @@ JobInfo:
     backlog: { type: integer, format: int64, description: Unprocessed entries in the Magento changelog. }
     backlogEstimateMs: { type: integer, format: int64, description: The time that the backlog will take. Present while slices complete. }
     backlogFaults: { type: array, items: { type: string } }
+    magentoLock: { type: string, description: "index or view: another process holds that application lock of Magento." }
 
 LocalJob:
   type: object

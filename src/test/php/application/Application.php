@@ -22,10 +22,12 @@ final class Application
     ];
     private const EXTENSION_TYPES = ['Jobs', 'Extension\OwnWalker'];
     private const VIEWS = 'Magento\Framework\Mview\View\CollectionInterface';
+    private const LOCKS = 'Magento\Framework\Lock\LockManagerInterface';
     private const OLD_WALKER = 'Magento\Framework\Mview\View\ChangeLogBatchWalker';
 
     private Storage $storage;
     private Cache $cache;
+    private States $states;
     private Indexing $indexing;
     private Elasticsearch $search;
     /** @var array<string, class-string> */
@@ -41,7 +43,8 @@ final class Application
         $shop->storage->fault('start');
         $shop->cache = new Cache($shop->storage);
         $shop->search = new Elasticsearch(self::searchClient());
-        $shop->indexing = new Indexing($shop->storage, $shop->cache, $shop->search);
+        $shop->states = new States($shop->storage, fn () => $shop->make(self::LOCKS));
+        $shop->indexing = new Indexing($shop->storage, $shop->cache, $shop->search, $shop->states);
         $objects = new Stub(
             get: $shop->make(...),
             create: $shop->make(...),
@@ -70,7 +73,9 @@ final class Application
             throw new ReflectionException("Class \"$type\" does not exist");
         }
         return match (basename(strtr($type, '\\', '/'))) {
-            'DeploymentConfig' => new Stub(get: fn ($key, $default) => $default),
+            'DeploymentConfig' => new Stub(get: $this->deploymentSetting(...)),
+            'Data' => new Stub(merge: fn ($observers) => $this->states->observers += $observers),
+            'ProcessManager' => $this->indexing->processes,
             'State' => new Stub(setAreaCode: fn ($area) => Storage::trace("area $area")),
             'AreaList' => new Stub(getArea: new Stub(load: fn ($part) => Storage::trace("load $part"))),
             'ConfigLoaderInterface' => new Stub(load: []),
@@ -91,7 +96,7 @@ final class Application
             'ScopeConfigInterface' => new Stub(getValue: Storage::setting(...)),
             'ManagerInterface' => new Stub(dispatch: fn ($event, $data) => Storage::trace($data['job_name'])),
             'LoggerInterface' => new Stub(critical: null),
-            'LockManagerInterface' => new Stub(lock: true, unlock: true),
+            'LockManagerInterface' => new Locks($this->storage),
             'ResourceConnection' => $this->storage->resource(),
             'FlagManager' => $this->storage->flags(),
             'Monolog' => $this->storage->logger(),
@@ -136,6 +141,18 @@ final class Application
         };
     }
 
+    private function deploymentSetting(string $key, mixed $default): mixed
+    {
+        return match ($key) {
+            'indexer/use_application_lock' => Storage::setting('application-lock'),
+            'lock/provider' => Storage::setting('lock-provider'),
+            'lock/config/prefix' => Storage::setting('lock-prefix'),
+            'db/connection/default/dbname' => $this->storage->query('SELECT DATABASE()')[0],
+            'MAGE_INDEXER_THREADS_COUNT' => Storage::setting('threads'),
+            default => '',
+        } ?: $default;
+    }
+
     /** The collection has only the categories below 1,000. */
     private static function categories(int $store): Stub
     {
@@ -178,6 +195,7 @@ final class Application
             reindex: fn () => $this->cache->around(
                 fn () => array_map($this->indexing->rebuildIfInvalid(...), $processor->indexers())
             ),
+            reindexManually: $this->indexing->reindexManually(...),
             first: fn () => $this->storage->fault('first'),
             second: null,
         );

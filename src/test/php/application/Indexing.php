@@ -9,6 +9,7 @@ use Magento\Catalog\Model\ProductCategoryList;
 use Magento\CatalogRule\Model\Indexer\IndexBuilder;
 use Magento\Elasticsearch\Model\Adapter\Elasticsearch;
 use Magento\Elasticsearch\Model\ResourceModel\Index;
+use Magento\Indexer\Model\ProcessManager;
 
 /** The indexers and their views. The price index is in a dimension table. */
 final class Indexing
@@ -40,9 +41,17 @@ final class Indexing
     public readonly Index $searchIndex;
     public readonly Stub $ruleGroups;
     public readonly IndexBuilder $rules;
+    public readonly ProcessManager $processes;
+    /** Keeps the manual command's stamps apart from ours, as the start of a real Magento would. */
+    private int $clockSkew = 0;
 
-    public function __construct(private Storage $storage, private Cache $cache, private Elasticsearch $search)
-    {
+    public function __construct(
+        private Storage $storage,
+        private Cache $cache,
+        private Elasticsearch $search,
+        private States $statuses
+    ) {
+        $this->processes = new ProcessManager($storage);
         // A subclass, like the interceptor of a class that has plugins.
         $this->categories = new class () extends ProductCategoryList {
         };
@@ -62,6 +71,10 @@ final class Indexing
     public static function indexers(): array
     {
         $indexers = self::INDEXERS + (Storage::setting('storefront') === '' ? [] : self::STOREFRONT);
+        if (Storage::setting('shared-rules') !== '') {
+            $indexers['catalogrule_rule']['shared_index'] = 'catalogrule';
+            $indexers['catalogrule_product']['shared_index'] = 'catalogrule';
+        }
         $feed = ['feed' => ['view_id' => 'feed_view']];
         return match (Storage::setting('extension')) {
             '' => $indexers,
@@ -77,7 +90,7 @@ final class Indexing
         $column = fn ($name) => $this->storage->query(
             "SELECT $name FROM m2_indexer_state WHERE indexer_id = '$id'"
         )[0] ?? null;
-        $abandoned = $column('status') === 'working' && Storage::setting('application-lock') === 'free';
+        $abandoned = $this->statuses->isAbandoned("INDEXER$id", $column('status'));
         $status = $abandoned ? 'invalid' : $column('status') ?? 'invalid';
         return new Stub(
             getTitle: $id,
@@ -102,7 +115,8 @@ final class Indexing
         return new Stub(
             getId: $id,
             isEnabled: fn () => $column('mode') === 'enabled',
-            isIdle: fn () => $column('status') === 'idle',
+            isIdle: fn () => $column('status') === 'idle'
+                || $this->statuses->isAbandoned("MVIEW$id", $column('status')),
             getState: fn () => $this->states[$id] ??= new ViewState($this->storage, $id),
             setState: fn ($state) => $this->states[$id] = $state,
             getChangelog: new Stub(
@@ -116,12 +130,31 @@ final class Indexing
         );
     }
 
-    /** Like Magento, moves the view to the highest committed version, even if the rebuild then fails. */
     public function rebuildIfInvalid(string $id): void
     {
-        if (!$this->indexer($id)->isInvalid()) {
-            return;
+        if ($this->indexer($id)->isInvalid()) {
+            $this->rebuild($id, 'rebuild');
         }
+    }
+
+    /** @param list<string> $ids */
+    public function reindexManually(array $ids): void
+    {
+        $this->clockSkew = 1;
+        foreach ($ids as $id) {
+            if ($this->indexer($id)->getStatus() !== 'working') {
+                $this->rebuild($id, 'manual');
+            }
+        }
+    }
+
+    /**
+     * Like Magento, moves the view to the highest committed version, even if the rebuild then fails.
+     *
+     * @param string $label starts the name of its fault point, and its line in the trace
+     */
+    private function rebuild(string $id, string $label): void
+    {
         $view = $this->indexer($id)->getView();
         $this->setStatus($id, 'working');
         if ($view->isEnabled()) {
@@ -129,20 +162,35 @@ final class Indexing
         }
         $status = 'invalid';
         try {
-            $this->storage->fault("rebuild-$id");
+            $this->processes->execute();
+            $this->storage->fault("$label-$id");
             if ($id === self::SEARCH) {
                 $this->search->write(1);
             }
-            Storage::trace("rebuild $id");
+            Storage::trace("$label $id");
             $this->cache->register(["all_$id", ...array_filter([Storage::setting('tag-of-rebuilds')])]);
             $status = Storage::setting("invalidated-$id") === '' ? 'valid' : 'invalid';
         } finally {
             $this->storage->query('ROLLBACK');
-            $this->setStatus($id, $status);
+            if ($status === 'invalid' || $this->indexer($id)->getStatus() === 'working') {
+                $this->setStatus($id, $status);
+            }
             $this->storage->fault("resume-$id");
             $this->setView($view, "status = 'idle'");
         }
+        $this->validateSharedIndex($id);
         $this->storage->fault("rebuilt-$id");
+    }
+
+    private function validateSharedIndex(string $id): void
+    {
+        if (!isset(self::indexers()[$id]['shared_index'])) {
+            return;
+        }
+        foreach (array_keys(array_filter(self::indexers(), fn ($other) => isset($other['shared_index']))) as $twin) {
+            $this->setStatus($twin, 'working');
+            $this->setStatus($twin, 'valid');
+        }
     }
 
     public function update(Stub $view, object $walker): void
@@ -155,6 +203,7 @@ final class Indexing
         $log = $view->getChangelog();
         $head = $log->getVersion();
         $from = $view->getState()->getVersionId();
+        $this->statuses->lockFor("MVIEW$id", 'working');
         $this->setView($view, "status = 'working'");
         try {
             $this->cache->around(function () use ($id, $log, $from, $head, $walker): void {
@@ -168,6 +217,7 @@ final class Indexing
                 $this->storage->fault($id);
             });
         } finally {
+            $this->statuses->lockFor("MVIEW$id", 'idle');
             $this->setView($view, "status = IF(status = 'suspended', status, 'idle')");
         }
         $view->getState()->loadByView($id)->setVersionId($head)->save();
@@ -255,8 +305,6 @@ final class Indexing
 
     private function setStatus(string $id, string $status): void
     {
-        $this->storage->query(
-            "UPDATE m2_indexer_state SET status = '$status', updated = UTC_TIMESTAMP() WHERE indexer_id = '$id'"
-        );
+        $this->statuses->setIndexer($id, $status, $this->clockSkew);
     }
 }

@@ -104,8 +104,12 @@ final class Storage
     public function fault(string $point): void
     {
         $fault = self::setting("fault-$point");
-        if ($fault === 'hold') {
-            self::trace("hold $point");
+        if ($fault === 'hold' || $fault === 'pause') {
+            self::trace("$fault $point");
+        }
+        if ($fault === 'pause') {
+            self::awaitRemoval("fault-$point");
+            return;
         }
         while ($fault === 'hold' && self::setting('release') === '') {
             usleep(20000);
@@ -141,6 +145,14 @@ final class Storage
             'deadlock', 'always-deadlock' => throw new RuntimeException('1213 Deadlock found when trying to get lock'),
             default => throw new RuntimeException("injected at $point"),
         };
+    }
+
+    /** Unlike "hold", "pause" lets a test continue each of several processes separately. */
+    private static function awaitRemoval(string $setting): void
+    {
+        while (self::setting($setting) === 'pause') {
+            usleep(20000);
+        }
     }
 
     private static function exhaustMemory(): never

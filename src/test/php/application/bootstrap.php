@@ -32,7 +32,8 @@ spl_autoload_register(static function (string $class): void {
         'ChangeLogBatchWalker' => Walker::class,
         'Bootstrap', 'ErrorHandler' => Application::class,
         'CollectionInterface', 'ConfigInterface', 'ChangelogBatchWalkerInterface', 'StateInterface',
-        'ClientOptionsInterface', 'StackedActionsIndexerInterface' => AnyInterface::class,
+        'ClientOptionsInterface', 'StackedActionsIndexerInterface', 'LockManagerInterface',
+        'ObserverInterface' => AnyInterface::class,
         default => Stub::class,
     }, $class);
 });
@@ -40,9 +41,12 @@ spl_autoload_register(static function (string $class): void {
 // Type checks do not invoke the autoloader.
 array_map('class_exists', [
     'Magento\Framework\App\ResourceConnection',
+    'Magento\Framework\App\DeploymentConfig',
+    'Magento\Framework\Event\Observer',
     'Magento\Framework\FlagManager',
     'Magento\Framework\Indexer\CacheContext',
     'Magento\Framework\Indexer\IndexerInterface',
+    'Magento\Framework\Lock\LockManagerInterface',
     'Magento\Framework\Mview\ViewInterface',
     'Magento\Framework\ObjectManagerInterface',
     'Magento\Indexer\Model\Indexer\DeferredCacheCleaner',

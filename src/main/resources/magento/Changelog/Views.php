@@ -24,19 +24,21 @@ final class Views
     public const PRODUCT_VIEWS = [
         ...self::STOCKS, self::CATEGORIES, self::RULES, self::ATTRIBUTES, self::PRICE, self::SEARCH,
     ];
+    /** What each view reads, although Magento does not declare it. Their indexers have the same ids. */
+    public const UNDECLARED_SOURCES = [
+        self::RULES => [Products::CATEGORY_TREE, self::CATEGORIES, Products::INVENTORY],
+        self::ATTRIBUTES => [self::CATEGORIES],
+        self::PRICE => [...self::STOCKS, self::RULES],
+        self::SEARCH => [Products::CATEGORY_TREE, Products::INVENTORY],
+    ];
 
     /** @var array<string, ViewQueue> in Magento's order, except that each view follows its sources */
     public readonly array $queues;
     /** @var array<string, list<string>> by view of an extension, the earlier views that it may read */
     public readonly array $awaited;
 
-    /** @var array<string, list<string>> the views that each view reads from; Magento does not declare these */
-    private array $sources = [
-        self::RULES => [Products::CATEGORY_TREE, self::CATEGORIES, Products::INVENTORY],
-        self::ATTRIBUTES => [self::CATEGORIES],
-        self::PRICE => [...self::STOCKS, self::RULES],
-        self::SEARCH => [Products::CATEGORY_TREE, Products::INVENTORY],
-    ];
+    /** @var array<string, list<string>> the views that each view reads from */
+    private array $sources = self::UNDECLARED_SOURCES;
 
     private Products $products;
 

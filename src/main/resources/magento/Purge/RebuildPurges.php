@@ -50,7 +50,7 @@ final class RebuildPurges
             return true;
         }
         if (!$this->tryToPurge($indexer, $tags)) {
-            $this->leaveToIndexCron($indexer, $tags, 'the purge failed');
+            $this->leaveToIndexCron($indexer, $tags, 'the purge did not succeed');
             return false;
         }
         $this->shop->database->setFlag(self::FLAG . $indexer, []);

@@ -12,6 +12,7 @@ use IndexerCoordinator\Cron\Repair\RequiredRebuilds;
 use IndexerCoordinator\Cron\Repair\RulePrices;
 use IndexerCoordinator\Cron\Search\RejectedProducts;
 use IndexerCoordinator\Cron\Search\SearchWrites;
+use IndexerCoordinator\Cron\Shop\ApplicationLocks;
 use IndexerCoordinator\Cron\Shop\Pass;
 use IndexerCoordinator\Cron\Shop\PassReport;
 use IndexerCoordinator\Cron\Shop\Shop;
@@ -23,56 +24,136 @@ use Throwable;
 /** Runs Magento's job for invalid indexes, limited to the indexers that the run's locks cover. */
 final class InvalidIndexes
 {
-    private RebuildPurges $purges;
+    /** A key among the results. A failed purge fails the run, but does not hold back the dependent indexes. */
+    private const PURGES = 'all purges';
 
-    public function __construct(private Shop $shop, PassReport $report)
-    {
-        $this->purges = new RebuildPurges($shop, $report);
-    }
+    private RebuildPurges $purges;
+    private ApplicationLocks $locks;
+    private GroupLocks $groupLocks;
+    private PendingRebuilds $pending;
+    private OutdatedIndexes $outdated;
+    /** @var list<string> */
+    private array $group;
+    private bool $isFirstPass;
+    private bool $hasRebuilt = false;
+    /** The indexer whose application lock has deferred a rebuild. The later ones must not overtake that rebuild. */
+    private ?string $blocker = null;
 
     /**
-     * Rebuilds at most one index, because each rebuild ends with a purge. Returns the next pass, or the run's success.
-     *
      * @param list<string> $ids
      * @param array<string, bool> $results by indexer that an earlier pass has handled, whether that succeeded
      */
-    public function rebuildNext(array $ids, array $results): Pass|bool
+    public function __construct(private Shop $shop, private PassReport $report, array $ids, private array $results)
     {
-        $dependencies = $this->shop->objects->get(DependencyInfoProviderInterface::class);
-        $enabled = array_intersect(array_keys($this->shop->indexers()), $ids);
-        $isUsed = false;
-        foreach (array_diff($enabled, array_keys($results)) as $id) {
-            $sources = array_intersect($dependencies->getIndexerIdsToRunBefore($id), $enabled);
-            if (!in_array($id, StandardIndexers::ALL, true) && $this->shop->indexer($id)->isInvalid()) {
-                $sources = [...$sources, ...array_intersect(array_keys($results), StandardIndexers::CATALOG)];
+        $this->group = array_values(array_intersect(array_keys($shop->indexers()), $ids));
+        $this->locks = new ApplicationLocks($shop);
+        $this->groupLocks = new GroupLocks($shop, $this->locks, $this->group);
+        $this->purges = new RebuildPurges($shop, $report);
+        $this->pending = new PendingRebuilds($shop);
+        $this->outdated = new OutdatedIndexes($shop);
+        $this->isFirstPass = !$results;
+    }
+
+    /**
+     * Without application locks, a takeover resets every mark in its group. One that the interrupted run has not set
+     * may belong to a process that is still building.
+     *
+     * @param list<string> $ids
+     */
+    public function noteResetMarks(array $ids): void
+    {
+        if ($this->locks->areEnabled()) {
+            return;
+        }
+        foreach (array_intersect($this->group, $ids) as $id) {
+            if ($this->shop->indexer($id)->isInvalid() && !$this->purges->hasLostTags($id)) {
+                $this->pending->noteCollision($id);
             }
-            if (array_intersect($sources, array_keys($results, false, true))) {
-                if ($this->shop->indexer($id)->isInvalid()) {
-                    echo "$id: skipped, because the rebuild of an earlier index failed\n";
-                }
-                $results[$id] = false;
+        }
+    }
+
+    /** Rebuilds at most one index, because each rebuild ends with a purge. Returns the next pass, or the result. */
+    public function rebuildNext(): Pass|bool
+    {
+        $this->outdated->invalidateReady();
+        foreach (array_diff($this->group, array_keys($this->results)) as $id) {
+            $sources = $this->sourcesOf($id);
+            if (array_intersect($sources, array_keys($this->results, false, true))) {
+                $this->skip($id);
                 continue;
             }
             try {
                 $this->invalidateIfUnfinished($id);
-                $isInvalid = $this->shop->indexer($id)->isInvalid();
-                if ($isInvalid && $isUsed) {
-                    return new Pass($results, followsProgress: true);
+                $status = $this->shop->indexer($id)->getStatus();
+                if ($status === 'invalid' && $this->hasRebuilt) {
+                    return new Pass($this->results, followsProgress: true);
                 }
-                $results[$id] = true;
-                if ($isInvalid && !$this->tryToDefer($id, $sources)) {
-                    $isUsed = true;
-                    $results[$id] = $this->rebuild($id);
+                $this->results[$id] = true;
+                if ($status === 'invalid') {
+                    $this->rebuildInTurn($id, $sources);
+                } elseif ($status === 'working' && $this->isAwaited($id)) {
+                    $this->deferForLock($id, $id);
                 }
             } catch (Throwable $error) {
                 $this->shop->report($id, $error);
                 $this->shop->database->rollBack();
                 $this->invalidateIfUnfinished($id);
                 $this->purges->fail($id, $error);
-                $results[$id] = false;
+                $this->results[$id] = false;
             }
+            $this->groupLocks->release();
         }
-        return !in_array(false, $results, true);
+        return !in_array(false, $this->results, true);
+    }
+
+    /** @return array<string> */
+    private function sourcesOf(string $id): array
+    {
+        $dependencies = $this->shop->objects->get(DependencyInfoProviderInterface::class);
+        $sources = array_intersect($dependencies->getIndexerIdsToRunBefore($id), $this->group);
+        if (!in_array($id, StandardIndexers::ALL, true) && $this->shop->indexer($id)->isInvalid()) {
+            return [...$sources, ...array_intersect(array_keys($this->results), StandardIndexers::CATALOG)];
+        }
+        return $sources;
+    }
+
+    private function skip(string $id): void
+    {
+        if ($this->shop->indexer($id)->isInvalid()) {
+            // The node quotes the last line that has a word such as "failed" (ErrorLine.java).
+            echo "$id: skipped, because the rebuild of an earlier index did not succeed\n";
+        }
+        $this->results[$id] = false;
+    }
+
+    /** Whether the run was started for an index that the holder of its lock is building, so that it has no result. */
+    private function isAwaited(string $id): bool
+    {
+        $hasDoneNothing = $this->isFirstPass && !$this->hasRebuilt;
+        return $this->locks->areEnabled() && ($hasDoneNothing || $this->purges->hasLostTags($id));
+    }
+
+    /** @param array<string> $sources */
+    private function rebuildInTurn(string $id, array $sources): void
+    {
+        $this->blocker ??= $this->groupLocks->acquireFor($id);
+        if ($this->blocker !== null) {
+            $this->deferForLock($id, $this->blocker);
+            return;
+        }
+        // The previous holder of the locks may have just built it.
+        if ($this->shop->indexer($id)->isInvalid() && !$this->tryToDefer($id, $sources)) {
+            $this->hasRebuilt = true;
+            $this->results[$id] = $this->rebuild($id);
+            $this->outdated->invalidateReady();
+        }
+    }
+
+    private function deferForLock(string $id, string $locked): void
+    {
+        $this->pending->noteDue($id);
+        $this->report->markDeferred();
+        echo "$id: deferred, because another process holds the application lock of $locked\n";
     }
 
     /** The purge comes after Magento has marked the index valid, and nodes rebuild only invalid indexes. */
@@ -94,9 +175,18 @@ final class InvalidIndexes
         $this->purges->begin($id);
         RebuildCheckpoint::record($this->shop, [$id]);
         $rulePrices = $this->rememberRulePrices($id);
-        $succeeded = $this->runJob($id, $started);
+        $overlaps = new OverlapWatch($this->shop, $id, holdsLocks: $this->locks->areReliable());
+        try {
+            $succeeded = $this->runJob($id, $started);
+        } catch (Throwable $error) {
+            $overlaps->fail();
+            throw $error;
+        }
+        $overlaps->complete();
         $this->compareOrInvalidate(fn () => $rulePrices?->queueDifferences());
-        $this->purges->complete($id);
+        if (!$this->purges->complete($id)) {
+            $this->results[self::PURGES] = false;
+        }
         if (!$succeeded) {
             return false;
         }

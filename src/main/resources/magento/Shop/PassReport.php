@@ -74,6 +74,12 @@ final class PassReport
         $this->results['heldRebuilds'] = $rebuilt;
     }
 
+    /** A rebuild is left for a later run, because another process holds an application lock. */
+    public function markDeferred(): void
+    {
+        $this->results['deferred'] = true;
+    }
+
     /** The run fails because a view kills PHP. */
     public function markFatal(string $view, string $error): void
     {

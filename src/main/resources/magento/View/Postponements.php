@@ -30,8 +30,12 @@ final class Postponements
     /** @var array<string, bool> by view that has killed PHP since its last success, whether it skips a run */
     private array $deaths;
 
-    public function __construct(private Shop $shop, private Views $views, private RunState $state)
-    {
+    public function __construct(
+        private Shop $shop,
+        private Views $views,
+        private RunState $state,
+        private LockedViews $locked
+    ) {
         $this->deaths = $shop->database->flag(self::DEATHS);
     }
 
@@ -83,6 +87,11 @@ final class Postponements
         $this->postpone($queue, 'another transaction holds a lock');
     }
 
+    public function afterHeldLock(ViewQueue $queue): void
+    {
+        $this->postpone($queue, 'another process holds its application lock');
+    }
+
     public function afterFinalAttempt(ViewQueue $queue, Throwable $error): void
     {
         if ($this->seconds($queue) >= self::MAX_FAILURE) {
@@ -124,11 +133,18 @@ final class Postponements
                 }
             } elseif ($this->seconds($queue) >= self::MAX_LOCK_WAIT) {
                 $isAnyOverdue = true;
-                echo "$id: error: postponed by lock waits for $minutes minutes;"
-                    . " look for a long transaction in information_schema.INNODB_TRX\n";
+                echo "$id: error: postponed by lock waits for $minutes minutes; {$this->lockAdvice($id)}\n";
             }
         }
         return $isAnyOverdue;
+    }
+
+    private function lockAdvice(string $view): string
+    {
+        if ($this->locked->has($view)) {
+            return 'another process holds its application lock (see indexer-coordinator status)';
+        }
+        return 'look for a long transaction in information_schema.INNODB_TRX';
     }
 
     private function postpone(ViewQueue $queue, string $reason): void

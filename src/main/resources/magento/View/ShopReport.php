@@ -7,6 +7,7 @@ namespace IndexerCoordinator\Cron\View;
 use IndexerCoordinator\Cron\Changelog\ChangelogWalk;
 use IndexerCoordinator\Cron\Extension\ExtensionJobs;
 use IndexerCoordinator\Cron\Search\SearchWrites;
+use IndexerCoordinator\Cron\Shop\ApplicationLocks;
 use IndexerCoordinator\Cron\Shop\CatalogCaches;
 use IndexerCoordinator\Cron\Shop\Shop;
 
@@ -14,6 +15,7 @@ use IndexerCoordinator\Cron\Shop\Shop;
 final class ShopReport
 {
     private const FLAG = 'report';
+    private const LOCKS_FLAG = 'application_locks';
 
     public function __construct(private Shop $shop)
     {
@@ -31,9 +33,8 @@ final class ShopReport
             'fileCache' => ini_get('opcache.enable') && ini_get('opcache.enable_cli') && ini_get('opcache.file_cache'),
             'nextJob' => (new ExtensionJobs($this->shop))->nextDue(),
         ];
-        if ($report !== $this->shop->database->flag(self::FLAG)) {
-            $this->shop->database->setFlag(self::FLAG, $report);
-        }
+        $this->store(self::FLAG, $report);
+        $this->store(self::LOCKS_FLAG, (new ApplicationLocks($this->shop))->describe());
     }
 
     /** @return array<string, mixed> the part that doctor can get without a run, because it writes nothing */
@@ -45,7 +46,16 @@ final class ShopReport
             'searchChecked' => SearchWrites::check($this->shop),
             'searchReplacesInOneRequest' => SearchWrites::replacesInOneRequest(),
             'unclearableCaches' => CatalogCaches::unclearable($this->shop->objects),
+            'forksDropLocks' => (new ApplicationLocks($this->shop))->areLostByParallelRebuilds(),
         ];
+    }
+
+    /** @param array<string, mixed> $facts */
+    private function store(string $flag, array $facts): void
+    {
+        if ($facts !== $this->shop->database->flag($flag)) {
+            $this->shop->database->setFlag($flag, $facts);
+        }
     }
 
     /** Magento also treats an indexer as invalid if it has no row, or is "working" without its application lock. */

@@ -14,6 +14,8 @@ use IndexerCoordinator\Cron\Purge\PurgeJournal;
 use IndexerCoordinator\Cron\Purge\RebuildPurges;
 use IndexerCoordinator\Cron\Purge\SearchOutage;
 use IndexerCoordinator\Cron\Rebuild\LeftoverRuleTables;
+use IndexerCoordinator\Cron\Rebuild\OutdatedIndexes;
+use IndexerCoordinator\Cron\Rebuild\PendingRebuilds;
 use IndexerCoordinator\Cron\Repair\UnloggedChanges;
 use IndexerCoordinator\Cron\Search\RejectedProducts;
 use IndexerCoordinator\Cron\Shop\Hooks;
@@ -43,6 +45,7 @@ final class ViewsPass
     private PurgeJournal $journal;
     private FailedUpdates $failures;
     private LockWaits $waits;
+    private LockedViews $locked;
     private Postponements $postponements;
     private OptionalRepairs $repairs;
 
@@ -62,7 +65,8 @@ final class ViewsPass
         $this->dependencies = new ViewDependencies($shop, $this->views, $this->repairs);
         $predicted = new PredictedTags($shop->database, comparesSearch: $keepsUnchangedListings);
         $this->failures = new FailedUpdates($shop, $this->dependencies, $this->journal, $predicted);
-        $this->postponements = new Postponements($shop, $this->views, $state);
+        $this->locked = new LockedViews($shop, $this->views);
+        $this->postponements = new Postponements($shop, $this->views, $state, $this->locked);
         if ($state->startedAt === null) {
             $state->startedAt = $shop->now();
             $state->scheduledAt = $scheduled ? null : $state->startedAt;
@@ -155,6 +159,8 @@ final class ViewsPass
         $this->postponements->beginMinute();
         $this->state->lockTimedOut = false;
         $this->step('shop report', (new ShopReport($this->shop))->publish(...));
+        $this->step('pending rebuilds', (new PendingRebuilds($this->shop))->forgetUnneeded(...));
+        $this->step('outdated indexes', (new OutdatedIndexes($this->shop))->invalidateReady(...));
         $rebuilds = new RebuildPurges($this->shop, $this->report);
         $this->step('held purges', fn () => $rebuilds->moveTo($this->journal, $this->outage));
         $this->repairs->repeat($this->dependencies->repeatRepair(...));
@@ -297,6 +303,11 @@ final class ViewsPass
     private function attempt(ViewUpdater $updater, ExtensionOrder $order, ViewQueue $queue): void
     {
         try {
+            $this->locked->refresh($queue->id);
+            if ($this->locked->has($queue->id)) {
+                $this->postponements->afterHeldLock($queue);
+                return;
+            }
             $this->waits->limit($queue->record->postponedSince, fn () => $updater->update($queue));
             $this->postponements->afterSuccess($queue, $order->hasWaited($queue->id));
         } catch (Throwable $error) {

@@ -158,7 +158,7 @@ final class RunsCommand extends Subcommand implements Callable<Integer> {
                 + EventText.outcome(run, end)
                 + (why.isEmpty() ? "" : ": " + why)
                 + EventText.remarks(end);
-        return end.succeeded() ? Cell.plain(text) : new Cell(text, Style.fg_red);
+        return end.succeeded() || end.outcome().deferred() ? Cell.plain(text) : new Cell(text, Style.fg_red);
     }
 
     /** The exit code is the only reason that a run without output has, such as an exec. */

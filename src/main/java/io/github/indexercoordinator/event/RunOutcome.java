@@ -17,6 +17,9 @@ public record RunOutcome(String label, boolean neverStarted) {
     public static final RunOutcome LOCK_LOST = of("lock-lost");
     public static final RunOutcome INTERRUPTED = of("interrupted");
 
+    /** A rebuild was left for a later run. It settles its trigger, but is neither a success nor a failure. */
+    public static final RunOutcome DEFERRED = of("deferred");
+
     /** The locks were freed before the command started. Only in ledgers; the event says {@link #INTERRUPTED}. */
     public static final RunOutcome NEVER_STARTED = new RunOutcome(INTERRUPTED.label, /* neverStarted= */ true);
 
@@ -46,6 +49,10 @@ public record RunOutcome(String label, boolean neverStarted) {
 
     public boolean succeeded() {
         return equals(SUCCEEDED);
+    }
+
+    public boolean deferred() {
+        return equals(DEFERRED);
     }
 
     /** Whether the command failed or exceeded its timeout. */

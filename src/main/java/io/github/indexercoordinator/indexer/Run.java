@@ -503,8 +503,8 @@ final class Run implements Lease.Listener {
     }
 
     private Settlement settle(LastRun ended, RunOutcome outcome) {
-        if (outcome.succeeded() && indexes.purgeHeld()) {
-            return Settlement.ofSuccess(ended, List.of());
+        if (outcome.deferred() || (outcome.succeeded() && indexes.purgeHeld())) {
+            return Settlement.withoutFollowUp(ended);
         }
         if (outcome.succeeded()) {
             return Settlement.ofSuccess(ended, resources.peers().dependentsOf().apply(settings.id()));
@@ -538,6 +538,9 @@ final class Run implements Lease.Listener {
     private RunOutcome outcome() {
         if (stopOutcome != null) {
             return stopOutcome;
+        }
+        if (result.filter(RunResult::deferred).isPresent()) {
+            return RunOutcome.DEFERRED;
         }
         return result.filter(RunResult::succeeded).isPresent() ? RunOutcome.SUCCEEDED : RunOutcome.FAILED;
     }

@@ -65,7 +65,9 @@ public final class RunEvents implements LockTerms.EventFactory {
                 now(),
                 run.identity(locks, stores),
                 outcome.neverStarted() ? RunOutcome.INTERRUPTED : outcome,
-                outcome.equals(RunOutcome.FAILED) ? result.flatMap(RunResult::detail) : Optional.empty(),
+                outcome.equals(RunOutcome.FAILED) || outcome.deferred()
+                        ? result.flatMap(RunResult::detail)
+                        : Optional.empty(),
                 result.map(RunResult::repaired).orElse(List.of()),
                 result.map(RunResult::exitCode),
                 worked,

@@ -12,9 +12,15 @@ import java.util.function.UnaryOperator;
  * @param detail why it failed, where more is known than its exit code
  * @param repaired indexers whose stale status from an earlier run was reset
  * @param error what the command has reported as the cause; as confidential as its output
+ * @param deferred whether the work was left for a later run, so that the lack of success is no failure
  */
 public record RunResult(
-        int exitCode, boolean succeeded, Optional<String> detail, List<String> repaired, Optional<String> error) {
+        int exitCode,
+        boolean succeeded,
+        Optional<String> detail,
+        List<String> repaired,
+        Optional<String> error,
+        boolean deferred) {
     /** A higher exit code stands for a signal. */
     static final int SIGNALS = 128;
 
@@ -27,6 +33,16 @@ public record RunResult(
 
     public RunResult(int exitCode, boolean succeeded, Optional<String> detail, List<String> repaired) {
         this(exitCode, succeeded, detail, repaired, Optional.empty());
+    }
+
+    public RunResult(
+            int exitCode, boolean succeeded, Optional<String> detail, List<String> repaired, Optional<String> error) {
+        this(exitCode, succeeded, detail, repaired, error, /* deferred= */ false);
+    }
+
+    /** This result for work that is left to a later run. Whatever has triggered this run must trigger that one. */
+    public RunResult asDeferred() {
+        return new RunResult(exitCode, /* succeeded= */ false, detail, repaired, error, /* deferred= */ true);
     }
 
     /** Describes the signal that killed the command. Empty for other exit codes, such as PHP's 255. */
@@ -66,11 +82,11 @@ public record RunResult(
     }
 
     public RunResult withRepaired(Collection<String> indexers) {
-        return new RunResult(exitCode, succeeded, detail, List.copyOf(indexers), error);
+        return new RunResult(exitCode, succeeded, detail, List.copyOf(indexers), error, deferred);
     }
 
     /** The detail may quote an error that the command stored in Magento's database. */
     RunResult masked(UnaryOperator<String> mask) {
-        return new RunResult(exitCode, succeeded, detail.map(mask), repaired, error.map(mask));
+        return new RunResult(exitCode, succeeded, detail.map(mask), repaired, error.map(mask), deferred);
     }
 }

@@ -37,6 +37,11 @@ record Settlement(UnaryOperator<Ledger> change, Optional<Duration> retryIn, bool
         return new Settlement(ledger -> Dependents.recordSuccess(settle(ledger, run), run.fence(), dependents));
     }
 
+    /** The run's triggers are settled, but neither a retry nor a dependent follows. */
+    static Settlement withoutFollowUp(LastRun run) {
+        return new Settlement(ledger -> settle(ledger, run));
+    }
+
     /** @param now µs since 1970, by the stores' clock */
     static Settlement ofFailure(LastRun run, List<Duration> delays, Ledger known, long now) {
         return Retry.plan(known, run, delays, now)
@@ -44,7 +49,7 @@ record Settlement(UnaryOperator<Ledger> change, Optional<Duration> retryIn, bool
                         ledger -> retry.storeIn(settle(ledger, run)),
                         Optional.of(delays.get(retry.number() - 1)),
                         /* abandoned= */ false))
-                .orElseGet(() -> new Settlement(ledger -> settle(ledger, run)));
+                .orElseGet(() -> withoutFollowUp(run));
     }
 
     /** The run stays pending, and any node may repeat it. */

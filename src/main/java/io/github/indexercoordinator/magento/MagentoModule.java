@@ -82,6 +82,7 @@ public final class MagentoModule {
             boolean searchWritesChecked,
             boolean searchReplacesInOneRequest,
             List<String> unclearableCaches,
+            boolean forksDropLocks,
             boolean watchLacksFileCache) {}
 
     /** The shop's indexes, for {@code reindex}. Each future fails if Magento's database is unreachable. */
@@ -106,7 +107,10 @@ public final class MagentoModule {
         /** The indexes that a run of this job rebuilds if they are invalid. */
         Set<String> rebuiltBy(String job);
 
-        /** The states, in the order of the argument. */
+        /** By index whose application lock is held, a description of the holder. Never fails. */
+        Future<Map<String, String>> lockHolders();
+
+        /** The states, in the order of the argument. An index that is outdated after an overlap counts as invalid. */
         Future<Map<String, Status>> read(List<String> indexes);
 
         /** Those of the indexes that are marked as working, although no current or interrupted run accounts for it. */
@@ -205,6 +209,7 @@ public final class MagentoModule {
                         known.searchChecked(),
                         known.searchReplacesInOneRequest(),
                         known.unclearableCaches(),
+                        known.forksDropLocks(),
                         watches && !known.fileCache())))
                 .otherwise(Optional.empty());
     }
@@ -222,6 +227,7 @@ public final class MagentoModule {
                 report.searchChecked(),
                 report.searchReplacesInOneRequest(),
                 report.unclearableCaches(),
+                report.forksDropLocks(),
                 /* watchLacksFileCache= */ false);
     }
 

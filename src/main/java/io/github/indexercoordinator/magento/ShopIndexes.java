@@ -5,11 +5,14 @@ import io.github.indexercoordinator.config.Installation;
 import io.github.indexercoordinator.config.StandardIndexers;
 import io.github.indexercoordinator.magento.MagentoModule.Indexes.Status;
 import io.github.indexercoordinator.magento.install.ShopDatabase;
+import io.github.indexercoordinator.magento.plan.ApplicationLocks;
+import io.github.indexercoordinator.magento.plan.HeldLocks;
 import io.github.indexercoordinator.magento.plan.IndexerState;
 import io.github.indexercoordinator.magento.plan.ShopJobs;
 import io.github.indexercoordinator.magento.plan.StatesInDatabase;
 import io.github.indexercoordinator.magento.watch.ShopReport;
 import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,12 +24,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Reads and invalidates the shop's indexes in {@code indexer_state}, and relates them to the jobs. */
 record ShopIndexes(ShopJobs jobs, ShopDatabase database) implements MagentoModule.Indexes {
     /** The report comes from the database, and its names end up in statements. */
     private static final Pattern ID = Pattern.compile("[A-Za-z0-9_.-]+");
+
+    private static final String OUTDATED = "indexer_coordinator_outdated_";
 
     @Override
     public List<String> names() {
@@ -74,12 +80,37 @@ record ShopIndexes(ShopJobs jobs, ShopDatabase database) implements MagentoModul
     }
 
     @Override
+    public Future<Map<String, String>> lockHolders() {
+        return new ApplicationLocks(jobs, database)
+                .read()
+                .map(held -> held.indexes().values().stream()
+                        .collect(Collectors.toMap(HeldLocks.Lock::indexer, HeldLocks.Lock::holder)));
+    }
+
+    @Override
     public Future<Map<String, Status>> read(List<String> indexes) {
-        return new StatesInDatabase(database).readIndexers(Set.copyOf(indexes)).map(states -> {
-            Map<String, Status> statuses = new LinkedHashMap<>();
-            indexes.forEach(index -> statuses.put(index, statusOf(states.getOrDefault(index, IndexerState.UNKNOWN))));
-            return statuses;
-        });
+        // Read first, because such an index is invalidated before its record is deleted.
+        return readOutdated()
+                .compose(outdated -> new StatesInDatabase(database)
+                        .readIndexers(Set.copyOf(indexes))
+                        .map(states -> {
+                            Map<String, Status> statuses = new LinkedHashMap<>();
+                            indexes.forEach(index ->
+                                    statuses.put(index, statusOf(states.getOrDefault(index, IndexerState.UNKNOWN))));
+                            outdated.forEach(index -> statuses.replace(index, Status.VALID, Status.INVALID));
+                            return statuses;
+                        }));
+    }
+
+    /** The indexes that {@code OutdatedIndexes.php} is certain to invalidate. The grant on its table is optional. */
+    private Future<List<String>> readOutdated() {
+        String sql = "SELECT flag_code, flag_data FROM %s WHERE flag_code LIKE '%s%%'";
+        return database.ask(sql.formatted(database.table("flag"), OUTDATED))
+                .map(rows -> rows.stream()
+                        .filter(row -> new JsonObject(row.getString(1)).containsKey("certain"))
+                        .map(row -> row.getString(0).substring(OUTDATED.length()))
+                        .toList())
+                .otherwise(List.of());
     }
 
     /** A view that has never been scheduled may have no row. */

@@ -107,7 +107,13 @@ abstract class PhpScriptFixture {
         finish(0, php);
     }
 
-    private PhpRun start(PhpScript script, String... arguments) {
+    PhpRun reindexManually(String... indexers) {
+        PhpRun php = shop.reindexManually(indexers);
+        started.add(php);
+        return php;
+    }
+
+    PhpRun start(PhpScript script, String... arguments) {
         PhpRun php = new PhpRun(
                 script.command(List.of("php", "-d", "memory_limit=" + memoryLimit), List.of(arguments)), shop.root());
         started.add(php);
@@ -147,10 +153,15 @@ abstract class PhpScriptFixture {
         sql("INSERT INTO m2_%s_cl (entity_id) SELECT seq FROM seq_1_to_%d ORDER BY seq DESC".formatted(view, count));
     }
 
-    /** Writes a changelog row in a transaction that stays open. */
-    MysqlProbe beginChange(String view, int entity) throws Exception {
+    MysqlProbe openSession() throws Exception {
         MysqlProbe session = new MysqlProbe(vertx, shop.database().uri());
         sessions.add(session);
+        return session;
+    }
+
+    /** Writes a changelog row in a transaction that stays open. */
+    MysqlProbe beginChange(String view, int entity) throws Exception {
+        MysqlProbe session = openSession();
         session.tell("BEGIN; INSERT INTO m2_%s_cl (entity_id) VALUES (%d)".formatted(view, entity));
         return session;
     }

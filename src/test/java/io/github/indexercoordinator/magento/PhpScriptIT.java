@@ -126,7 +126,7 @@ final class PhpScriptIT extends PhpScriptFixture {
         shop.database().tell("UPDATE m2_indexer_state SET status = 'invalid'");
         shop.set("fault-rebuild-" + RULE, "throw");
         assertThat(run(1, PhpScript.REINDEX_INVALID, PRICE, RULE, STOCK))
-                .contains(PRICE + ": skipped, because the rebuild of an earlier index failed");
+                .contains(PRICE + ": skipped, because the rebuild of an earlier index did not succeed");
         assertThat(shop.trace()).contains("purge all_" + STOCK).doesNotContain("rebuild " + PRICE);
     }
 

@@ -68,6 +68,15 @@ final class ShopInspectionIT extends PhpScriptFixture {
     }
 
     @Test
+    void warnsIfParallelRebuildsWouldLoseTheApplicationLock() throws Exception {
+        shop.set("threads", "2");
+        assertThat(check(INDEX_CRON)).doesNotContain("WARNING");
+
+        shop.set("application-lock", "on");
+        assertThat(check(INDEX_CRON)).contains("WARNING", "one thread", "lock module");
+    }
+
+    @Test
     void needsNoAccessToTheNodesFileCache() throws Exception {
         assertThat(check(INDEX_CRON + """
                 jobs:
@@ -90,7 +99,7 @@ final class ShopInspectionIT extends PhpScriptFixture {
         asRoot = true;
         assertThat(check(INDEX_CRON)).contains("WARNING", "not checked (root");
 
-        lastRun = Optional.of(new Extensions(List.of(GRID), true, true, List.of(), false));
+        lastRun = Optional.of(new Extensions(List.of(GRID), true, true, List.of(), false, false));
         assertThat(check(INDEX_CRON)).contains("the last run", "changelog: " + GRID);
         assertThat(shop.trace()).isEmpty();
     }

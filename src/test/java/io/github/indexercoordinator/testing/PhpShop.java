@@ -6,6 +6,7 @@ import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -109,6 +110,25 @@ public record PhpShop(StandInShop database, Path root) {
     /** The application's actions so far, such as {@code purge cat_p_1}. */
     public List<String> trace() throws IOException {
         return Files.readAllLines(root.resolve("var/trace"));
+    }
+
+    /** Starts the stand-in for {@code bin/magento indexer:reindex}. Its fault points are {@code manual-INDEXER}. */
+    public PhpRun reindexManually(String... indexers) {
+        List<String> command = new ArrayList<>(
+                List.of("php", APPLICATION.resolve("reindex.php").toString()));
+        command.addAll(List.of(indexers));
+        return new PhpRun(command, root);
+    }
+
+    /** The completed rebuilds so far, as {@code rebuild INDEXER} or {@code manual INDEXER}. */
+    public List<String> rebuilds() throws IOException {
+        return trace().stream()
+                .filter(line -> line.matches("(rebuild|manual) .*"))
+                .toList();
+    }
+
+    public void awaitTrace(String line) throws Exception {
+        Eventually.eventually(line, () -> trace().contains(line));
     }
 
     public void change(String view, int entity) throws Exception {

@@ -145,8 +145,14 @@ public record ReindexPreflight(StoreSession session, Configuration configuration
                 ExitCode.HELD,
                 "suspended in Magento: %1$s; run bin/magento indexer:set-status valid %1$s");
         // Once it is invalid, a node would rebuild the index while the other process still writes to it.
+        List<String> foreign = askShop(session, () -> scope.shop().rebuildingWithoutLock(scope.all()));
+        Map<String, String> holders = askShop(session, scope.shop()::lockHolders);
         refuse(
-                askShop(session, () -> scope.shop().rebuildingWithoutLock(scope.all())).stream(),
+                foreign.stream().filter(holders::containsKey),
+                ExitCode.HELD,
+                "another process is rebuilding %s; wait until it has ended");
+        refuse(
+                foreign.stream(),
                 ExitCode.HELD,
                 "a process that holds no lock is rebuilding %1$s; wait for it, or if it has died, run bin/magento"
                         + " indexer:reset %1$s");

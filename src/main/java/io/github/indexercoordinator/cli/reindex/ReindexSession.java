@@ -54,6 +54,7 @@ public final class ReindexSession {
     private final Map<String, Long> followedRuns = new HashMap<>();
 
     private final Map<String, Integer> completedRuns = new HashMap<>();
+    private final DeferredRebuilds deferred;
     private boolean unreadable;
     private boolean disabled;
 
@@ -67,6 +68,7 @@ public final class ReindexSession {
         this.scope = scope;
         this.progress = progress;
         this.triggers = triggers;
+        deferred = new DeferredRebuilds(session, scope, progress);
     }
 
     /** Invalidates the indexes, and returns once the nodes have confirmed the triggers. */
@@ -137,6 +139,7 @@ public final class ReindexSession {
             progress.say(states.size() + (states.size() == 1 ? " index" : " indexes") + " rebuilt");
             return Optional.of(ExitCode.DONE);
         }
+        deferred.refresh();
         List<String> jobs = new ArrayList<>();
         List<IndexerSettings> pending = scope.jobsFor(notValid(states));
         for (IndexerSettings job : pending) {
@@ -164,7 +167,9 @@ public final class ReindexSession {
                         "%s ran %d times, but Magento skipped an index or invalidated it again; see logs %1$s"
                                 .formatted(job.id(), MAX_RUNS_PER_JOB));
             }
-            jobs.add(job.id());
+            if (!deferred.contains(job.id())) {
+                jobs.add(job.id());
+            }
         }
         if (jobs.isEmpty()) {
             Thread.sleep(WAIT_INTERVAL.toMillis());
@@ -223,6 +228,11 @@ public final class ReindexSession {
             }
         }
         Map<String, Verdict> verdicts = new LinkedHashMap<>(runs.join());
+        verdicts.forEach((job, verdict) -> {
+            if (verdict.equals(Verdict.DEFERRED)) {
+                deferred.add(job);
+            }
+        });
         // A run that a node started meanwhile, or a pause, is found by the next look at the locks.
         verdicts.values().removeIf(verdict -> verdict.exitCode() == ExitCode.HELD);
         verdicts.keySet().forEach(job -> completedRuns.merge(job, 1, Integer::sum));

@@ -79,6 +79,9 @@ record ObservedRun(long fence, String triggerId, Origin origin, Stage stage, Run
         if (outcome.succeeded()) {
             return Verdict.result(ExitCode.DONE, outcome.label());
         }
+        if (outcome.deferred()) {
+            return Verdict.DEFERRED;
+        }
         if (outcome.equals(RunOutcome.LOCK_LOST) || outcome.equals(RunOutcome.REVOKED)) {
             return Verdict.result(ExitCode.LOCK_LOST, outcome.text());
         }

@@ -8,6 +8,9 @@ import io.github.indexercoordinator.cli.client.ExitCode;
  * @param message the explanation, without the job's name
  */
 public record Verdict(ExitCode exitCode, Kind kind, String message) {
+    /** The run has left its rebuild for later. */
+    public static final Verdict DEFERRED = result(ExitCode.HELD, "deferred");
+
     /** Determines where the message is printed. */
     public enum Kind {
         /** A node's decision, or the outcome of a run. */

@@ -21,6 +21,11 @@ public interface IndexerStates {
         return Future.succeededFuture(Map.of());
     }
 
+    /** Magento's application locks that are held now. Never fails. */
+    default Future<HeldLocks> heldLocks() {
+        return Future.succeededFuture(HeldLocks.NONE);
+    }
+
     /**
      * Takes exactly these marks away, if they still stand: an indexer must be built anew then, a view goes on where it was, and so do the
      * views of those indexers. Fails when the marks may stand yet.

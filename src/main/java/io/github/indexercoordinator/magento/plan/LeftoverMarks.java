@@ -112,11 +112,14 @@ final class LeftoverMarks implements RunPlan {
     private Future<?> narrowRemedy() {
         Future<Map<String, IndexerState>> indexes = states.readIndexers(scope.indexes());
         Future<Map<String, IndexerState>> views = states.readViews(scope.views());
-        return Future.all(indexes, views).compose(read -> {
+        Future<HeldLocks> held = states.heldLocks();
+        return Future.all(indexes, views, held).compose(read -> {
             List<String> marked = Stream.of(indexes.result(), views.result())
                     .flatMap(table -> table.entrySet().stream())
                     .filter(row -> row.getValue().working())
                     .map(Map.Entry::getKey)
+                    .filter(id -> !held.result().indexes().containsKey(id))
+                    .filter(id -> !held.result().views().containsKey(id))
                     .distinct()
                     .sorted()
                     .toList();

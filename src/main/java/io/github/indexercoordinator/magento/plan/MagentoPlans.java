@@ -42,7 +42,7 @@ public record MagentoPlans(
         if (database.isEmpty()) {
             return commands(run, settings, current, IndexerStates.UNKNOWN);
         }
-        StatesInDatabase states = new StatesInDatabase(database.get().withViews(current.views()));
+        StatesInDatabase states = new StatesInDatabase(current, database.get());
         RunPlan plan = commands(run, settings, current, states);
         return current.runsMagento(settings) ? new LeftoverMarks(plan, states, markScope(settings, current)) : plan;
     }

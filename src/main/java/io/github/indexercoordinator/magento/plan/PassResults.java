@@ -20,6 +20,7 @@ import java.util.stream.Stream;
  * @param held whether they are held, because search is unavailable or a purge has failed
  * @param behind the views that are postponed or wait for others
  * @param heldRebuilds the rebuilt indexes whose purge is left to {@code index_cron}
+ * @param deferred whether a rebuild waits for an application lock of another process
  * @param error the fatal error of that view
  */
 record PassResults(
@@ -30,6 +31,7 @@ record PassResults(
         boolean held,
         Set<String> behind,
         Set<String> heldRebuilds,
+        boolean deferred,
         Optional<String> error) {
     static final PassResults NONE = of(JsonObject.of());
 
@@ -53,12 +55,14 @@ record PassResults(
                 json.getBoolean("held", false),
                 strings(json, "behind"),
                 strings(json, "heldRebuilds"),
+                json.getBoolean("deferred", false),
                 Optional.ofNullable(json.getString("error")));
     }
 
     /** A pass that has not ended normally may have completed any update that it began, but no purge. */
     PassResults cutShort() {
-        return new PassResults(view, changed, changed, /* purged= */ false, held, behind, heldRebuilds, error);
+        return new PassResults(
+                view, changed, changed, /* purged= */ false, held, behind, heldRebuilds, deferred, error);
     }
 
     PassResults followedBy(PassResults later) {
@@ -70,6 +74,7 @@ record PassResults(
                 later.held,
                 later.behind,
                 union(heldRebuilds, later.heldRebuilds),
+                deferred || later.deferred,
                 later.error);
     }
 

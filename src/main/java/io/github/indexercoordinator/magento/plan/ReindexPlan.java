@@ -10,6 +10,7 @@ import io.vertx.core.Future;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -52,6 +53,7 @@ final class ReindexPlan implements RunPlan {
     private volatile OutputSigns signs = new OutputSigns();
     private volatile Passes passes;
     private volatile Map<String, IndexerState> before = Map.of();
+    private volatile HeldLocks held = HeldLocks.NONE;
     private volatile Instant begun = Instant.EPOCH;
     private volatile RetryBackoff backoff = RetryBackoff.NONE;
     private volatile boolean pollingStatus;
@@ -94,7 +96,7 @@ final class ReindexPlan implements RunPlan {
     public Future<Next> begin() {
         Set<String> all = new LinkedHashSet<>(command.ids());
         all.addAll(related);
-        return states.of(all)
+        return readStates(all)
                 .compose(known -> {
                     before = known.orElse(Map.of());
                     required = known.filter(states -> run.onlyInvalid()).map(ReindexPlan::invalid);
@@ -102,7 +104,22 @@ final class ReindexPlan implements RunPlan {
                     return command.telling() ? Future.succeededFuture(Map.of()) : states.ofViews(all);
                 })
                 .compose(views -> rules(before, views)
-                        .compose(rules -> repair(leftBehind(before, rules), leftBehind(views, rules))));
+                        .compose(rules -> repair(
+                                leftBehind(before, rules, held.indexes().keySet()),
+                                leftBehind(views, rules, held.views().keySet()))));
+    }
+
+    /** Also reads the locks, and does so last, because Magento locks an indexer before it marks it. */
+    private Future<Optional<Map<String, IndexerState>>> readStates(Set<String> indexers) {
+        return states.of(indexers)
+                .compose(known -> states.heldLocks().map(locks -> {
+                    held = locks;
+                    return known;
+                }));
+    }
+
+    private boolean isLockedByOthers() {
+        return !held.among(related).isEmpty() || !held.among(command.ids()).isEmpty();
     }
 
     /** What may have left marks: the run before ours, and the last ones of whom our locks keep out. */
@@ -125,8 +142,10 @@ final class ReindexPlan implements RunPlan {
         return invalid.keySet();
     }
 
-    private static Map<String, IndexerState> leftBehind(Map<String, IndexerState> marked, List<StaleMarkRule> rules) {
+    private static Map<String, IndexerState> leftBehind(
+            Map<String, IndexerState> marked, List<StaleMarkRule> rules, Set<String> locked) {
         Map<String, IndexerState> left = new TreeMap<>(marked);
+        left.keySet().removeAll(locked);
         left.values().removeIf(state -> rules.stream().noneMatch(rule -> rule.isStale(state)));
         return left;
     }
@@ -134,6 +153,9 @@ final class ReindexPlan implements RunPlan {
     private Future<Next> repair(Map<String, IndexerState> indexers, Map<String, IndexerState> views) {
         // Magento decides what is invalid for its own job, which also completes interrupted purges.
         if (required.isPresent() && cronInterpreter.isEmpty()) {
+            if (isLockedByOthers()) {
+                return Future.succeededFuture(deferred());
+            }
             if (required.get().isEmpty() && indexers.isEmpty()) {
                 return Future.succeededFuture(done(Verdict.SUCCEEDED, 0)); // another run has done it meanwhile
             }
@@ -180,8 +202,16 @@ final class ReindexPlan implements RunPlan {
 
     private List<String> words() {
         return cronInterpreter
-                .map(php -> PhpScript.REINDEX_INVALID.command(php, new TreeSet<>(related)))
+                .map(php -> PhpScript.REINDEX_INVALID.command(php, scriptArguments()))
                 .orElse(pollingStatus ? command.status() : command.words());
+    }
+
+    private List<String> scriptArguments() {
+        List<String> arguments = new ArrayList<>(new TreeSet<>(related));
+        if (!repaired.isEmpty()) {
+            arguments.add("--reset=" + String.join(",", repaired));
+        }
+        return arguments;
     }
 
     @Override
@@ -213,7 +243,7 @@ final class ReindexPlan implements RunPlan {
         more.removeAll(command.ids());
         Set<String> all = new LinkedHashSet<>(command.ids());
         all.addAll(more);
-        return states.of(all).map(after -> {
+        return readStates(all).map(after -> {
             Set<String> unbuilt = UnbuiltIndexers.of(command.ids(), more, before, after);
             // Whatever comes next, what is built already is not built again.
             command = command.only(unbuilt);
@@ -250,6 +280,9 @@ final class ReindexPlan implements RunPlan {
     }
 
     private Future<Next> cronJobEnded(int exitCode) {
+        if (exitCode == 0 && passes.results().deferred()) {
+            return Future.succeededFuture(deferred());
+        }
         if (exitCode == 0) {
             return Future.succeededFuture(done(Verdict.ofCron(exitCode, signs.all(), CronJobs.UNKNOWN), exitCode));
         }
@@ -282,7 +315,15 @@ final class ReindexPlan implements RunPlan {
         return new Next.Done(new RunResult(exitCode, verdict == Verdict.SUCCEEDED, verdict.detail(), repaired));
     }
 
-    private static Optional<String> advice(Verdict verdict) {
+    /** The shop's monitor triggers the rebuild again once the lock is free. */
+    private Next deferred() {
+        return new Next.Done(new RunResult(0, false, Verdict.MAGENTO_LOCKED.detail(), repaired).asDeferred());
+    }
+
+    private Optional<String> advice(Verdict verdict) {
+        if (verdict == Verdict.MAGENTO_LOCKED && isLockedByOthers()) {
+            return Optional.of("another process is rebuilding the index; trigger the job again after it has ended");
+        }
         return switch (verdict) {
             case NO_OP ->
                 Optional.of("the command reported success, but Magento skipped an index;"

@@ -106,6 +106,13 @@ public record ShopJobs(Configuration configuration, Function<String, Future<Lock
         return related;
     }
 
+    /** An indexer and those that share its index. */
+    public List<String> sharingIndex(String indexer) {
+        return configuration.reindexes(indexer).stream()
+                .filter(other -> configuration.reindexes(other).contains(indexer))
+                .toList();
+    }
+
     private List<String> ownGroupLocks(String job) {
         List<String> locks = new ArrayList<>(configuration.groupLocks(job));
         if (catalogFollowers().contains(job)) {
@@ -133,6 +140,15 @@ public record ShopJobs(Configuration configuration, Function<String, Future<Lock
                         .filter(lock -> lock.holder().isEmpty())
                         .map(lock -> lock.ledger().last().info())
                         .toList()));
+    }
+
+    /** Those last runs in an indexer's group that were takeovers, and ended at a lock of Magento's. Never fails. */
+    public Future<List<RunInfo>> blockedTakeovers(String indexer) {
+        return lastRuns(related(indexer))
+                .map(runs -> runs.stream()
+                        .filter(run -> run.reason() == RunInfo.Reason.TAKEOVER)
+                        .filter(run -> Verdict.MAGENTO_LOCKED.detail().equals(Optional.of(run.detail())))
+                        .toList());
     }
 
     /** Whether a run in progress accounts for this state of an indexer, or an interrupted one has left it behind. */

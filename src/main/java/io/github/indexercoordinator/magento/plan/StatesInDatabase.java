@@ -12,12 +12,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** {@code indexer_state} and {@code mview_state}, each read with one short question. */
-public record StatesInDatabase(ShopDatabase database) implements IndexerStates {
+public record StatesInDatabase(ShopDatabase database, Supplier<Future<HeldLocks>> locks) implements IndexerStates {
     private static final Logger LOG = LoggerFactory.getLogger(StatesInDatabase.class);
 
     /** One of the two tables, and what a row says that nobody works on. */
@@ -34,6 +35,21 @@ public record StatesInDatabase(ShopDatabase database) implements IndexerStates {
             this.id = id;
             this.unmarked = unmarked;
         }
+    }
+
+    /** Without the application locks, which then all count as free. */
+    public StatesInDatabase(ShopDatabase database) {
+        this(database, IndexerStates.UNKNOWN::heldLocks);
+    }
+
+    /** With the views and the application locks of these jobs' indexers. */
+    public StatesInDatabase(ShopJobs jobs, ShopDatabase database) {
+        this(database.withViews(jobs.views()), new ApplicationLocks(jobs, database)::read);
+    }
+
+    @Override
+    public Future<HeldLocks> heldLocks() {
+        return locks.get();
     }
 
     @Override

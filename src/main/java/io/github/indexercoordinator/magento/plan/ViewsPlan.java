@@ -90,7 +90,11 @@ final class ViewsPlan implements RunPlan {
         if (left.isEmpty()) {
             return Future.succeededFuture();
         }
-        return states.unmark(Map.of(), left)
+        return states.heldLocks()
+                .compose(held -> {
+                    left.keySet().removeAll(held.views().keySet());
+                    return states.unmark(Map.of(), left);
+                })
                 .onSuccess(done -> repaired.addAll(left.keySet()))
                 .onFailure(cause -> LogLine.at(LOG, Level.ERROR)
                         .addKeyValue("indexer", run.indexer())

@@ -69,10 +69,7 @@ public record Backlogs(ShopDatabase database, BiFunction<String, IndexerState, F
         Map<String, Long> waiting = new LinkedHashMap<>(reading.waiting());
         reading.backlogs().forEach((indexer, backlog) -> {
             if (views.contains(database.viewOf(indexer))) {
-                List<Fault> faults = backlog.faults().stream()
-                        .filter(fault -> fault != Fault.FAR_BEHIND)
-                        .toList();
-                backlogs.put(indexer, new ViewBacklog(backlog.changes(), backlog.more(), faults, backlog.estimate()));
+                backlogs.put(indexer, backlog.without(Fault.FAR_BEHIND));
                 waiting.remove(indexer);
             }
         });

@@ -27,7 +27,8 @@ final class FailureReview {
                 || builds.stream()
                         .noneMatch(id -> changedAt(related.getOrDefault(id, IndexerState.UNKNOWN))
                                 .isBefore(started));
-        return failed.outcome().failedOrTimedOut()
+        // A deferred run keeps the failures of the runs before it.
+        return (failed.outcome().failedOrTimedOut() || failed.outcome().deferred())
                 && ownWorkDone
                 && related.values().stream().noneMatch(state -> state.invalid() || state.blocksUpdates())
                 && related.values().stream().anyMatch(state -> changedAt(state).isAfter(ended));

@@ -14,6 +14,7 @@ import io.github.indexercoordinator.trigger.TriggerSlot;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.Collections;
@@ -126,9 +127,31 @@ final class InvalidWatch {
             return Future.succeededFuture(true);
         }
         RunInfo last = held.get(0).ledger().last().info();
-        if (!needed(indexer.id(), wrong, last)) {
+        Future<Boolean> due = last.outcome().deferred()
+                ? isDueAfterDeferral(indexer.id(), wrong, last)
+                : Future.succeededFuture(needed(indexer.id(), wrong, last));
+        return due.compose(isDue -> isDue ? trigger(indexer) : Future.succeededFuture(false));
+    }
+
+    /**
+     * While a lock is held, a further run could only record a new invalidation. It does not even do that after a
+     * takeover, which must remain the job's last run for {@link LockProblems}.
+     */
+    private Future<Boolean> isDueAfterDeferral(String indexer, Map<String, IndexerState> wrong, RunInfo deferred) {
+        IndexerState state = wrong.get(indexer);
+        if (state == null) {
             return Future.succeededFuture(false);
         }
+        Instant ended = Instant.ofEpochMilli(deferred.endedAtMillis());
+        boolean isNew =
+                state.invalid() && state.changedAt().filter(ended::isBefore).isPresent();
+        if (isNew && deferred.reason() != RunInfo.Reason.TAKEOVER) {
+            return Future.succeededFuture(true);
+        }
+        return states.heldLocks().map(held -> held.among(related.apply(indexer)).isEmpty());
+    }
+
+    private Future<Boolean> trigger(IndexerSettings indexer) {
         Trigger trigger = Trigger.from(TriggerOrigin.REINDEX_REQUIRED, indexer.id(), SLOT.id(wallClock.instant()));
         return asked.apply(trigger).map(decision -> !"paused".equals(decision.getString("reason")));
     }

@@ -44,7 +44,9 @@ public record ShopHealth(ShopJobs jobs, Optional<ShopDatabase> database, Duratio
         Future<Map<String, IndexerState>> views = states.readViews(jobs.indexers());
         Future<Optional<ShopReport>> report = ShopReport.read(database.get()).otherwise(Optional.empty());
         return Future.all(indexers, views, report)
-                .compose(all -> problems(indexers.result(), views.result(), report.result(), now))
+                .compose(all -> LockProblems.read(
+                        jobs, database.get(), indexers.result(), views.result().values(), now))
+                .compose(locks -> problems(indexers.result(), views.result(), report.result(), locks, now))
                 .recover(cause -> isSetupError(cause)
                         ? Future.succeededFuture(
                                 setup(
@@ -62,6 +64,7 @@ public record ShopHealth(ShopJobs jobs, Optional<ShopDatabase> database, Duratio
             Map<String, IndexerState> indexers,
             Map<String, IndexerState> views,
             Optional<ShopReport> report,
+            LockProblems locks,
             Instant now) {
         // Disabled indexers, such as the flat catalog, keep their rows.
         Set<String> enabled = report.map(ShopReport::indexers)
@@ -75,11 +78,12 @@ public record ShopHealth(ShopJobs jobs, Optional<ShopDatabase> database, Duratio
         for (String id : new TreeSet<>(enabled)) {
             IndexerState indexer = indexers.getOrDefault(id, IndexerState.UNKNOWN);
             IndexerState mark = indexer.working() ? indexer : views.getOrDefault(id, IndexerState.UNKNOWN);
-            if (mark.blocksUpdates()) {
+            found.add(Future.succeededFuture(locks.ofView(id).stream().toList()));
+            if (mark.blocksUpdates() && !locks.explainsMark(id)) {
                 found.add(unlessExplained(stuck(id, ViewBacklog.Fault.WORKING_ALONE), mark, now.minus(markGrace)));
             }
             if (indexer.invalid() || indexer.working()) {
-                found.add(invalidIndex(id, indexer, now.minus(INVALID_GRACE)));
+                found.add(invalidIndex(id, indexer, locks, now.minus(INVALID_GRACE)));
             }
         }
         return Future.all(found)
@@ -88,7 +92,8 @@ public record ShopHealth(ShopJobs jobs, Optional<ShopDatabase> database, Duratio
     }
 
     /** Each attempt at a rebuild updates the indexer's row, so only the job's failures show how long it is invalid. */
-    private Future<List<Problem>> invalidIndex(String id, IndexerState state, Instant toleratedAfter) {
+    private Future<List<Problem>> invalidIndex(
+            String id, IndexerState state, LockProblems locks, Instant toleratedAfter) {
         Future<Failures> failures = jobs.configuration().indexers().containsKey(id)
                 ? jobs.locks().apply(id).map(lock -> lock.ledger().last().info().failures())
                 : Future.succeededFuture(Failures.NONE);
@@ -97,6 +102,9 @@ public record ShopHealth(ShopJobs jobs, Optional<ShopDatabase> database, Duratio
             if (series.times() >= FAILED_REBUILDS && !since.isAfter(toleratedAfter)) {
                 return Future.succeededFuture(
                         List.of(invalid(id, "its rebuild keeps failing").withSince(since)));
+            }
+            if (locks.blocksRebuild(id)) {
+                return locks.ofIndex(id);
             }
             return state.invalid()
                     ? unlessExplained(invalid(id, "none is running"), state, toleratedAfter)

@@ -142,7 +142,7 @@ public final class ShopMonitor extends VerticleBase {
         return new InvalidWatch(
                         current.all(),
                         current.catalogFollowers(),
-                        new StatesInDatabase(database.get()),
+                        new StatesInDatabase(current, database.get()),
                         current::related,
                         current.locks(),
                         triggers,

@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
  * @param searchChecked false if a rejected search write may go unnoticed
  * @param searchReplacesInOneRequest false if Magento deletes search documents in a request of their own
  * @param unclearableCaches the in-memory caches that the shop has renamed or removed
+ * @param forksDropLocks whether the shop asks for parallel rebuilds, which would lose its application locks
  * @param fileCache whether PHP ran with OPcache's file cache
  */
 public record ShopReport(
@@ -30,6 +31,7 @@ public record ShopReport(
         boolean searchChecked,
         boolean searchReplacesInOneRequest,
         List<String> unclearableCaches,
+        boolean forksDropLocks,
         boolean fileCache) {
     /** Empty before the first run. Fails if the table or the record is unreadable. */
     public static Future<Optional<ShopReport>> read(ShopDatabase database) {
@@ -45,6 +47,7 @@ public record ShopReport(
                 json.getBoolean("searchChecked", true),
                 json.getBoolean("searchReplacesInOneRequest", true),
                 strings(json, "unclearableCaches"),
+                json.getBoolean("forksDropLocks", false),
                 json.getBoolean("fileCache", true));
     }
 

@@ -58,9 +58,11 @@ public record RunRecords(History.Page page, Map<String, LockStatus> locks) {
                 .orElse(unlisted);
     }
 
-    /** Whether the run ended without success, or was lost. */
+    /** Whether the run ended without success, or was lost. A deferred run does not count. */
     public boolean unsuccessful(RecordedRun run) {
-        return run.end().map(end -> !end.succeeded()).orElseGet(() -> state(run) == State.LOST);
+        return run.end()
+                .map(end -> !end.succeeded() && !end.outcome().deferred())
+                .orElseGet(() -> state(run) == State.LOST);
     }
 
     /** Whether the job's ledger shows that nothing has started after this run. */

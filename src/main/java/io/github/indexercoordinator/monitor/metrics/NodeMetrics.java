@@ -224,6 +224,7 @@ public final class NodeMetrics implements EventPublisher, TriggerRouter.Observer
     private void released(Released released) {
         runTimer(released.indexerId(), released.outcome()).record(released.duration());
         released.detail()
+                .filter(detail -> !released.outcome().deferred())
                 .ifPresent(detail -> counter(
                                 "indexer.run.failed",
                                 "Failed runs with a known cause",

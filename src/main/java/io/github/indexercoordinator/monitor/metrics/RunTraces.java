@@ -129,7 +129,7 @@ public final class RunTraces implements EventPublisher, TriggerRouter.Observer {
                 .startSpan();
         run.losses.forEach(lost -> span.addEvent(
                 "lock-lost", Attributes.of(AttributeKey.stringKey("indexer.cause"), lost.cause()), lost.at()));
-        if (!outcome.succeeded()) {
+        if (!outcome.succeeded() && !outcome.deferred()) {
             span.setStatus(StatusCode.ERROR, outcome.label());
         }
         span.end(at);

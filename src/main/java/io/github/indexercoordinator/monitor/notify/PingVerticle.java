@@ -59,7 +59,8 @@ public final class PingVerticle extends VerticleBase implements EventPublisher, 
         } else if (event instanceof Released released
                 && released.run().kind() == RunKind.JOB
                 && released.retryIn().isEmpty()
-                && !released.awaitsRepeat()) {
+                && !released.awaitsRepeat()
+                && !released.outcome().deferred()) {
             ended(released.indexerId(), released.succeeded());
         } else if (event instanceof CoordinatorEvent.Skipped skipped && skipped.reason() == SkipReason.GIVEN_UP) {
             ping(skipped.indexerId(), "/fail"); // The run's own node has died.

@@ -78,7 +78,14 @@ record JobReport(JsonFields fields) {
         List<ViewBacklog.Fault> faults = Stream.of(ViewBacklog.Fault.values())
                 .filter(fault -> labels.contains(fault.label()))
                 .toList();
+        Optional<ViewBacklog.ForeignLock> lock = Stream.of(ViewBacklog.ForeignLock.values())
+                .filter(held -> held.label().equals(fields.text("magentoLock")))
+                .findFirst();
         return Optional.of(new ViewBacklog(
-                fields.number("backlog"), fields.flag("backlogCapped"), faults, fields.millis("backlogEstimateMs")));
+                fields.number("backlog"),
+                fields.flag("backlogCapped"),
+                faults,
+                fields.millis("backlogEstimateMs"),
+                lock));
     }
 }

@@ -16,8 +16,10 @@ import java.util.stream.Stream;
  * @param more whether there are more than were counted
  * @param faults what keeps it from ever doing them
  * @param estimate the time that they will take; known only while slices complete
+ * @param lock the application lock that another process holds, if that is why the changes wait
  */
-public record ViewBacklog(long changes, boolean more, List<Fault> faults, Optional<Duration> estimate) {
+public record ViewBacklog(
+        long changes, boolean more, List<Fault> faults, Optional<Duration> estimate, Optional<ForeignLock> lock) {
     public static final ViewBacklog NONE = new ViewBacklog(0, false, List.of());
 
     public ViewBacklog {
@@ -28,12 +30,44 @@ public record ViewBacklog(long changes, boolean more, List<Fault> faults, Option
         this(changes, more, faults, Optional.empty());
     }
 
+    public ViewBacklog(long changes, boolean more, List<Fault> faults, Optional<Duration> estimate) {
+        this(changes, more, faults, estimate, Optional.empty());
+    }
+
     public ViewBacklog with(Fault fault) {
         return new ViewBacklog(
                 changes,
                 more,
                 Stream.concat(faults.stream(), Stream.of(fault)).distinct().toList(),
-                estimate);
+                estimate,
+                lock);
+    }
+
+    public ViewBacklog without(Fault fault) {
+        return new ViewBacklog(
+                changes, more, faults.stream().filter(other -> other != fault).toList(), estimate, lock);
+    }
+
+    /** The lock accounts for the mark that would otherwise be a fault. */
+    public ViewBacklog explainedBy(ForeignLock held) {
+        return new ViewBacklog(changes, more, faults, estimate, Optional.of(held)).without(Fault.WORKING_ALONE);
+    }
+
+    /** Which of Magento's application locks another process holds. */
+    public enum ForeignLock {
+        INDEX("another process is rebuilding it"),
+        VIEW("another process holds the application lock of its view");
+
+        private final String meaning;
+
+        ForeignLock(String meaning) {
+            this.meaning = meaning;
+        }
+
+        /** The name in JSON. */
+        String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
     }
 
     /** A view that will not be brought up to date by itself. */
@@ -94,7 +128,7 @@ public record ViewBacklog(long changes, boolean more, List<Fault> faults, Option
         }
     }
 
-    /** {@code backlog}, {@code backlogFaults} and {@code backlogEstimateMs}, to merge into a job's JSON. */
+    /** The fields to merge into a job's JSON. */
     public JsonObject json() {
         JsonObject json = new JsonObject()
                 .put("backlog", changes)
@@ -102,13 +136,15 @@ public record ViewBacklog(long changes, boolean more, List<Fault> faults, Option
                         "backlogFaults",
                         new JsonArray(faults.stream().map(Fault::label).toList()));
         estimate.ifPresent(time -> json.put("backlogEstimateMs", time.toMillis()));
+        lock.ifPresent(held -> json.put("magentoLock", held.label()));
         return json;
     }
 
     /** {@code 42 changes behind}, {@code more than 100000 changes behind}. */
     public String text(String indexer) {
         String count = (more ? "more than " : "") + changes + (changes == 1 ? " change" : " changes") + " behind"
-                + estimate.map(time -> ", about " + TimeText.of(time) + " left").orElse("");
+                + estimate.map(time -> ", about " + TimeText.of(time) + " left").orElse("")
+                + lock.map(held -> "; " + held.meaning).orElse("");
         return faults.stream()
                 .map(fault -> "; " + fault.label() + ": " + fault.advice(indexer))
                 .reduce(count, String::concat);

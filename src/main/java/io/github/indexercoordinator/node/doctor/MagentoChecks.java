@@ -45,6 +45,7 @@ public final class MagentoChecks {
                     found.searchWritesChecked(),
                     found.searchReplacesInOneRequest(),
                     found.unclearableCaches(),
+                    found.forksDropLocks(),
                     lastRun.filter(Extensions::watchLacksFileCache).isPresent()));
             listingsNotKept(configuration, found).ifPresent(findings::add);
             return findings.isEmpty()
@@ -133,6 +134,12 @@ public final class MagentoChecks {
                             "cannot clear these in-memory caches, because the shop's code no longer has them under these names: "
                                     + String.join(", ", extensions.unclearableCaches()),
                             "a product that changes during a run may be indexed from old data; upgrade indexer-coordinator, or run reindex every night"));
+        }
+        if (extensions.forksDropLocks()) {
+            findings.add(Finding.warning(
+                    SUBJECT,
+                    "a parallel rebuild loses Magento's application lock and never becomes valid, so indexCron rebuilds with one thread",
+                    "install the lock module (docs/reference/magento-locks.md), or remove MAGE_INDEXER_THREADS_COUNT"));
         }
         if (extensions.watchLacksFileCache()) {
             findings.add(Finding.warning(

@@ -22,6 +22,7 @@ final class DiscoveryScheduleTest {
                 /* searchChecked= */ true,
                 /* searchReplacesInOneRequest= */ true,
                 List.of(),
+                /* forksDropLocks= */ false,
                 /* fileCache= */ true));
         return schedule.isDue(report.filter(known -> reported.length > 0), Set.of("price"), START.plusSeconds(second));
     }

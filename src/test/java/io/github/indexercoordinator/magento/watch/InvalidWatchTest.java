@@ -8,11 +8,13 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.WhenBusy;
+import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.RunInfo;
+import io.github.indexercoordinator.magento.plan.HeldLocks;
 import io.github.indexercoordinator.magento.plan.IndexerState;
 import io.github.indexercoordinator.magento.plan.IndexerStates;
 import io.github.indexercoordinator.trigger.Trigger;
@@ -30,6 +32,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +43,7 @@ final class InvalidWatchTest {
 
     private final Map<String, IndexerState> states = new HashMap<>();
     private final Set<String> held = new HashSet<>();
+    private final Map<String, HeldLocks.Lock> lockedInMagento = new HashMap<>();
     private final Set<String> paused = new HashSet<>();
     private final Map<String, RunInfo> last = new HashMap<>();
     private final List<String> asked = new ArrayList<>();
@@ -107,6 +111,21 @@ final class InvalidWatchTest {
     }
 
     @Test
+    void deferredRebuildIsTriggeredAgainOnlyOnceTheLockIsFree() {
+        marked("invalid", "search");
+        last.put(
+                "search",
+                LastRun.NONE
+                        .ended(RunOutcome.DEFERRED, "magento-locked", NOW.toEpochMilli())
+                        .info());
+        lockedInMagento.put("price", new HeldLocks.Lock("price", OptionalLong.empty()));
+        assertThat(look()).isEmpty();
+
+        lockedInMagento.clear();
+        assertThat(look()).singleElement().asString().startsWith("search");
+    }
+
+    @Test
     void ofEachGroupTheFirstThatIsInvalidIsAskedFor() {
         marked("invalid", "price", "search", "grid");
         marked("valid", "rule");
@@ -137,6 +156,11 @@ final class InvalidWatchTest {
     }
 
     private final class Shop implements IndexerStates {
+        @Override
+        public Future<HeldLocks> heldLocks() {
+            return Future.succeededFuture(new HeldLocks(lockedInMagento, Map.of()));
+        }
+
         @Override
         public Future<Optional<Map<String, IndexerState>>> of(Set<String> indexers) {
             return Future.succeededFuture(Optional.of(states));

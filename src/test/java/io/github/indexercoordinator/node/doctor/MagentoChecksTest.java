@@ -59,6 +59,7 @@ final class MagentoChecksTest {
                         /* searchWritesChecked= */ true,
                         /* searchReplacesInOneRequest= */ true,
                         List.of(),
+                        /* forksDropLocks= */ false,
                         /* watchLacksFileCache= */ false)))
                 .isEmpty();
         assertThat(MagentoChecks.of(new Extensions(
@@ -66,6 +67,7 @@ final class MagentoChecksTest {
                         /* searchWritesChecked= */ false,
                         /* searchReplacesInOneRequest= */ true,
                         List.of("Repository::$instances"),
+                        /* forksDropLocks= */ false,
                         /* watchLacksFileCache= */ true)))
                 .extracting(Finding::what)
                 .satisfiesExactly(

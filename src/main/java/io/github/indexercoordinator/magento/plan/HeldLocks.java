@@ -1,0 +1,33 @@
+package io.github.indexercoordinator.magento.plan;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+
+/**
+ * Magento's application locks that are held at one time, by any process. A held lock shows that a {@code working} mark
+ * is not a leftover.
+ *
+ * @param indexes the {@code INDEXER} locks, by indexer
+ * @param views the {@code MVIEW} locks, by indexer
+ */
+public record HeldLocks(Map<String, Lock> indexes, Map<String, Lock> views) {
+    public static final HeldLocks NONE = new HeldLocks(Map.of(), Map.of());
+
+    /** @param session the MySQL session that holds it; empty if a different provider keeps the lock */
+    public record Lock(String indexer, OptionalLong session) {
+        /** For example {@code another process (MySQL session 812)}. */
+        public String holder() {
+            if (session.isEmpty()) {
+                return "another process";
+            }
+            return "another process (MySQL session " + session.getAsLong() + ")";
+        }
+    }
+
+    /** The {@code INDEXER} locks of these indexers, in their order. */
+    public List<Lock> among(Collection<String> indexers) {
+        return indexers.stream().filter(indexes::containsKey).map(indexes::get).toList();
+    }
+}

@@ -1,0 +1,144 @@
+package io.github.indexercoordinator.magento.watch;
+
+import io.github.indexercoordinator.lock.RunInfo;
+import io.github.indexercoordinator.magento.install.ShopDatabase;
+import io.github.indexercoordinator.magento.plan.ApplicationLocks;
+import io.github.indexercoordinator.magento.plan.HeldLocks;
+import io.github.indexercoordinator.magento.plan.HeldLocks.Lock;
+import io.github.indexercoordinator.magento.plan.IndexerState;
+import io.github.indexercoordinator.magento.plan.ShopJobs;
+import io.github.indexercoordinator.monitor.fleet.Problem;
+import io.github.indexercoordinator.monitor.fleet.ProblemKind;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Reports the indexes and views that have waited too long for an application lock of another process.
+ *
+ * @param states by indexer
+ * @param skippedViews by view, since when {@code index_cron} skips it, as {@code LockedViews.php} records it
+ */
+record LockProblems(
+        ShopJobs jobs, HeldLocks held, Map<String, IndexerState> states, JsonObject skippedViews, Instant now) {
+    private static final Duration REBUILD_GRACE = Duration.ofHours(1);
+    /** For a holder that is probably the session of a vanished server. */
+    private static final Duration ORPHAN_GRACE = Duration.ofMinutes(1);
+
+    /** Reads the locks only if something may be waiting for one. Never fails. */
+    static Future<LockProblems> read(
+            ShopJobs jobs,
+            ShopDatabase database,
+            Map<String, IndexerState> states,
+            Collection<IndexerState> views,
+            Instant now) {
+        boolean isSettled = states.values().stream().allMatch(IndexerState::valid)
+                && views.stream().noneMatch(IndexerState::blocksUpdates);
+        return database.readFlag("locked_views")
+                .otherwise(Optional.empty())
+                .map(row -> row.filter(skipped -> jobs.indexCron().isPresent()).orElseGet(JsonObject::new))
+                .compose(skipped -> {
+                    Future<HeldLocks> locks = Future.succeededFuture(HeldLocks.NONE);
+                    if (!isSettled || !skipped.isEmpty()) {
+                        locks = new ApplicationLocks(jobs, database).read();
+                    }
+                    return locks.map(held -> new LockProblems(jobs, held, states, skipped, now));
+                });
+    }
+
+    /** Whether a held lock accounts for a mark on this indexer or on its view. */
+    boolean explainsMark(String indexer) {
+        return !held.among(jobs.sharingIndex(indexer)).isEmpty()
+                || held.views().containsKey(indexer)
+                || skippedViews.containsKey(viewOf(indexer));
+    }
+
+    boolean blocksRebuild(String indexer) {
+        return !held.among(jobs.related(indexer)).isEmpty();
+    }
+
+    /** For an index that is not valid, and whose {@linkplain #blocksRebuild rebuild is blocked}. */
+    Future<List<Problem>> ofIndex(String indexer) {
+        return jobs.explains(indexer, IndexerState.UNKNOWN).compose(isOwnRun -> {
+            if (isOwnRun) {
+                return Future.succeededFuture(List.of());
+            }
+            return jobs.blockedTakeovers(indexer)
+                    .map(takeovers -> afterTakeover(indexer, takeovers).or(() -> afterLongWait(indexer)).stream()
+                            .toList());
+        });
+    }
+
+    /** A process that took a lock after the takeover has also changed that index's state. */
+    private Optional<Problem> afterTakeover(String indexer, List<RunInfo> takeovers) {
+        for (RunInfo takeover : takeovers) {
+            Instant started = Instant.ofEpochMilli(takeover.startedAtMillis());
+            for (Lock lock : held.among(jobs.related(indexer))) {
+                if (hasLasted(started, ORPHAN_GRACE)
+                        && changedAt(lock.indexer()).isBefore(started)) {
+                    String summary =
+                            "%s cannot be rebuilt after a takeover, because %s still holds the application lock of %s."
+                                    .formatted(indexer, lock.holder(), lock.indexer());
+                    return Optional.of(problem(kindOf(indexer), indexer, summary, lock, started));
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<Problem> afterLongWait(String indexer) {
+        Lock lock = held.among(jobs.related(indexer)).get(0);
+        String summary = "%s has waited for over an hour, because %s holds the application lock of %s."
+                .formatted(indexer, lock.holder(), lock.indexer());
+        return stateOf(indexer)
+                .changedAt()
+                .filter(since -> hasLasted(since, REBUILD_GRACE))
+                .map(since -> problem(kindOf(indexer), indexer, summary, lock, since));
+    }
+
+    /** Only {@code index_cron} updates views, so no other process has a reason to keep such a lock. */
+    Optional<Problem> ofView(String indexer) {
+        Lock lock = held.views().getOrDefault(indexer, new Lock(indexer, OptionalLong.empty()));
+        String summary = "%s is not updated, because %s holds the application lock of its view."
+                .formatted(indexer, lock.holder());
+        return Optional.ofNullable(skippedViews.getLong(viewOf(indexer)))
+                .map(Instant::ofEpochSecond)
+                .filter(since -> hasLasted(since, ORPHAN_GRACE))
+                .map(since -> problem(ProblemKind.VIEW_STUCK, indexer, summary, lock, since));
+    }
+
+    private static Problem problem(ProblemKind kind, String indexer, String summary, Lock lock, Instant since) {
+        String remedy = "Wait for that process, or stop it. Indexing then continues automatically.";
+        if (lock.session().isPresent()) {
+            remedy = "SHOW PROCESSLIST shows the session's host. If that server is gone or the process hangs,"
+                    + " end the session in MySQL: KILL " + lock.session().getAsLong();
+        }
+        return Problem.warning(kind, indexer, summary, remedy).withSince(since);
+    }
+
+    private ProblemKind kindOf(String indexer) {
+        return stateOf(indexer).invalid() ? ProblemKind.INDEX_INVALID : ProblemKind.VIEW_STUCK;
+    }
+
+    private boolean hasLasted(Instant since, Duration grace) {
+        return !since.plus(grace).isAfter(now);
+    }
+
+    private Instant changedAt(String indexer) {
+        return stateOf(indexer).changedAt().orElse(Instant.EPOCH);
+    }
+
+    private IndexerState stateOf(String indexer) {
+        return states.getOrDefault(indexer, IndexerState.UNKNOWN);
+    }
+
+    private String viewOf(String indexer) {
+        return jobs.views().getOrDefault(indexer, indexer);
+    }
+}

@@ -1,0 +1,75 @@
+<?php
+
+declare(strict_types=1);
+
+namespace IndexerCoordinator\Cron\Rebuild;
+
+use IndexerCoordinator\Cron\Shop\Hooks;
+use IndexerCoordinator\Cron\Shop\Shop;
+
+/** Finds the indexes that other processes rebuild during one of our rebuilds. */
+final class ForeignRebuilds
+{
+    /** @var array<string, IndexState> */
+    public readonly array $atStart;
+    /** @var array<string, string> by indexer that this process has saved, the stamp that it has left */
+    private array $ownStamps = [];
+    /** @var array<string, true> the indexers whose foreign stamp this process has overwritten */
+    private array $overwritten = [];
+
+    /** @param list<string> $own the indexers whose index this process rebuilds */
+    public function __construct(private Shop $shop, private array $own)
+    {
+        $this->atStart = IndexState::readAll($shop);
+        $observe = fn () => StateSaves::observe($shop, $this->beforeSave(...), $this->afterSave(...));
+        Hooks::attempt('observer of indexer states', $observe);
+    }
+
+    /**
+     * @param array<string, IndexState> $now
+     * @return list<string> the indexers on which a foreign rebuild has begun or ended
+     */
+    public function active(array $now): array
+    {
+        return array_keys(array_filter($now, $this->isActive(...), ARRAY_FILTER_USE_BOTH));
+    }
+
+    /**
+     * @param array<string, IndexState> $now
+     * @return list<string> the other indexers that were marked all the time. Their process is slow, or has died.
+     */
+    public function standing(array $now): array
+    {
+        $marked = array_keys(array_filter($now, fn (IndexState $state): bool => $state->isMarked));
+        return array_values(array_diff($marked, $this->active($now), $this->own));
+    }
+
+    private function isActive(IndexState $state, string $id): bool
+    {
+        $isRewritten = isset($this->overwritten[$id]) || $this->hasForeignStamp($state, $id);
+        if (in_array($id, $this->own, true)) {
+            // If the observer is inactive, our own rebuild must not pass for a foreign one.
+            return $isRewritten && $this->ownStamps;
+        }
+        return $isRewritten || $state->isMarked !== $this->atStart[$id]->isMarked;
+    }
+
+    private function hasForeignStamp(IndexState $state, string $id): bool
+    {
+        return $state->showsRebuildSince($this->ownStamps[$id] ?? $this->atStart[$id]->stamp);
+    }
+
+    private function beforeSave(string $id): void
+    {
+        if (isset($this->atStart[$id]) && $this->hasForeignStamp(IndexState::readAll($this->shop)[$id], $id)) {
+            $this->overwritten[$id] = true;
+        }
+    }
+
+    private function afterSave(string $id): void
+    {
+        if (isset($this->atStart[$id])) {
+            $this->ownStamps[$id] = IndexState::readAll($this->shop)[$id]->stamp;
+        }
+    }
+}

@@ -1,0 +1,79 @@
+<?php
+
+declare(strict_types=1);
+
+namespace IndexerCoordinator\Cron\Rebuild;
+
+use IndexerCoordinator\Cron\Shop\Shop;
+
+/**
+ * Keeps the evidence of overlaps until a rebuild is complete, through deferrals, failures and kills. Each record has
+ * the stamps of the index's dependents from when the rebuild was first due.
+ */
+final class PendingRebuilds
+{
+    private const FLAG = 'pending_rebuild_';
+
+    public function __construct(private Shop $shop)
+    {
+    }
+
+    public function noteDue(string $id): void
+    {
+        $this->update($id, []);
+    }
+
+    /** @return array{dependents: array<string, string>, collided?: true} the evidence so far */
+    public function noteBegun(string $id): array
+    {
+        return $this->update($id, ['begun' => true]);
+    }
+
+    /** Another process may be building the same index, and our rebuild erases its mark. */
+    public function noteCollision(string $id): void
+    {
+        $this->update($id, ['collided' => true]);
+    }
+
+    public function forget(string $id): void
+    {
+        $this->shop->database->setFlag($this->flagOf($id), []);
+    }
+
+    /** Deletes the records of the rebuilds that another process has made unnecessary. */
+    public function forgetUnneeded(): void
+    {
+        $records = array_intersect_key($this->shop->database->flagsStartingWith(self::FLAG), $this->shop->indexers());
+        $isPending = fn (string $id): bool => !$this->shop->indexer($id)->isValid();
+        foreach ($records as $id => $record) {
+            if (!isset($record['begun']) && !array_filter($this->shop->sharingIndex($id), $isPending)) {
+                $this->forget($id);
+            }
+        }
+    }
+
+    /**
+     * @param array<string, true> $facts
+     * @return array<string, mixed>
+     */
+    private function update(string $id, array $facts): array
+    {
+        $record = $facts + $this->shop->database->flag($this->flagOf($id));
+        $record['dependents'] ??= $this->stampsOfDependents($id);
+        $this->shop->database->setFlag($this->flagOf($id), $record);
+        return $record;
+    }
+
+    /** @return array<string, string> */
+    private function stampsOfDependents(string $id): array
+    {
+        $dependents = array_flip(IndexGraph::declared($this->shop)->dependentsOf($id));
+        $states = array_intersect_key(IndexState::readAll($this->shop), $dependents);
+        return array_map(fn (IndexState $state): string => $state->stamp, $states);
+    }
+
+    private function flagOf(string $id): string
+    {
+        return self::FLAG . $this->shop->sharingIndex($id)[0];
+    }
+}

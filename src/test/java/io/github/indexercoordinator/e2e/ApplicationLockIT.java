@@ -1,0 +1,124 @@
+package io.github.indexercoordinator.e2e;
+
+import static io.github.indexercoordinator.testing.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.indexercoordinator.testing.CoordinatorProcess;
+import io.github.indexercoordinator.testing.PhpRun;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Nodes and commands beside a manual reindex that holds Magento's application lock. */
+@Tag("slow")
+final class ApplicationLockIT extends ReindexFixture {
+    private final List<PhpRun> manual = new ArrayList<>();
+
+    @BeforeEach
+    void useApplicationLock() throws Exception {
+        shop.set("application-lock", "on");
+    }
+
+    @AfterEach
+    void killManualRebuilds() {
+        manual.forEach(PhpRun::kill);
+    }
+
+    private void startManualRebuild(String index) throws Exception {
+        shop.set("fault-manual-" + index, "pause");
+        manual.add(shop.reindexManually(index));
+    }
+
+    private void holdManualRebuild(String index) throws Exception {
+        startManualRebuild(index);
+        shop.awaitTrace("pause manual-" + index);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"db, ''", "db, shop's", "file, ''"})
+    void manualRebuildIsExplainedAndNoTextAdvisesAReset(String provider, String prefix) throws Exception {
+        shop.set("lock-provider", provider);
+        shop.set("lock-prefix", prefix);
+        startSettledNode();
+        run(0, "trigger --wait index_cron");
+        holdManualRebuild(PRICE);
+
+        assertThat(run(0, "status"))
+                .contains("another process is rebuilding it")
+                .doesNotContain("reset");
+        assertThat(run(75, "reindex " + PRICE))
+                .contains("another process is rebuilding " + PRICE)
+                .doesNotContain("reset");
+        try (CoordinatorProcess doctor = start("doctor")) {
+            var unused = doctor.exitCode();
+            assertThat(doctor.out()).contains("magento").doesNotContain("indexer:reset");
+        }
+    }
+
+    @Test
+    void acceptedReindexWaitsAndItsDeferredRunStartsNoFollower() throws Exception {
+        reconfigure("[sh, nightly]", "['true'], after: [" + SEARCH + "]");
+        Node node = startNode();
+        holdManualRebuild(PRICE);
+
+        try (CoordinatorProcess reindex = start("reindex " + SEARCH)) {
+            eventually("it says why it waits", () -> reindex.out().contains("which is rebuilding " + PRICE));
+            JsonObject deferred = node.events().first("released", SEARCH);
+            assertThat(deferred.getMap())
+                    .containsEntry("outcome", "deferred")
+                    .containsEntry("detail", "magento-locked");
+            assertThat(run(0, "runs --failed")).doesNotContain("deferred");
+            assertThat(node.events().count("lock-won", "nightly")).isZero();
+
+            shop.set("fault-manual-" + PRICE, "");
+            assertThat(reindex.exitCode()).as(reindex::err).isZero();
+        }
+        assertThat(shop.rebuilds()).containsExactly("manual " + PRICE, "rebuild " + SEARCH);
+        node.events().first("released", "nightly");
+    }
+
+    @Test
+    void deferredRunKeepsTheJobFailing() throws Exception {
+        Node node = startNode();
+        shop.set("fault-rebuild-" + SEARCH, "always");
+        run(1, "reindex " + SEARCH);
+        holdManualRebuild(PRICE);
+
+        run(0, "reindex --no-wait " + SEARCH);
+        eventually(
+                "a run is deferred",
+                () -> node.events().of("released", SEARCH).toString().contains("deferred"));
+
+        assertThat(run(0, "status")).contains("injected at rebuild-" + SEARCH);
+    }
+
+    @Test
+    void handoffLeavesAManualRebuildAloneAndContinuesAfterIt() throws Exception {
+        shop.set("fault-rebuild-" + PRICE, "pause");
+        shop.setStatus(PRICE, "invalid");
+        Node first = startNode();
+        shop.awaitTrace("pause rebuild-" + PRICE);
+        startManualRebuild(SEARCH);
+        shop.awaitTrace("wait for INDEXER" + SEARCH);
+        first.stop();
+        nodes.remove(first);
+        shop.awaitTrace("pause manual-" + SEARCH);
+        shop.set("fault-rebuild-" + PRICE, "");
+
+        JsonObject handoff = startNode().events().first("released", PRICE);
+        assertThat(handoff.getString("outcome")).isEqualTo("deferred");
+        assertThat(handoff.getJsonArray("repaired")).containsExactly(PRICE);
+        assertThat(shop.database().state(SEARCH)).isEqualTo("working");
+
+        shop.set("fault-manual-" + SEARCH, "");
+        eventually("both are rebuilt", Duration.ofMinutes(2), () -> rebuilds().contains(SEARCH));
+        assertThat(shop.rebuilds()).containsExactly("manual " + SEARCH, "rebuild " + PRICE, "rebuild " + SEARCH);
+    }
+}
