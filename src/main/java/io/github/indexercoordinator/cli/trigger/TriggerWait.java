@@ -188,7 +188,9 @@ final class TriggerWait {
 
     private void evaluateAnswers() {
         if (confirmed() && !request.waits()) {
-            decide(Verdict.result(ExitCode.DONE, confirmation()));
+            if (!awaitsWinner()) {
+                decide(Verdict.result(ExitCode.DONE, confirmation()));
+            }
         } else if (answers.skippedAs(SkipReason.GIVEN_UP)) {
             answers.refusal().ifPresent(this::decide);
         } else if (run.following()) {
@@ -196,6 +198,15 @@ final class TriggerWait {
         } else if (answers.complete() || answers.skippedAs(SkipReason.DUPLICATE)) {
             poll();
         }
+    }
+
+    /** A loser of the race can answer first. Its skip alone would read as if an older run had blocked the trigger. */
+    private boolean awaitsWinner() {
+        return answers.skippedAs(SkipReason.HELD) && !run.following() && expectsMoreAnswers();
+    }
+
+    private boolean expectsMoreAnswers() {
+        return !answers.complete() && !silentFor(POLL_INTERVAL);
     }
 
     private String confirmation() {
@@ -304,7 +315,7 @@ final class TriggerWait {
             state.ifPresentOrElse(this::evaluateRun, () -> lastProgress = clock.now());
         } else if (skip(state).isPresent()) {
             // The node that won the race for this trigger may not have answered yet.
-            if (answers.complete() || silentFor(POLL_INTERVAL)) {
+            if (!expectsMoreAnswers()) {
                 skip(state).ifPresent(this::decide);
             }
         } else if (state.isPresent() && !stored) {

@@ -100,6 +100,28 @@ final class TriggerWaitTest implements TriggerWait.Source {
     }
 
     @Test
+    void skipThatArrivesFirstWaitsForTheWinner() {
+        wait = create(Optional.empty());
+        wait.published(3);
+        receive(skipped("held"));
+        assertWaitsFor(1);
+        receive(event("lock-won").put("node", "web2"));
+        assertThat(code()).isEqualTo(ExitCode.DONE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void skipIsConfirmedIfTheOtherReceiversDoNotAnswer(boolean ledgerIsDown) {
+        wait = create(Optional.empty());
+        if (ledgerIsDown) {
+            state = Future.failedFuture("down");
+        }
+        wait.published(2);
+        receive(skipped("held"));
+        assertThat(codeAfter(2)).isEqualTo(ExitCode.DONE);
+    }
+
+    @Test
     void oneConfirmationOutweighsRefusals() {
         wait = create(Optional.empty());
         wait.published(2);
