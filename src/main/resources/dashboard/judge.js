@@ -10,7 +10,7 @@ export function judged(event, model) {
   if (event.event !== "skipped" || event.reason !== "held" || !event.holder) return event;
   const time = at(event.at);
   const run = runThen(model, event, time);
-  return { ...event, silentSince: silentSince(event, run, model.indexers.get(event.indexer), time), holderLost: run?.outcome === "abandoned" };
+  return { ...event, silentSince: silentSince(event, run, model.indexers.get(event.indexer), time), holderLost: run?.outcome === "abandoned" && !run.unreported };
 }
 
 function runThen(model, event, time) {

@@ -116,7 +116,7 @@ function item(problem, isJob, act) {
   const headline = isJob && text.startsWith(subject) ? [jobLink(subject), text.slice(subject.length)] : [text];
   const label = `${severity} · ${kind}${since ? ` since ${moment(at(since))}` : ""}`;
   const hidesOutput = runId && !problem.output && ["failing", "unexpected-output"].includes(kind) && !hasToken();
-  const hint = hidesOutput ? el("span", { class: "sub", text: " Enter the token to see the reason." }) : null;
+  const hint = hidesOutput ? el("span", { class: "sub problem-hint", text: " Enter the token to see the reason." }) : null;
   const tone = severity === "critical" ? "bad" : "warn";
   const runLink = runId ? el("a", { class: "problem-run", href: toRun({ indexer: subject, runId }), text: "View run" }) : null;
   return el(

@@ -45,7 +45,11 @@ export function closeFollowed(runs, indexer = null) {
   for (const run of [...runs.values()].filter((each) => !indexer || each.indexer === indexer).sort((a, b) => a.start - b.start)) {
     const before = last.get(run.indexer);
     const open = before && !before.stored && (!before.outcome || (before.outcome === "abandoned" && !before.end));
-    if (open) Object.assign(before, { outcome: "abandoned", end: run.start });
+    if (open) {
+      // If Redis stopped during the run, a healthy node could not report its end either.
+      const unreported = before.stores.includes("redis") && !run.stores.includes("redis");
+      Object.assign(before, { outcome: "abandoned", end: run.start, unreported });
+    }
     if (before?.outcome === "abandoned" && run.previousRunId === before.runId && run.reason === "takeover") before.takenOver = true;
     last.set(run.indexer, run);
   }

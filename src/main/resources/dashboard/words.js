@@ -72,6 +72,7 @@ function isCancelled({ outcome, lost, detail, cancelledBy }) {
 function ending(run) {
   if (!run.outcome) return run.end ? "ended" : "running";
   if (run.outcome === "failed" && run.exitCode) return `failed, exit code ${run.exitCode}`;
+  if (run.outcome === "abandoned" && run.unreported && !run.takenOver) return "result unknown";
   if (run.outcome === "abandoned" && run.scope) return "died";
   if (run.outcome === "abandoned") return lastRenewed(run) === null ? "its node died" : `its node died at about ${moment(lastRenewed(run))}`;
   return run.outcome.replace("-", " ");

@@ -73,6 +73,10 @@ public final class CommandLines {
                 return result.state().exitCode;
             }
             PrintWriter err = command.getErr();
+            if (lacksCommand(failure)) {
+                command.usage(err);
+                return ExitCode.USAGE.value();
+            }
             Optional<String> advice = failure instanceof UnmatchedArgumentException unmatched
                     ? jobAdvice(command, unmatched.getUnmatched())
                     : Optional.empty();
@@ -87,7 +91,12 @@ public final class CommandLines {
             return ExitCode.USAGE.value();
         }
 
-        /** Names the command that a user of {@code run JOB} or {@code stop JOB} is looking for. */
+        /** Picocli has no exception type for this case. */
+        private static boolean lacksCommand(ParameterException failure) {
+            return "Missing required subcommand".equals(failure.getMessage());
+        }
+
+        /** Names the command that a user of {@code start}, {@code run JOB} or {@code stop JOB} is looking for. */
         private static Optional<String> jobAdvice(CommandLine command, List<String> unmatched) {
             if (unmatched.isEmpty() || unmatched.get(0).startsWith("-")) {
                 return Optional.empty();
@@ -101,8 +110,12 @@ public final class CommandLines {
                 return Optional.of(
                         "There is no import command.\nTo translate a crontab: indexer-coordinator config import FILE");
             }
+            String job = unmatched.size() > 1 && !unmatched.get(1).startsWith("-") ? unmatched.get(1) : "JOB";
+            if (command.getParent() == null && first.equals("start")) {
+                return Optional.of("There is no start command.\nTo start a node: indexer-coordinator run\n"
+                        + "To run a job now: indexer-coordinator trigger " + job);
+            }
             if (command.getParent() == null && first.equals("stop")) {
-                String job = unmatched.size() > 1 && !unmatched.get(1).startsWith("-") ? unmatched.get(1) : "JOB";
                 return Optional.of("There is no stop command.\nTo stop a job's run: indexer-coordinator cancel " + job);
             }
             return Optional.empty();

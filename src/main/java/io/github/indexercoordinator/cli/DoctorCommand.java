@@ -23,6 +23,7 @@ import io.github.indexercoordinator.node.doctor.Finding.Grade;
 import io.github.indexercoordinator.node.doctor.JobChecks;
 import io.github.indexercoordinator.node.doctor.MagentoChecks;
 import io.github.indexercoordinator.node.doctor.PermissionChecks;
+import io.github.indexercoordinator.node.doctor.RedisChecks;
 import io.github.indexercoordinator.node.doctor.ZoneChecks;
 import io.github.indexercoordinator.store.StoreConnections;
 import io.vertx.core.json.JsonArray;
@@ -137,6 +138,7 @@ final class DoctorCommand extends Subcommand implements Callable<Integer> {
                         + configuration.indexers().size()
                         + (configuration.indexers().size() == 1 ? " job" : " jobs") + ", hash "
                         + configuration.hash()));
+        findings.addAll(RedisChecks.names(configuration));
         if (configuration.indexers().isEmpty()) {
             findings.add(Finding.warning("configuration", "no jobs are configured", "add them under jobs"));
         }

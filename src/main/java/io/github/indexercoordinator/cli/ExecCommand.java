@@ -54,7 +54,8 @@ import picocli.CommandLine.Parameters;
             "         [--slot[=DURATION]] [--capture] JOB... -- COMMAND..."
         },
         description = {
-            "Runs a command while holding the locks of jobs. With Redis or MySQL, it needs no node.",
+            "Runs a command while holding the locks of jobs.",
+            "With Redis or MySQL, it needs no node.",
             "The command keeps your standard streams, directory and environment, and receives INT, TERM and HUP."
                     + " exec exits with the command's exit code. If the lease is lost, the command is stopped."
                     + " Child processes that outlive the command by more than waitForChildren are killed.",

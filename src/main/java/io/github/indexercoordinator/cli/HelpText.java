@@ -13,14 +13,15 @@ final class HelpText {
     private record Group(String heading, List<String> commands) {}
 
     private static final List<Group> GROUPS = List.of(
+            new Group("Start a node", List.of("run")),
             new Group("See what is happening", List.of("status", "runs", "logs", "watch", "contention")),
             new Group("Run jobs and deployments", List.of("trigger", "exec", "reindex")),
             new Group("Stop, pause and repair", List.of("cancel", "pause", "resume", "silence", "release", "forget")),
-            new Group(
-                    "Set up a server", List.of("config", "doctor", "notify", "magento", "run", "completion", "help")));
+            new Group("Set up a server", List.of("config", "doctor", "notify", "magento", "completion", "help")));
 
     /** Each starts with its command, whose own help repeats it. */
     private static final List<String> EXAMPLES = List.of(
+            "run -c coordinator.yaml",
             "status",
             "runs --failed --since=7d",
             "logs feed --follow",

@@ -42,8 +42,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "logs",
         description = {
-            "Prints the last 64 KiB of output of a job's newest run, or all of it with --full. Without Redis, use it"
-                    + " on the server that ran the job.",
+            "Prints the output of a job's newest run.",
+            "It prints the last 64 KiB, or everything with --full. Without Redis, use it on the server that ran the job.",
             "Exits with 69 if the output is unavailable, and with 65 if --full can print only a part of it."
         })
 final class LogsCommand extends Subcommand implements Callable<Integer> {
@@ -281,6 +281,8 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
     private void noteState(State state, Optional<OutputPart> part) {
         if (state == State.LOST) {
             note("The run was lost: its lock is gone and no end was recorded.");
+        } else if (state == State.UNREPORTED) {
+            note("The run is over, but its result is unknown until Redis is back.");
         } else if (active(state)) {
             note(part.flatMap(OutputPart::silence)
                     .map(silence -> "Still running, with no output for " + TimeText.of(silence)

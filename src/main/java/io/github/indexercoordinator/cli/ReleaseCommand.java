@@ -29,7 +29,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "release",
         description = {
-            "Revokes a lock. The holder stops its run at its next heartbeat, and the run is not"
+            "Revokes a lock.",
+            "The holder stops its run at its next heartbeat, and the run is not"
                     + " repeated. The lock becomes free when the holder's processes have exited, or when its lease expires.",
             "Without --force, only shows the holder. Exits with 75 without a change if the lock has a new"
                     + " holder by then."

@@ -19,8 +19,10 @@ import picocli.CommandLine.Parameters;
 /** {@code resume}: ends a pause before its time. */
 @Command(
         name = "resume",
-        description =
-                "Resumes paused jobs, and names those that missed a trigger. Pending runs start at once, or without Redis within half of lock.ttl.")
+        description = {
+            "Resumes paused jobs.",
+            "It names those that missed a trigger. Pending runs start at once, or without Redis within half of lock.ttl."
+        })
 final class ResumeCommand extends Subcommand implements Callable<Integer> {
     @Parameters(arity = "0..*", paramLabel = "JOB", description = "The jobs to resume.")
     private List<String> indexers = List.of();

@@ -214,7 +214,8 @@ final class StatusCommand extends Subcommand implements Callable<Integer> {
             if (follow) {
                 commandLine().getOut().print(coloured() ? CLEAR_SCREEN : System.lineSeparator());
             }
-            print(new StatusText(shown.report(), shown.outputs(), coloured(), root.verbose()).lines());
+            StatusReport report = shown.report().forReaderOn(configuration.node());
+            print(new StatusText(report, shown.outputs(), coloured(), root.verbose()).lines());
         }
     }
 }

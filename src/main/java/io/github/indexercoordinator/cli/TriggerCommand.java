@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "trigger",
         description = {
-            "Asks the fleet to run jobs. One node runs each job.",
+            "Asks the fleet to run jobs, each on one node.",
             "Exits with 0 once a node has started, queued or deliberately skipped the run. With --wait, the"
                     + " exit code reports the run's outcome. With several jobs, the first non-zero code counts."
         })

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * @param operators the {@link OperatorGroup}, if the file belongs to it
  */
 record ConfigurationFile(Path path, String text, Optional<GroupPrincipal> operators) {
-    static final Path RELATIVE = Path.of("conf", "coordinator.yaml");
+    private static final String NAME = "coordinator.yaml";
+    static final Path RELATIVE = Path.of("conf", NAME);
 
     ConfigurationFile(Path path, String text) {
         this(path, text, Optional.empty());
@@ -42,7 +43,7 @@ record ConfigurationFile(Path path, String text, Optional<GroupPrincipal> operat
             return readMain(workingDirectory.resolve(named));
         }
         String variable = environment.getOrDefault(Variables.FILE, "");
-        return readMain(variable.isEmpty() ? search(elsewhere) : workingDirectory.resolve(variable));
+        return readMain(variable.isEmpty() ? search(elsewhere, workingDirectory) : workingDirectory.resolve(variable));
     }
 
     /** A pipe has no time limit, because its writer may be waiting for a passphrase. */
@@ -77,14 +78,14 @@ record ConfigurationFile(Path path, String text, Optional<GroupPrincipal> operat
         return text.getBytes(StandardCharsets.UTF_8).length;
     }
 
-    private static Path search(List<Path> places) throws ConfigurationException {
+    private static Path search(List<Path> places, Path workingDirectory) throws ConfigurationException {
         return places.stream()
                 .filter(Files::exists)
                 .findFirst()
                 .or(() -> places.stream()
                         .filter(ConfigurationFile::isInForbiddenDirectory)
                         .findFirst())
-                .orElseThrow(() -> nowhere(places));
+                .orElseThrow(() -> nowhere(places, workingDirectory));
     }
 
     private static boolean isInForbiddenDirectory(Path file) {
@@ -92,7 +93,10 @@ record ConfigurationFile(Path path, String text, Optional<GroupPrincipal> operat
         return Files.isDirectory(directory) && !Files.isExecutable(directory);
     }
 
-    private static ConfigurationException nowhere(List<Path> places) {
+    private static ConfigurationException nowhere(List<Path> places, Path workingDirectory) {
+        if (Files.isRegularFile(workingDirectory.resolve(NAME))) {
+            return fault("no configuration file was given; to use the one in this directory, pass -c " + NAME);
+        }
         return fault("no configuration file; pass -c FILE, set $" + Variables.FILE + ", or create one of "
                 + places.stream().map(Path::toString).collect(Collectors.joining(", ")));
     }

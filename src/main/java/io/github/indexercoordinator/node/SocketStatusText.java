@@ -29,9 +29,11 @@ record SocketStatusText(NodeStatus node, Redactor redactor, Vertx vertx) impleme
             if (report.isUnreadable()) {
                 // The stores are down, so only this node's own view is available.
                 return node.current(vertx.getOrCreateContext())
-                        .compose(own -> render(own.report(), node.outputs(), jobs, coloured));
+                        .compose(own ->
+                                render(own.report().forReaderOn(configuration.node()), node.outputs(), jobs, coloured));
             }
-            return render(report, report.isFromNode() ? node.outputs() : stores.outputs(), jobs, coloured);
+            JobOutputs outputs = report.isFromNode() ? node.outputs() : stores.outputs();
+            return render(report.forReaderOn(configuration.node()), outputs, jobs, coloured);
         });
     }
 

@@ -115,6 +115,15 @@ public final class RedisConnections {
         return new RedisLink(vertx, server, new SecureRandom(), listener, process, check);
     }
 
+    /** Logs one line for each server whose first connection succeeds. */
+    void logFirstConnections() {
+        for (Server server : servers) {
+            health.firstAttempt(server.name())
+                    .onSuccess(up ->
+                            LOG.info("connected to Redis at {}", server.writes().hostAndPort()));
+        }
+    }
+
     /** The names of the event channels and streams. */
     public static EventNames eventNames(Configuration configuration) {
         return new EventNames(

@@ -28,7 +28,7 @@ public record StoreAddresses(Configuration configuration) {
     private static final Pattern REDIS_DATABASE = Pattern.compile("(?:rediss?://[^/]+/|unix://.*\\?db=)([0-9]+)");
 
     /** The Redis database number. If Redlock servers differ in it, the lowest, so that their order does not matter. */
-    int redisDatabase() {
+    public int redisDatabase() {
         return configuration.redis().uris().stream()
                 .map(REDIS_DATABASE::matcher)
                 .mapToInt(uri -> uri.matches() ? Integer.parseInt(uri.group(1)) : 0)

@@ -44,12 +44,15 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The connections of one process to its lock stores: Redis, MySQL or both. Without either, locks are kept in memory.
  * Connecting starts at construction, and a lost connection is reopened until {@link #close}. Thread-safe.
  */
 public final class StoreConnections {
+    private static final Logger LOG = LoggerFactory.getLogger(StoreConnections.class);
     private static final String NAME_CHECK = "name-check";
 
     private final Vertx vertx;
@@ -85,7 +88,16 @@ public final class StoreConnections {
     /** Connects a node. Lock writes get their own Redis connection, so that reads cannot delay a heartbeat. */
     public static StoreConnections ofNode(
             Vertx vertx, Configuration configuration, BootClock clock, StoreHealth health) {
-        return new StoreConnections(vertx, configuration, clock, "locks", "looks", health);
+        StoreConnections stores = new StoreConnections(vertx, configuration, clock, "locks", "looks", health);
+        stores.logFirstConnections();
+        return stores;
+    }
+
+    private void logFirstConnections() {
+        redis.logFirstConnections();
+        mysql.ifPresent(store -> health.firstAttempt(store.name())
+                .onSuccess(up -> LOG.info(
+                        "connected to MySQL at {}", store.link().address().hostAndPort())));
     }
 
     /** Connects a node's local socket, with one connection to each Redis server. */

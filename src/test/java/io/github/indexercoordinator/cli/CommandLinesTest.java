@@ -70,7 +70,7 @@ final class CommandLinesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "rnu", "run --confg=x", "run surplus"})
+    @ValueSource(strings = {"rnu", "run --confg=x", "run surplus"})
     void wrongUseEndsWith64AndAHint(String arguments) {
         Spoken spoken = runWith(nothingConfigured(), arguments);
         assertEquals(ExitCode.USAGE.value(), spoken.exitCode());
@@ -81,6 +81,30 @@ final class CommandLinesTest {
     @ValueSource(strings = {"statuss", "Status"})
     void nearestCommandIsNamed(String typo) {
         assertTrue(runWith(nothingConfigured(), typo).err().contains("Did you mean: indexer-coordinator status"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "-c some.yaml", "config"})
+    void missingCommandPrintsTheHelp(String arguments) {
+        Spoken spoken = runWith(nothingConfigured(), arguments);
+
+        assertThat(spoken.exitCode()).isEqualTo(ExitCode.USAGE.value());
+        assertThat(spoken.err())
+                .isEqualTo(runWith(nothingConfigured(), (arguments + " --help").strip())
+                        .out());
+    }
+
+    @Test
+    void helpStartsWithRunAndHasOneSentenceForEachCommand() {
+        CommandLine all = CommandLines.create(nothingConfigured(), configuration -> 0, UNUSED_HOST);
+
+        assertThat(Spoken.by(all, "--help").out())
+                .containsSubsequence("\n  run ", "\n  status ", "Examples:\n  indexer-coordinator run ");
+        assertThat(all.getSubcommands().values())
+                .filteredOn(command -> !command.getCommandName().equals("help"))
+                .allSatisfy(command -> assertThat(
+                                command.getCommandSpec().usageMessage().description()[0])
+                        .doesNotContain(". "));
     }
 
     @Test
@@ -111,7 +135,13 @@ final class CommandLinesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"run feed, trigger feed", "stop feed, cancel feed", "stop, cancel JOB"})
+    @CsvSource({
+        "run feed, trigger feed",
+        "stop feed, cancel feed",
+        "stop, cancel JOB",
+        "start, run",
+        "start feed, trigger feed"
+    })
     void runAndStopOfAJobSuggestTheRightCommand(String arguments, String suggestion) {
         Spoken spoken = runWith(nothingConfigured(), arguments);
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.indexercoordinator.testing.DisguisedRedis;
+import io.github.indexercoordinator.testing.DocumentedRights;
 import io.github.indexercoordinator.testing.Eventually;
 import io.github.indexercoordinator.testing.RedisProcess;
 import org.junit.jupiter.api.Tag;
@@ -15,6 +16,27 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** {@code doctor} on a real Redis that is not what locks need. */
 @Tag("gate")
 final class DoctorRedisIT extends OneRedis {
+    @Test
+    void documentedAclPermitsTheSearchForMagentosKeys() throws Exception {
+        site.redis.ask(DocumentedRights.read());
+        String settings = "redis: { uris: [%s], username: coordinator, password: pw }".formatted(site.redis.uri());
+        try (OperationsSite restricted = new OperationsSite(directory, "price: {}", settings)) {
+            assertThat(restricted.type("doctor").out()).contains("is a primary").doesNotContain("whether Magento");
+        }
+    }
+
+    @Test
+    void namesForScriptsIncludeTheDatabaseAndTheNamespace() throws Exception {
+        String settings =
+                "redis: { uris: ['redis://127.0.0.1:%d/5'] }%nnamespace: 'shop:'".formatted(site.redis.port());
+        try (OperationsSite shop = new OperationsSite(directory, "price: {}", settings)) {
+            assertThat(shop.type("doctor").out())
+                    .contains(
+                            "Redis database 5, lock key shop:indexer_lock:JOB",
+                            "trigger channel shop:indexer:trigger, event pattern shop:indexer:events:*");
+        }
+    }
+
     @Test
     void aReplicaIsAProblem() throws Exception {
         try (RedisProcess primary = new RedisProcess()) {

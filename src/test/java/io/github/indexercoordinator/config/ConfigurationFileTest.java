@@ -64,6 +64,14 @@ class ConfigurationFileTest {
     }
 
     @Test
+    void fileInTheWorkingDirectoryIsSuggestedButNotUsed() throws Exception {
+        write("coordinator.yaml", "");
+        assertEquals(
+                "no configuration file was given; to use the one in this directory, pass -c coordinator.yaml",
+                fault(null));
+    }
+
+    @Test
     void whatCannotBeReadIsSaid() throws Exception {
         assertEquals(folder + "/gone.yaml: does not exist", fault("gone.yaml"));
         assertEquals(folder + ": is a directory, not a file", fault(""));

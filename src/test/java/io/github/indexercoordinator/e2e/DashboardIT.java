@@ -202,6 +202,31 @@ final class DashboardIT {
     }
 
     @Test
+    void foldedProblemOnAPhoneOmitsTheTokenHint() throws Exception {
+        node.request("price", "t-1");
+        node.command("price").exit(1);
+        open();
+        page.awaitText(PRICE_PROBLEM, "Enter the token");
+
+        page.size(390, 740);
+
+        page.await("!document.querySelector('#attention-list').innerText.includes('Enter the token')");
+    }
+
+    @Test
+    void runThatEndedDuringARedisOutageIsNotBlamedOnItsNode() throws Exception {
+        open();
+        page.run("""
+                Promise.all([import('./dashboard/runs.js'), import('./dashboard/words.js')]).then(([runs, words]) => {
+                  const all = [['redis'], ['redis', 'mysql'], ['mysql']].map((stores, start) => ({ stores, start }));
+                  runs.closeFollowed(new Map(all.entries()));
+                  document.body.dataset.outcomes = all.map((run) => words.outcome(run)).join();
+                })""");
+        page.await("'outcomes' in document.body.dataset");
+        assertThat(page.value("document.body.dataset.outcomes")).isEqualTo("its node died,result unknown,running");
+    }
+
+    @Test
     void whatFailsIsStillNamedWhileRedisIsAway() throws Exception {
         open();
         node.request("price", "t-1");

@@ -29,9 +29,9 @@ public final class LogSetup {
 
     private LogSetup() {}
 
-    /** Has a command log what becomes of its connections, as a node does. */
+    /** Makes a command log each connection that it opens or loses. */
     public static void tellOfConnections() {
-        tellOfConnections(Level.INFO);
+        tellOfConnections(Level.DEBUG);
     }
 
     /** Has a command log nothing of its connections, not even what servers refuse: it prints that itself. */

@@ -3,6 +3,7 @@ package io.github.indexercoordinator.cli.text;
 import io.github.indexercoordinator.event.CoordinatorEvent.Skipped;
 import io.github.indexercoordinator.event.EventReader;
 import io.github.indexercoordinator.event.TimeText;
+import io.github.indexercoordinator.monitor.contention.Verdict;
 import io.github.indexercoordinator.monitor.status.Terminal;
 import io.github.indexercoordinator.monitor.status.TextTable;
 import io.github.indexercoordinator.monitor.status.TextTable.Cell;
@@ -30,6 +31,13 @@ public record ContentionText(JsonObject contention, boolean coloured) {
         table.head("JOB", "TRIES", "WON", "WAITED", "SKIPPED", "MID-RUN SKIPS", "TYPICAL RUN", "LONGEST", "VERDICT");
         indexers().forEach(indexer -> table.row(summary(indexer)));
         List<String> lines = new ArrayList<>(table.lines());
+        String sameMoment = Verdict.Kind.SAME_MOMENT.label();
+        if (indexers()
+                .anyMatch(indexer -> firstVerdict(indexer).getString("kind").equals(sameMoment))) {
+            lines.add("");
+            lines.add(
+                    sameMoment + " is normal: all nodes receive a trigger, one runs the job, and the others skip it.");
+        }
         // An outage hits many at once.
         Map<String, List<String>> asking = new LinkedHashMap<>();
         indexers()
@@ -50,7 +58,7 @@ public record ContentionText(JsonObject contention, boolean coloured) {
     private static Cell[] summary(JsonObject indexer) {
         JsonObject runs = indexer.getJsonObject("runs");
         @Nullable JsonObject into = indexer.getJsonObject("intoRun");
-        JsonObject first = verdicts(indexer).findFirst().orElseThrow();
+        JsonObject first = firstVerdict(indexer);
         Style style = first.getString("level").equals("normal") ? Style.reset : Style.fg_yellow;
         return new Cell[] {
             Cell.plain(indexer.getString("indexer")),
@@ -217,6 +225,10 @@ public record ContentionText(JsonObject contention, boolean coloured) {
 
     private Stream<JsonObject> indexers() {
         return objects(contention, "indexers");
+    }
+
+    private static JsonObject firstVerdict(JsonObject indexer) {
+        return verdicts(indexer).findFirst().orElseThrow();
     }
 
     private static Stream<JsonObject> verdicts(JsonObject indexer) {

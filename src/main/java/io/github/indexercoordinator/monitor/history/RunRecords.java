@@ -22,11 +22,13 @@ public record RunRecords(History.Page page, Map<String, LockStatus> locks) {
         RUNNING,
         /** It holds no lock any more, but no end was recorded. */
         LOST,
+        /** It holds no lock any more, and its node cannot report the result until Redis is back. */
+        UNREPORTED,
         /** No end was recorded, and the lock cannot be read. */
         UNKNOWN;
 
         public String label() {
-            return name().toLowerCase(Locale.ROOT);
+            return (this == UNREPORTED ? UNKNOWN : this).name().toLowerCase(Locale.ROOT);
         }
     }
 
@@ -89,6 +91,17 @@ public record RunRecords(History.Page page, Map<String, LockStatus> locks) {
         // The fence is the time of the decision, which is stored a moment later.
         boolean startedSince =
                 run.identity().fencingToken() > Math.max(status.ledger().fence(), status.clockMicros() - 5_000_000);
-        return holds || startedSince ? State.RUNNING : State.LOST;
+        if (holds || startedSince) {
+            return State.RUNNING;
+        }
+        // The ledger has the end of its last run only.
+        return isRedisDown() && !isLastInLedger(run) ? State.UNREPORTED : State.LOST;
+    }
+
+    /** A fleet without Redis does not count: there, a node knows the start of a run only if it would also know the end. */
+    private boolean isRedisDown() {
+        return page.outage()
+                .filter(outage -> outage.reason().startsWith(FleetHistory.REDIS_UNAVAILABLE))
+                .isPresent();
     }
 }

@@ -9,7 +9,7 @@ import io.github.indexercoordinator.monitor.fleet.snapshot.JobStatus;
 import io.github.indexercoordinator.store.StoreConnections;
 
 /** The part of a problem's remedy that says where the output of a run is. */
-final class OutputAdvice {
+public final class OutputAdvice {
     private OutputAdvice() {}
 
     static String logs(JobStatus job, String runId) {
@@ -20,9 +20,22 @@ final class OutputAdvice {
     static String locate(JobStatus job, String node, String runId, FleetSnapshot fleet, String introduction) {
         return fleet.outputOnlyOn(node)
                         .filter(only -> StoreConnections.hasSharedStore(fleet.configuration()))
-                        .map(only -> "The output is on " + only + ". Run there: ")
+                        .map(OutputAdvice::referralTo)
                         .orElse(introduction)
                 + logs(job, runId);
+    }
+
+    /** The remedy for a terminal on this node's server. Notifications and JSON keep the node, as they are read anywhere. */
+    public static String forReaderOn(String node, String remedy) {
+        String referral = referralTo(node);
+        if (remedy.startsWith(referral)) {
+            return remedy.substring(referral.length());
+        }
+        return remedy.replace(referral, "For the stored output, run: ");
+    }
+
+    private static String referralTo(String node) {
+        return "The output is on " + node + ". Run there: ";
     }
 
     /** Why the stored output may not explain the job's last failure; empty if nothing suggests that. */

@@ -163,9 +163,6 @@ final class StatusJson {
         if (nodes.live().isEmpty()) {
             notes.add("No running node was found. This status was read directly from the lock stores.");
         }
-        if (!nodes.complete()) {
-            notes.add("Version 0.1 nodes cannot be listed while Redis is down.");
-        }
         nodes.uncertain()
                 .forEach(node -> notes.add(node.name()
                         + (fleet.hasSkippedHeartbeat(node.name())

@@ -4,6 +4,7 @@ import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.monitor.fleet.JsonFields;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
+import io.github.indexercoordinator.monitor.rules.OutputAdvice;
 import io.github.indexercoordinator.store.memory.MemoryLockStore;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -171,6 +172,15 @@ public final class StatusReport {
         StatusReport copy = new StatusReport(toJson(), outlook);
         copy.fields.objects("problems").forEach(problem -> replace(problem, "output", replacement));
         copy.jobs().forEach(job -> job.lastRun().ifPresent(run -> replace(run, "error", replacement)));
+        return copy;
+    }
+
+    /** Words the remedies for a terminal on this node's server. */
+    public StatusReport forReaderOn(String node) {
+        StatusReport copy = new StatusReport(toJson(), outlook);
+        for (JsonFields problem : copy.fields.objects("problems")) {
+            problem.json().put("remedy", OutputAdvice.forReaderOn(node, problem.text("remedy")));
+        }
         return copy;
     }
 

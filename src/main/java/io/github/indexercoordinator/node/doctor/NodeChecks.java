@@ -7,6 +7,7 @@ import io.github.indexercoordinator.monitor.fleet.members.Member;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.monitor.fleet.snapshot.StoreStatus;
 import io.github.indexercoordinator.monitor.rules.HealthRules;
+import io.github.indexercoordinator.monitor.rules.OutputAdvice;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -58,7 +59,8 @@ public final class NodeChecks {
     private static Finding finding(Problem problem, FleetSnapshot fleet) {
         String what = problem.summary() + " [" + problem.kind() + (problem.isSilenced() ? ", silenced]" : "]");
         if (fleet.configuration().indexers().containsKey(problem.subject())) {
-            return Finding.warning("jobs", what, problem.remedy());
+            return Finding.warning(
+                    "jobs", what, OutputAdvice.forReaderOn(fleet.configuration().node(), problem.remedy()));
         }
         if (fleet.stores().stream().anyMatch(store -> store.name().equals(problem.subject()))) {
             // The store checks grade the cause and give the advice.

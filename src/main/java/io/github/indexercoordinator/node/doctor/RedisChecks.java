@@ -1,6 +1,10 @@
 package io.github.indexercoordinator.node.doctor;
 
+import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.RedisSettings.Topology;
 import io.github.indexercoordinator.config.Warning;
+import io.github.indexercoordinator.store.RedisConnections;
+import io.github.indexercoordinator.store.StoreAddresses;
 import io.github.indexercoordinator.store.link.LinkAdvice;
 import io.github.indexercoordinator.store.link.RedisVersion;
 import java.util.ArrayList;
@@ -30,6 +34,19 @@ public final class RedisChecks {
         findings.add(permissions(facts));
         neighbours(facts).ifPresent(findings::add);
         return findings;
+    }
+
+    /** The names that a script needs to share this fleet's locks, triggers and events. Empty without Redis. */
+    public static List<Finding> names(Configuration configuration) {
+        if (configuration.redis().topology() == Topology.NONE) {
+            return List.of();
+        }
+        String keys = "Redis database " + new StoreAddresses(configuration).redisDatabase() + ", lock key "
+                + configuration.lockKey("JOB");
+        String channels = "trigger channel " + configuration.namespace()
+                + configuration.triggers().channel() + ", event pattern "
+                + RedisConnections.eventNames(configuration).channelPattern();
+        return List.of(Finding.ok("configuration", keys), Finding.ok("configuration", channels));
     }
 
     private static Finding eviction(RedisFacts facts) {

@@ -110,7 +110,11 @@ public final class HttpVerticle extends VerticleBase {
     private void listening(HttpServer started) {
         server = started;
         port = started.actualPort();
-        LOG.info("HTTP on {}:{}", settings.host(), port);
+        String host = settings.host();
+        if (host.contains(":") && !host.startsWith("[")) {
+            host = "[" + host + "]";
+        }
+        LOG.info("dashboard at http://{}:{}/", host, port);
     }
 
     private IOException cannotListen(Throwable failure) {

@@ -285,7 +285,12 @@ final class Link<S extends Link.Session> {
         latestSession = opened;
         connectedAtNanos = System.nanoTime();
         up = true;
-        LOG.info("connected to {} as {}", opened.title(), server.name());
+        if (down) {
+            LOG.info("connected to {} as {}", opened.title(), server.name());
+        } else {
+            // A node opens several connections to each store, and logs one line for all of them.
+            LOG.debug("connected to {} as {}", opened.title(), server.name());
+        }
         faults.clear();
         reportUp();
         if (!opening.tryComplete(opened)) {

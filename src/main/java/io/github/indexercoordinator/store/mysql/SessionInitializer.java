@@ -5,6 +5,7 @@ import io.github.indexercoordinator.store.link.MysqlSession;
 import io.github.indexercoordinator.store.migration.Format1Mysql;
 import io.vertx.core.Future;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,6 +17,8 @@ final class SessionInitializer {
 
     private final MysqlNames names;
     private final Statements statements;
+    /** Both of a store's sessions can find the table missing, and both creations then succeed. */
+    private final AtomicInteger loggedCreations = new AtomicInteger();
 
     SessionInitializer(MysqlNames names, Statements statements) {
         this.names = names;
@@ -23,13 +26,14 @@ final class SessionInitializer {
     }
 
     Future<Void> initialize(MysqlSession session) {
+        int knownCreations = loggedCreations.get();
         return session.query("SET SESSION sql_mode = 'STRICT_TRANS_TABLES,NO_ENGINE_SUBSTITUTION'")
                 .compose(set -> session.query("SET SESSION TRANSACTION READ WRITE"))
                 .compose(set -> checkTable(session))
-                .recover(cause ->
-                        cause instanceof LinkFailure failure && failure.code().equals(UNKNOWN_TABLE)
-                                ? session.requireWritable().compose(writable -> createTable(session, failure))
-                                : upgrade(session, cause));
+                .recover(cause -> cause instanceof LinkFailure failure
+                                && failure.code().equals(UNKNOWN_TABLE)
+                        ? session.requireWritable().compose(writable -> createTable(session, failure, knownCreations))
+                        : upgrade(session, cause));
     }
 
     /** Fails if the table cannot be read. */
@@ -37,9 +41,13 @@ final class SessionInitializer {
         return session.run(List.of(statements.look(List.of("")))).mapEmpty();
     }
 
-    private Future<Void> createTable(MysqlSession session, LinkFailure missing) {
+    private Future<Void> createTable(MysqlSession session, LinkFailure missing, int knownCreations) {
         return session.query(statements.schema())
-                .onSuccess(created -> LOG.info("created the table {} in MySQL", names.table()))
+                .onSuccess(created -> {
+                    if (loggedCreations.compareAndSet(knownCreations, knownCreations + 1)) {
+                        LOG.info("created the table {} in MySQL", names.table());
+                    }
+                })
                 .compose(created -> checkTable(session))
                 .recover(cause -> Future.failedFuture(explainCreateFailure(cause, missing)));
     }

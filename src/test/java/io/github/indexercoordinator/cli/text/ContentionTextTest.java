@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.cli.text;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.vertx.core.json.JsonArray;
@@ -29,6 +30,16 @@ class ContentionTextTest {
         JsonObject indexer = indexer();
         indexer.getJsonObject("runs").getJsonObject("outcomes").put("\u001b[2J", 1L);
         assertTrue(details(indexer).contains("1 \\u001b[2J"), details(indexer));
+    }
+
+    @Test
+    void overviewExplainsThatSameMomentIsNormal() {
+        JsonObject job =
+                indexer().put("verdicts", JsonArray.of(JsonObject.of("level", "normal", "kind", "same-moment")));
+        JsonObject contention = JsonObject.of("indexers", JsonArray.of(job, job), "partial", JsonArray.of());
+
+        assertThat(String.join("\n", new ContentionText(contention, false).overview()))
+                .containsOnlyOnce("same-moment is normal");
     }
 
     @Test
