@@ -17,15 +17,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs the documented commands against a test node. Only single calls of the CLI, {@code redis-cli} and {@code curl}
- * qualify, so installation steps never run. The last two are stand-ins that reach only the test's servers.
+ * Runs the documented commands against a test node. Only single calls of the CLI and {@code curl} qualify, so
+ * installation steps never run. The latter is a stand-in that reaches only the test's node. {@code RedisRecipesIT} runs
+ * the calls of {@code redis-cli}.
  */
 @Tag("slow")
 final class DocumentedCommandsIT {
-    private static final Pattern COMMAND = Pattern.compile("(?:indexer-coordinator|redis-cli|curl) [^;&|<>`(]*");
+    private static final Pattern COMMAND = Pattern.compile("(?:indexer-coordinator|curl) [^;&|<>`(]*");
     /** Commands that never exit, change a shop, or name their own node or configuration. */
     private static final Pattern EXCLUDED =
-            Pattern.compile("PSUBSCRIBE|--follow|--node|--config| -c |coordinator (?:run|watch|magento|reindex)\\b");
+            Pattern.compile("--follow|--node|--config| -c |coordinator (?:run|watch|magento|reindex)\\b");
     /** A prompt, crontab schedule or change of user before a command, or a comment after it. */
     private static final Pattern DECORATION =
             Pattern.compile("^ *(?:\\$ |(?:[*/0-9]+ +){5})?(?:sudo -u www-data )?| +# .*");
@@ -76,13 +77,6 @@ final class DocumentedCommandsIT {
         Path folder = Files.createDirectories(site.folder().resolve("programs"));
         Files.createDirectories(site.folder().resolve("bin"));
         program(folder.resolve("indexer-coordinator"), "exec '%s' \"$@\"".formatted(script()));
-        program(folder.resolve("redis-cli"), """
-                exec 3<>/dev/tcp/127.0.0.1/%d
-                printf '*%%d\\r\\n' $# >&3
-                for word; do printf '$%%d\\r\\n%%s\\r\\n' ${#word} "$word" >&3; done
-                read -r -t 10 answer <&3
-                echo "$answer"
-                [[ $answer != -* ]]""".formatted(site.redis().port()));
         program(folder.resolve("curl"), """
                 for url; do [[ $url == http://* ]] && break; done
                 exec 3<>/dev/tcp/127.0.0.1/%d
