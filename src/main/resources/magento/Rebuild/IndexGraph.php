@@ -14,21 +14,8 @@ final class IndexGraph
     /** @var array<string, list<string>> */
     private array $sources = [];
 
-    /** @param array<string, list<string>> $undeclared by indexer, further sources */
-    private function __construct(private Shop $shop, private array $undeclared)
+    public function __construct(private Shop $shop)
     {
-    }
-
-    /** The dependencies that Magento's order of indexers respects. */
-    public static function declared(Shop $shop): self
-    {
-        return new self($shop, []);
-    }
-
-    /** Also those that Magento does not declare. */
-    public static function complete(Shop $shop): self
-    {
-        return new self($shop, Views::UNDECLARED_SOURCES);
     }
 
     /** @return list<string> */
@@ -47,17 +34,28 @@ final class IndexGraph
     /** @return list<string> */
     private function findSources(string $id): array
     {
-        $dependencies = $this->shop->objects->get(DependencyInfoProviderInterface::class);
-        $enabled = array_keys($this->shop->indexers());
         $own = $this->shop->sharingIndex($id);
         $found = $own;
         for ($next = 0; $next < count($found); $next++) {
-            $reader = $found[$next];
-            $direct = [...$dependencies->getIndexerIdsToRunBefore($reader), ...$this->undeclared[$reader] ?? []];
-            foreach (array_intersect($direct, $enabled) as $source) {
+            foreach ($this->directSourcesOf($found[$next]) as $source) {
                 array_push($found, ...array_diff($this->shop->sharingIndex($source), $found));
             }
         }
         return array_slice($found, count($own));
+    }
+
+    /**
+     * Leaves out the sources that come later in Magento's order. A clean rebuild does not wait for those either, and
+     * they could close a cycle.
+     *
+     * @return array<string>
+     */
+    private function directSourcesOf(string $id): array
+    {
+        $order = array_keys($this->shop->indexers());
+        $earlier = array_slice($order, 0, (int) array_search($this->shop->sharingIndex($id)[0], $order, true));
+        $declared = $this->shop->objects->get(DependencyInfoProviderInterface::class)->getIndexerIdsToRunBefore($id);
+        $direct = array_intersect([...$declared, ...Views::UNDECLARED_SOURCES[$id] ?? []], $order);
+        return array_intersect(array_merge(...array_map($this->shop->sharingIndex(...), $direct)), $earlier);
     }
 }

@@ -75,6 +75,7 @@ final class InvalidIndexes
     /** Rebuilds at most one index, because each rebuild ends with a purge. Returns the next pass, or the result. */
     public function rebuildNext(): Pass|bool
     {
+        $this->pending->review();
         $this->outdated->invalidateReady();
         foreach (array_diff($this->group, array_keys($this->results)) as $id) {
             $sources = $this->sourcesOf($id);
@@ -152,6 +153,9 @@ final class InvalidIndexes
     private function deferForLock(string $id, string $locked): void
     {
         $this->pending->noteDue($id);
+        if ($id === $locked && $this->shop->indexer($id)->isInvalid()) {
+            $this->pending->noteErasedMark($id);
+        }
         $this->report->markDeferred();
         echo "$id: deferred, because another process holds the application lock of $locked\n";
     }

@@ -61,7 +61,7 @@ final class OutdatedIndexes
         $states = IndexState::readAll($this->shop);
         $marked = array_keys(array_filter($states, fn (IndexState $state): bool => $state->isMarked));
         $own = $this->shop->sharingIndex($id);
-        $sources = IndexGraph::complete($this->shop)->sourcesOf($id);
+        $sources = (new IndexGraph($this->shop))->sourcesOf($id);
         if (array_intersect($marked, [...$own, ...array_diff($sources, $record['standing'])])) {
             return false;
         }
@@ -72,9 +72,9 @@ final class OutdatedIndexes
     /** @param array<string, mixed> $record */
     private function invalidate(string $id, array $record): void
     {
-        $this->add(IndexGraph::declared($this->shop)->dependentsOf($id), $record['standing']);
-        (new RequiredRebuilds($this->shop))->add([$id], 'the rebuild of another process has overlapped ours');
-        (new PendingRebuilds($this->shop))->noteDue($id);
+        $this->add((new IndexGraph($this->shop))->dependentsOf($id), $record['standing']);
+        (new RequiredRebuilds($this->shop))->add([$id], 'a manual reindex may have left it outdated');
+        (new PendingRebuilds($this->shop))->noteErasedMark($id);
         $this->shop->database->deleteFlagContaining(self::FLAG . $id, $record['id']);
     }
 

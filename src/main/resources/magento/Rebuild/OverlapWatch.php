@@ -28,7 +28,7 @@ final class OverlapWatch
     public function __construct(private Shop $shop, private string $id, private bool $holdsLocks)
     {
         $this->pending = new PendingRebuilds($shop);
-        $this->graph = IndexGraph::complete($shop);
+        $this->graph = new IndexGraph($shop);
         $this->own = $shop->sharingIndex($id);
         $this->foreign = new ForeignRebuilds($shop, $this->own);
         if (!$holdsLocks && ($this->foreign->atStart[$id]->isMarked || $shop->isRebuilding($id))) {

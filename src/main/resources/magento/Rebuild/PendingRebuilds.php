@@ -4,6 +4,7 @@ declare(strict_types=1);
 
 namespace IndexerCoordinator\Cron\Rebuild;
 
+use IndexerCoordinator\Cron\Repair\RequiredRebuilds;
 use IndexerCoordinator\Cron\Shop\Shop;
 
 /**
@@ -23,6 +24,15 @@ final class PendingRebuilds
         $this->update($id, []);
     }
 
+    /**
+     * The rebuild is due, and a foreign one may still be running without its mark. Magento's command marks a shared
+     * index valid even if it was invalidated meanwhile.
+     */
+    public function noteErasedMark(string $id): void
+    {
+        $this->update($id, ['distrusted' => count($this->shop->sharingIndex($id)) > 1]);
+    }
+
     /** @return array{dependents: array<string, string>, collided?: true} the evidence so far */
     public function noteBegun(string $id): array
     {
@@ -40,20 +50,27 @@ final class PendingRebuilds
         $this->shop->database->setFlag($this->flagOf($id), []);
     }
 
-    /** Deletes the records of the rebuilds that another process has made unnecessary. */
-    public function forgetUnneeded(): void
+    /** Handles the indexes that have become valid before our rebuild began. */
+    public function review(): void
     {
         $records = array_intersect_key($this->shop->database->flagsStartingWith(self::FLAG), $this->shop->indexers());
         $isPending = fn (string $id): bool => !$this->shop->indexer($id)->isValid();
         foreach ($records as $id => $record) {
-            if (!isset($record['begun']) && !array_filter($this->shop->sharingIndex($id), $isPending)) {
+            if (isset($record['begun']) || array_filter($this->shop->sharingIndex($id), $isPending)) {
+                continue;
+            }
+            if ($record['distrusted'] ?? false) {
+                // Only once, because a wrapper or an earlier release rebuilds without noting that it has begun.
+                (new RequiredRebuilds($this->shop))->add([$id], 'a manual reindex may have erased its invalidation');
+                $this->update($id, ['distrusted' => false]);
+            } else {
                 $this->forget($id);
             }
         }
     }
 
     /**
-     * @param array<string, true> $facts
+     * @param array<string, bool> $facts
      * @return array<string, mixed>
      */
     private function update(string $id, array $facts): array
@@ -67,7 +84,7 @@ final class PendingRebuilds
     /** @return array<string, string> */
     private function stampsOfDependents(string $id): array
     {
-        $dependents = array_flip(IndexGraph::declared($this->shop)->dependentsOf($id));
+        $dependents = array_flip((new IndexGraph($this->shop))->dependentsOf($id));
         $states = array_intersect_key(IndexState::readAll($this->shop), $dependents);
         return array_map(fn (IndexState $state): string => $state->stamp, $states);
     }

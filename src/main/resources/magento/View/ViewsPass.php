@@ -159,7 +159,7 @@ final class ViewsPass
         $this->postponements->beginMinute();
         $this->state->lockTimedOut = false;
         $this->step('shop report', (new ShopReport($this->shop))->publish(...));
-        $this->step('pending rebuilds', (new PendingRebuilds($this->shop))->forgetUnneeded(...));
+        $this->step('pending rebuilds', (new PendingRebuilds($this->shop))->review(...));
         $this->step('outdated indexes', (new OutdatedIndexes($this->shop))->invalidateReady(...));
         $rebuilds = new RebuildPurges($this->shop, $this->report);
         $this->step('held purges', fn () => $rebuilds->moveTo($this->journal, $this->outage));

@@ -110,6 +110,30 @@ final class CollisionRepairIT extends ManualReindexFixture {
     }
 
     @Test
+    void manualRebuildOfASharedIndexThatEndsLastCannotCancelTheRepair() throws Exception {
+        shop.set("shared-rules", "on");
+        Paused manual = manualAt(TWIN, TWIN);
+        invalidate(RULE);
+        rebuild();
+        resume(manual);
+
+        assertThat(laterRebuilds()).containsExactly(ours(RULE), ours(PRICE), ours(SEARCH));
+        assertSettled();
+    }
+
+    @Test
+    void overlapWithAnUndeclaredDependentSurvivesAKill() throws Exception {
+        invalidate(STOCK);
+        Paused ours = oursAt(STOCK);
+        finish(0, reindexManually(PRICE));
+        kill(ours);
+        takeOver(STOCK);
+
+        assertThat(laterRebuilds()).containsExactly(ours(STOCK), ours(PRICE), ours(SEARCH));
+        assertSettled();
+    }
+
+    @Test
     void overlapSurvivesAKillOfOurRebuild() throws Exception {
         invalidate(PRICE, SEARCH);
         Paused ours = oursAt(PRICE);

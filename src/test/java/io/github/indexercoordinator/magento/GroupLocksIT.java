@@ -98,6 +98,19 @@ final class GroupLocksIT extends ManualReindexFixture {
     }
 
     @Test
+    void invalidationThatAManualRebuildOfASharedIndexErasesIsRestored() throws Exception {
+        shop.set("shared-rules", "on");
+        Paused manual = manualAt(RULE, RULE, PRICE, SEARCH);
+        invalidate(RULE);
+        rebuild();
+        resume(manual);
+        assertThat(shop.database().state(RULE)).isEqualTo("valid");
+
+        assertThat(laterRebuilds()).containsExactly(ours(RULE), ours(PRICE), ours(SEARCH));
+        assertSettled();
+    }
+
+    @Test
     void deadMarkIsStoredAsInvalidAndRebuiltOnce() throws Exception {
         kill(manualAt(SEARCH, SEARCH));
         eventually("the session has ended", () -> locked().isEmpty());

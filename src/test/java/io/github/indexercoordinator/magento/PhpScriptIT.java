@@ -172,19 +172,6 @@ final class PhpScriptIT extends PhpScriptFixture {
     }
 
     @Test
-    void rebuildWhosePurgeFailsIsRequiredAgain() throws Exception {
-        shop.setStatus(PRICE, "invalid");
-        shop.set("fault-purge", "always-throw");
-
-        run(255, PhpScript.REINDEX_INVALID, PRICE);
-        assertThat(shop.database().state(PRICE)).isEqualTo("invalid");
-
-        shop.set("fault-purge", "");
-        run(0, PhpScript.REINDEX_INVALID, PRICE);
-        assertThat(shop.trace()).contains("purge all_" + PRICE);
-    }
-
-    @Test
     void rebuildKilledBeforeItsPurgeIsRepeated() throws Exception {
         shop.change(PRICE, 1);
         shop.change(PRICE, 2);

@@ -118,8 +118,20 @@ final class ReindexPlan implements RunPlan {
                 }));
     }
 
+    /** Magento's command waits for an application lock without a limit, unless that indexer is marked as working. */
+    private boolean commandWouldMeetLock() {
+        if (cronInterpreter.isPresent() || !command.telling()) {
+            return false;
+        }
+        if (command.ids().isEmpty()) {
+            return !held.indexes().isEmpty();
+        }
+        return command.ids().stream()
+                .anyMatch(id -> !held.among(builds.apply(id)).isEmpty());
+    }
+
     private boolean isLockedByOthers() {
-        return !held.among(related).isEmpty() || !held.among(command.ids()).isEmpty();
+        return !held.among(related).isEmpty() || commandWouldMeetLock();
     }
 
     /** What may have left marks: the run before ours, and the last ones of whom our locks keep out. */
@@ -161,6 +173,7 @@ final class ReindexPlan implements RunPlan {
             }
             command = command.only(required.get());
         }
+        pollingStatus = commandWouldMeetLock();
         if (indexers.isEmpty() && views.isEmpty()) {
             return Future.succeededFuture(reindex(command.telling() ? untilAnotherSecond() : Duration.ZERO));
         }
@@ -226,8 +239,11 @@ final class ReindexPlan implements RunPlan {
             return signs.all().contains(OutputSigns.Sign.CRON_DISABLED) ? cronJobEnded(exitCode) : passEnded(exitCode);
         }
         if (pollingStatus) {
-            pollingStatus = signs.all().contains(OutputSigns.Sign.PROCESSING);
-            return Future.succeededFuture(pollingStatus ? next(Verdict.MAGENTO_LOCKED, 1) : reindex(Duration.ZERO));
+            return states.heldLocks().map(locks -> {
+                held = locks;
+                pollingStatus = signs.all().contains(OutputSigns.Sign.PROCESSING) || commandWouldMeetLock();
+                return pollingStatus ? next(Verdict.MAGENTO_LOCKED, 1) : reindex(Duration.ZERO);
+            });
         }
         if (!command.telling()) {
             return (command.cronOfIndexers() ? states.cronSince(begun) : Future.succeededFuture(CronJobs.UNKNOWN))

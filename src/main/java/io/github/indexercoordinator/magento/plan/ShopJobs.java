@@ -142,12 +142,22 @@ public record ShopJobs(Configuration configuration, Function<String, Future<Lock
                         .toList()));
     }
 
-    /** Those last runs in an indexer's group that were takeovers, and ended at a lock of Magento's. Never fails. */
-    public Future<List<RunInfo>> blockedTakeovers(String indexer) {
+    /** Those last runs in an indexer's group that ended at a lock of Magento's. Never fails. */
+    public Future<List<RunInfo>> blockedRuns(String indexer) {
         return lastRuns(related(indexer))
                 .map(runs -> runs.stream()
-                        .filter(run -> run.reason() == RunInfo.Reason.TAKEOVER)
                         .filter(run -> Verdict.MAGENTO_LOCKED.detail().equals(Optional.of(run.detail())))
+                        .toList());
+    }
+
+    /** The runs in progress in an indexer's group. */
+    public Future<List<RunInfo>> currentRuns(String indexer) {
+        return Future.all(related(indexer).stream()
+                        .filter(configuration.indexers()::containsKey)
+                        .map(locks)
+                        .toList())
+                .map(all -> all.<LockStatus>list().stream()
+                        .flatMap(lock -> lock.currentRun().stream())
                         .toList());
     }
 

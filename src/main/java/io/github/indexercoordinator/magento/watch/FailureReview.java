@@ -1,8 +1,11 @@
 package io.github.indexercoordinator.magento.watch;
 
 import io.github.indexercoordinator.event.TriggerOrigin;
+import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.RunInfo;
+import io.github.indexercoordinator.lock.RunStats;
 import io.github.indexercoordinator.magento.plan.IndexerState;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;
@@ -13,7 +16,20 @@ import java.util.Map;
  * indexes, so the job that failed may never be needed again, and its problem would stay open.
  */
 final class FailureReview {
+    /** Part of the error line that {@code RebuildPurges.php} prints. */
+    private static final String PURGE_ERROR = ": purge: error: ";
+    /** Within this time, a scheduled run of {@code index_cron} has taken over the tags of a failed purge. */
+    private static final Duration HANDOVER = Duration.ofMinutes(2);
+
     private FailureReview() {}
+
+    /** Whether a run has failed in its purge, which {@code index_cron} has completed since. */
+    static boolean isPurged(RunInfo failed, Ledger indexCron) {
+        return failed.outcome().failedOrTimedOut()
+                && failed.failures().error().text().contains(PURGE_ERROR)
+                && indexCron.last().info().failures().times() == 0
+                && RunStats.of(indexCron).succeededAtMillis() > failed.endedAtMillis() + HANDOVER.toMillis();
+    }
 
     /**
      * @param builds the indexes that the job's own command builds
@@ -27,8 +43,7 @@ final class FailureReview {
                 || builds.stream()
                         .noneMatch(id -> changedAt(related.getOrDefault(id, IndexerState.UNKNOWN))
                                 .isBefore(started));
-        // A deferred run keeps the failures of the runs before it.
-        return (failed.outcome().failedOrTimedOut() || failed.outcome().deferred())
+        return failed.outcome().failedOrTimedOut()
                 && ownWorkDone
                 && related.values().stream().noneMatch(state -> state.invalid() || state.blocksUpdates())
                 && related.values().stream().anyMatch(state -> changedAt(state).isAfter(ended));

@@ -77,7 +77,7 @@ final class InvalidWatch {
         return states.of(ids).compose(known -> {
             Map<String, IndexerState> wrong = new HashMap<>(known.orElse(Map.of()));
             wrong.values().removeIf(state -> !state.invalid() && !state.working());
-            return wrong.isEmpty() ? Future.succeededFuture() : ask(0, wrong, new HashSet<>(), new HashMap<>());
+            return known.isEmpty() ? Future.succeededFuture() : ask(0, wrong, new HashSet<>(), new HashMap<>());
         });
     }
 
@@ -134,14 +134,12 @@ final class InvalidWatch {
     }
 
     /**
-     * While a lock is held, a further run could only record a new invalidation. It does not even do that after a
-     * takeover, which must remain the job's last run for {@link LockProblems}.
+     * The job runs again once the locks are free, even if its index is valid by then, because its followers and its
+     * ping still need a result. Before that, it runs only to record a new invalidation, and not at all after a takeover,
+     * which must remain the job's last run for {@link LockProblems}.
      */
     private Future<Boolean> isDueAfterDeferral(String indexer, Map<String, IndexerState> wrong, RunInfo deferred) {
-        IndexerState state = wrong.get(indexer);
-        if (state == null) {
-            return Future.succeededFuture(false);
-        }
+        IndexerState state = wrong.getOrDefault(indexer, IndexerState.UNKNOWN);
         Instant ended = Instant.ofEpochMilli(deferred.endedAtMillis());
         boolean isNew =
                 state.invalid() && state.changedAt().filter(ended::isBefore).isPresent();

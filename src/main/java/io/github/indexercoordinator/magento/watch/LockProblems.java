@@ -13,7 +13,10 @@ import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,47 +62,66 @@ record LockProblems(
                 || skippedViews.containsKey(viewOf(indexer));
     }
 
-    boolean blocksRebuild(String indexer) {
-        return !held.among(jobs.related(indexer)).isEmpty();
-    }
-
-    /** For an index that is not valid, and whose {@linkplain #blocksRebuild rebuild is blocked}. */
-    Future<List<Problem>> ofIndex(String indexer) {
-        return jobs.explains(indexer, IndexerState.UNKNOWN).compose(isOwnRun -> {
-            if (isOwnRun) {
-                return Future.succeededFuture(List.of());
+    /** The problems of an index that is not valid. Empty if it does not wait for a lock of another process. */
+    Future<Optional<List<Problem>>> ofIndex(String indexer) {
+        List<Lock> locks = held.among(jobs.related(indexer));
+        if (locks.isEmpty()) {
+            return Future.succeededFuture(Optional.empty());
+        }
+        return jobs.currentRuns(indexer).compose(current -> {
+            if (current.stream().anyMatch(run -> holds(run, locks))) {
+                return Future.succeededFuture(Optional.empty());
             }
-            return jobs.blockedTakeovers(indexer)
-                    .map(takeovers -> afterTakeover(indexer, takeovers).or(() -> afterLongWait(indexer)).stream()
-                            .toList());
+            return jobs.blockedRuns(indexer)
+                    .map(blocked -> waitingSince(indexer, blocked)
+                            .map(since -> afterTakeover(indexer, locks, blocked)
+                                    .or(() -> afterLongWait(indexer, locks.get(0), since)))
+                            .map(problem -> problem.stream().toList()));
         });
     }
 
+    /** A run that is about to be deferred has changed no state. */
+    private boolean holds(RunInfo run, List<Lock> locks) {
+        Instant second = startOf(run).truncatedTo(ChronoUnit.SECONDS);
+        return locks.stream().anyMatch(lock -> !changedAt(lock.indexer()).isBefore(second));
+    }
+
+    /** Empty if no run has tried to rebuild the index, as when its job is paused. */
+    private Optional<Instant> waitingSince(String indexer, List<RunInfo> blocked) {
+        if (stateOf(indexer).working() || (blocked.isEmpty() && held.indexes().containsKey(indexer))) {
+            return Optional.of(changedAt(indexer));
+        }
+        return blocked.stream()
+                .map(LockProblems::startOf)
+                .min(Comparator.naturalOrder())
+                .map(first -> Collections.max(List.of(first, changedAt(indexer))));
+    }
+
     /** A process that took a lock after the takeover has also changed that index's state. */
-    private Optional<Problem> afterTakeover(String indexer, List<RunInfo> takeovers) {
-        for (RunInfo takeover : takeovers) {
-            Instant started = Instant.ofEpochMilli(takeover.startedAtMillis());
-            for (Lock lock : held.among(jobs.related(indexer))) {
-                if (hasLasted(started, ORPHAN_GRACE)
-                        && changedAt(lock.indexer()).isBefore(started)) {
+    private Optional<Problem> afterTakeover(String indexer, List<Lock> locks, List<RunInfo> blocked) {
+        for (RunInfo run : blocked) {
+            if (run.reason() != RunInfo.Reason.TAKEOVER || !hasLasted(startOf(run), ORPHAN_GRACE)) {
+                continue;
+            }
+            for (Lock lock : locks) {
+                if (changedAt(lock.indexer()).isBefore(startOf(run))) {
                     String summary =
                             "%s cannot be rebuilt after a takeover, because %s still holds the application lock of %s."
                                     .formatted(indexer, lock.holder(), lock.indexer());
-                    return Optional.of(problem(kindOf(indexer), indexer, summary, lock, started));
+                    return Optional.of(problem(kindOf(indexer), indexer, summary, lock, startOf(run)));
                 }
             }
         }
         return Optional.empty();
     }
 
-    private Optional<Problem> afterLongWait(String indexer) {
-        Lock lock = held.among(jobs.related(indexer)).get(0);
+    private Optional<Problem> afterLongWait(String indexer, Lock lock, Instant since) {
+        if (!hasLasted(since, REBUILD_GRACE)) {
+            return Optional.empty();
+        }
         String summary = "%s has waited for over an hour, because %s holds the application lock of %s."
                 .formatted(indexer, lock.holder(), lock.indexer());
-        return stateOf(indexer)
-                .changedAt()
-                .filter(since -> hasLasted(since, REBUILD_GRACE))
-                .map(since -> problem(kindOf(indexer), indexer, summary, lock, since));
+        return Optional.of(problem(kindOf(indexer), indexer, summary, lock, since));
     }
 
     /** Only {@code index_cron} updates views, so no other process has a reason to keep such a lock. */
@@ -124,6 +146,10 @@ record LockProblems(
 
     private ProblemKind kindOf(String indexer) {
         return stateOf(indexer).invalid() ? ProblemKind.INDEX_INVALID : ProblemKind.VIEW_STUCK;
+    }
+
+    private static Instant startOf(RunInfo run) {
+        return Instant.ofEpochMilli(run.startedAtMillis());
     }
 
     private boolean hasLasted(Instant since, Duration grace) {

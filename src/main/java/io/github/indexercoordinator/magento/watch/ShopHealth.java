@@ -103,12 +103,12 @@ public record ShopHealth(ShopJobs jobs, Optional<ShopDatabase> database, Duratio
                 return Future.succeededFuture(
                         List.of(invalid(id, "its rebuild keeps failing").withSince(since)));
             }
-            if (locks.blocksRebuild(id)) {
-                return locks.ofIndex(id);
-            }
-            return state.invalid()
-                    ? unlessExplained(invalid(id, "none is running"), state, toleratedAfter)
-                    : Future.succeededFuture(List.of());
+            return locks.ofIndex(id).compose(ofWait -> {
+                if (ofWait.isEmpty() && state.invalid()) {
+                    return unlessExplained(invalid(id, "none is running"), state, toleratedAfter);
+                }
+                return Future.succeededFuture(ofWait.orElse(List.of()));
+            });
         });
     }
 

@@ -3,6 +3,9 @@ package io.github.indexercoordinator.magento.watch;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.NodeProfile;
 import io.github.indexercoordinator.event.TriggerOrigin;
+import io.github.indexercoordinator.lock.Ledger;
+import io.github.indexercoordinator.lock.LockStatus;
+import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.magento.install.ShopDatabase;
 import io.github.indexercoordinator.magento.plan.PhpScript;
 import io.github.indexercoordinator.magento.plan.ShopJobs;
@@ -163,18 +166,21 @@ public final class ShopMonitor extends VerticleBase {
     }
 
     private Future<?> confirmRepair(ShopJobs current, StatesInDatabase states, String job) {
-        return current.locks()
-                .apply(job)
-                .compose(lock -> states.readIndexers(current.related(job))
-                        .compose(related -> FailureReview.isRepaired(
-                                        lock.ledger().last().info(),
-                                        current.configuration().reindexes(job),
-                                        related)
-                                ? triggers.apply(Trigger.from(
-                                        TriggerOrigin.REINDEX_REQUIRED,
-                                        job,
-                                        "repaired-" + lock.ledger().fence()))
-                                : Future.succeededFuture()));
+        Future<LockStatus> lock = current.locks().apply(job);
+        Future<LockStatus> indexCron =
+                current.locks().apply(current.indexCron().orElseThrow().id());
+        return Future.all(lock, indexCron)
+                .compose(both -> states.readIndexers(current.related(job)))
+                .compose(related -> {
+                    Ledger ledger = lock.result().ledger();
+                    RunInfo failed = ledger.last().info();
+                    if (FailureReview.isRepaired(failed, current.configuration().reindexes(job), related)
+                            || FailureReview.isPurged(failed, indexCron.result().ledger())) {
+                        return triggers.apply(
+                                Trigger.from(TriggerOrigin.REINDEX_REQUIRED, job, "repaired-" + ledger.fence()));
+                    }
+                    return Future.succeededFuture();
+                });
     }
 
     private boolean isOpen(ProblemKind kind, IndexerSettings job) {

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -38,6 +39,7 @@ final class ReindexPlanTest {
             new HashMap<>(Map.of("price", new IndexerState("valid", "2026-11-30 09:00:00")));
     private final Map<String, IndexerState> views = new HashMap<>();
     private CronJobs jobs = new CronJobs(2, 0, false, "");
+    private HeldLocks held = HeldLocks.NONE;
     private boolean readOnly;
     private Optional<List<String>> cronInterpreter = Optional.empty();
     private String source = "redis";
@@ -103,6 +105,11 @@ final class ReindexPlanTest {
             indexers.forEach((id, state) -> states.replace(id, state, new IndexerState("invalid", state.updated())));
             ofViews.forEach((id, state) -> views.replace(id, state, new IndexerState("idle", state.updated())));
             return Future.succeededFuture();
+        }
+
+        @Override
+        public Future<HeldLocks> heldLocks() {
+            return Future.succeededFuture(held);
         }
 
         @Override
@@ -248,6 +255,18 @@ final class ReindexPlanTest {
         assertEquals(
                 new Next.Command(REINDEX, Duration.ofMillis(600)),
                 plan(RunInfo.NONE).begin().result());
+    }
+
+    @Test
+    void commandStartsOnlyOnceTheApplicationLocksOfItsIndexesAreFree() {
+        held = new HeldLocks(Map.of("search", new HeldLocks.Lock("search", OptionalLong.empty())), Map.of());
+        ReindexPlan plan = plan(RunInfo.NONE);
+        assertThat(((Next.Command) plan.begin().result()).words()).contains("indexer:status");
+        assertThat(((Next.Command) plan.ended(0).result()).words()).contains("indexer:status");
+
+        held = HeldLocks.NONE;
+
+        assertThat(((Next.Command) plan.ended(0).result()).words()).isEqualTo(REINDEX);
     }
 
     @Test

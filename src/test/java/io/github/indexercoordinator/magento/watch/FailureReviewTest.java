@@ -3,6 +3,8 @@ package io.github.indexercoordinator.magento.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.event.RunOutcome;
+import io.github.indexercoordinator.lock.LastRun;
+import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.magento.plan.IndexerState;
 import java.time.Instant;
@@ -45,5 +47,22 @@ final class FailureReviewTest {
 
         assertThat(FailureReview.isRepaired(failed, List.of("price", "search"), states))
                 .isEqualTo(repaired);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "price: purge: error: refused, succeeded, 121, true",
+        "price: purge: error: refused, succeeded, 30,  false",
+        "price: purge: error: refused, failed,    121, false",
+        "price: error: a plugin threw, succeeded, 121, false",
+    })
+    void failedPurgeIsCompleteOnceIndexCronKeepsSucceeding(String error, String outcome, long seconds, boolean purged) {
+        LastRun started = new LastRun(1, "web1:1:a", 1, RunInfo.NONE.withStart(START));
+        RunInfo failed =
+                started.ended(RunOutcome.FAILED, "", START).withError(error).info();
+        LastRun update = started.ended(RunOutcome.of(outcome), "", START + seconds * 1000);
+        Ledger indexCron = new Ledger(update, 1, 1, Ledger.NONE.nextTrigger(), Ledger.NONE.pause(), Map.of(), Map.of());
+
+        assertThat(FailureReview.isPurged(failed, indexCron)).isEqualTo(purged);
     }
 }

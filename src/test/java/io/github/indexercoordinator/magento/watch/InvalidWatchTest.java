@@ -122,6 +122,7 @@ final class InvalidWatchTest {
         assertThat(look()).isEmpty();
 
         lockedInMagento.clear();
+        marked("valid", "search");
         assertThat(look()).singleElement().asString().startsWith("search");
     }
 

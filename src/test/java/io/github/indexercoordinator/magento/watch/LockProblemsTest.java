@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.event.RunOutcome;
+import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LockStatus;
@@ -21,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +32,8 @@ final class LockProblemsTest {
     private static final Instant DEFERRED_AT = Instant.parse("2030-01-01T10:00:00Z");
 
     private Reason reason = Reason.TRIGGER;
+    private String detail = "magento-locked";
+    private Optional<Instant> searchRunsSince = Optional.empty();
     private String priceMarkedAt = "2030-01-01 09:59:00";
 
     @TempDir
@@ -52,24 +56,16 @@ final class LockProblemsTest {
     }
 
     private LockStatus deferred(String name) {
-        long at = DEFERRED_AT.toEpochMilli();
+        Optional<Instant> running = searchRunsSince.filter(since -> name.equals("search"));
+        long at = running.orElse(DEFERRED_AT).toEpochMilli();
         RunInfo run = new RunInfo(
-                "web1",
-                "id",
-                "",
-                reason,
-                1,
-                "",
-                "",
-                at,
-                RunOutcome.DEFERRED,
-                "magento-locked",
-                at,
-                RunInfo.Failures.NONE);
+                "web1", "id", "", reason, 1, "", "", at, RunOutcome.DEFERRED, detail, at, RunInfo.Failures.NONE);
         Ledger none = Ledger.NONE;
         Ledger ledger = new Ledger(
                 new LastRun(1, "web1:1:a", 0, run), 1, 1, none.nextTrigger(), none.pause(), Map.of(), Map.of());
-        return new LockStatus(name, ledger, 0, Map.of(), Map.of(), Map.of());
+        Optional<Holder> holder = running.map(
+                since -> new Holder(name, "web1:1:a", Optional.empty(), "redis", Optional.of(run), Optional.empty()));
+        return new LockStatus(name, ledger, 0, Map.of("redis", holder), Map.of(), Map.of());
     }
 
     private static void assertNamesTheSession(List<Problem> problems, String kind) {
@@ -82,17 +78,17 @@ final class LockProblemsTest {
 
     @Test
     void waitIsReportedAfterAnHour() throws Exception {
-        assertThat(after(3599).ofIndex("search").result()).isEmpty();
-        assertNamesTheSession(after(3600).ofIndex("search").result(), "index-invalid");
-        assertNamesTheSession(after(3600).ofIndex("price").result(), "view-stuck");
+        assertThat(after(3599).ofIndex("search").result().orElseThrow()).isEmpty();
+        assertNamesTheSession(after(3600).ofIndex("search").result().orElseThrow(), "index-invalid");
+        assertNamesTheSession(after(3600).ofIndex("price").result().orElseThrow(), "view-stuck");
     }
 
     @Test
     void lockThatOutlivesATakeoverIsReportedAfterAMinute() throws Exception {
         reason = Reason.TAKEOVER;
 
-        assertThat(after(59).ofIndex("price").result()).isEmpty();
-        assertNamesTheSession(after(60).ofIndex("price").result(), "view-stuck");
+        assertThat(after(59).ofIndex("price").result().orElseThrow()).isEmpty();
+        assertNamesTheSession(after(60).ofIndex("price").result().orElseThrow(), "view-stuck");
     }
 
     @Test
@@ -100,7 +96,23 @@ final class LockProblemsTest {
         reason = Reason.TAKEOVER;
         priceMarkedAt = "2030-01-01 10:05:00";
 
-        assertThat(after(600).ofIndex("price").result()).isEmpty();
+        assertThat(after(600).ofIndex("price").result().orElseThrow()).isEmpty();
+    }
+
+    @Test
+    void runKeepsTheProblemOpenUnlessItHoldsTheLocksItself() throws Exception {
+        searchRunsSince = Optional.of(DEFERRED_AT.plusSeconds(3599));
+        assertNamesTheSession(after(3600).ofIndex("price").result().orElseThrow(), "view-stuck");
+
+        searchRunsSince = Optional.of(DEFERRED_AT.minusSeconds(65));
+        assertThat(after(3600).ofIndex("price").result()).isEmpty();
+    }
+
+    @Test
+    void indexThatNoRunHasTriedIsLeftToTheOrdinaryRule() throws Exception {
+        detail = "";
+
+        assertThat(after(3600).ofIndex("search").result()).isEmpty();
     }
 
     @Test
