@@ -30,7 +30,8 @@ final class FallbackMessagesIT {
             String settings = SETTINGS.formatted(site.redis().uri(), mysql.uri("shop"), site.folder());
             site.startNode("web1", settings).awaitReady();
             site.startNode("web2", settings).awaitReady();
-            assertThat(command(site, "web1", "trigger", "price")).contains("web2: price started");
+            assertThat(command(site, "web1", "trigger", "price")).contains("trigger confirmed");
+            eventually("the run has started", () -> log(site, "web2").contains("lock-won"));
             assertThat(command(site, "web1", "trigger", "--wait", "broken")).contains("failed");
             assertThat(log(site, "web1"))
                     .containsOnlyOnce(

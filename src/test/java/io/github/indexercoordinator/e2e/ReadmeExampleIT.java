@@ -49,6 +49,7 @@ final class ReadmeExampleIT {
 
             assertThat(shell.run(cronCommand)).as("cron's mail").isEmpty();
             subscriber.awaitOutput("warming the cache");
+            eventually("a node has skipped", () -> (first.output() + second.output()).contains("msg=skipped"));
             assertThat(first.output() + second.output())
                     .containsOnlyOnce("msg=lock-won")
                     .containsOnlyOnce("msg=skipped");

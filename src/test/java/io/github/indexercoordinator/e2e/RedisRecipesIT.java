@@ -31,11 +31,13 @@ final class RedisRecipesIT {
     void startNode() throws Exception {
         UserShell.assumeRedisCli();
         site.startRedis();
-        shell.run("""
-                mkdir bin
-                printf '%s\\n' '#!/bin/sh' 'echo reindexing' 'until rm finish 2>/dev/null; do sleep 0.1; done' >bin/magento
-                chmod +x bin/magento
+        Path magento = Files.createDirectory(site.folder().resolve("bin")).resolve("magento");
+        Files.writeString(magento, """
+                #!/bin/sh
+                echo reindexing
+                until rm finish 2>/dev/null; do sleep 0.1; done
                 """);
+        assertThat(magento.toFile().setExecutable(true)).isTrue();
         String yaml = recipe.codeBlocks("yaml").get(0);
         assertThat(yaml).contains("127.0.0.1:6379");
         String grouped = yaml.replace("/srv/shop", "/srv/shop, group: catalog") + """
