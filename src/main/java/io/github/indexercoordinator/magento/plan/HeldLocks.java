@@ -15,7 +15,7 @@ import java.util.OptionalLong;
 public record HeldLocks(Map<String, Lock> indexes, Map<String, Lock> views) {
     public static final HeldLocks NONE = new HeldLocks(Map.of(), Map.of());
 
-    /** @param session the MySQL session that holds it; empty if a different provider keeps the lock */
+    /** One held lock. Its MySQL session is empty if a different provider keeps it. */
     public record Lock(String indexer, OptionalLong session) {
         /** For example {@code another process (MySQL session 812)}. */
         public String holder() {
