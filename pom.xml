@@ -783,7 +783,7 @@
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-Xlint:all,-processing,-serial,-classfile</arg>
                 <arg>-Werror</arg>
-                <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:CheckReturnValue:ERROR -XepOpt:CheckReturnValue:Packages=io.github.indexercoordinator,io.vertx.core,io.vertx.redis.client,io.vertx.sqlclient -XepOpt:CheckReturnValue:ApiExclusionList=${project.basedir}/src/build/fluent-apis.txt</arg>
+                <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:CheckReturnValue:ERROR -XepOpt:CheckReturnValue:Packages=io.github.indexercoordinator,io.vertx.core,io.vertx.redis.client,io.vertx.sqlclient -XepOpt:CheckReturnValue:ApiExclusionList=src/build/fluent-apis.txt</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.cli.client.ExitCode;
+import io.github.indexercoordinator.config.host.ThisUser;
 import io.vertx.core.json.JsonObject;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -39,7 +40,7 @@ final class ReleaseIT extends OneRedis {
         done("release price --force");
         String history = site.probe.tell("xrange", "indexer:history", "-", "+");
         assertTrue(history.contains("\"event\":\"lock-revoked\""), history);
-        assertTrue(history.contains("\"by\":\"" + System.getProperty("user.name") + "@web1\""), history);
+        assertTrue(history.contains("\"by\":\"" + ThisUser.nameOrUid() + "@web1\""), history);
         assertTrue(history.contains("\"holderOwner\":\"" + WEB2 + "\""), history);
     }
 

@@ -87,7 +87,7 @@ class ConfigurationFileTest {
         Files.setPosixFilePermissions(write("secret.yaml", ""), Set.of());
         assertThat(fault("secret.yaml"))
                 .startsWith(folder + "/secret.yaml: cannot be read by this user; run this command as "
-                        + System.getProperty("user.name") + ", or let the operators' group read secret.yaml");
+                        + ThisUser.nameOrUid() + ", or let the operators' group read secret.yaml");
     }
 
     @CanIgnoreReturnValue

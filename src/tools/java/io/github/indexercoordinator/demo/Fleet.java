@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.demo;
 
+import static io.github.indexercoordinator.testing.Eventually.eventually;
+
 import io.github.indexercoordinator.testing.MariadbProcess;
 import io.github.indexercoordinator.testing.Site;
 import java.io.IOException;
@@ -32,6 +34,10 @@ final class Fleet {
         copyWork();
         Files.writeString(site.folder().resolve(JOBS_FILE), jobs());
         site.startNodes(settings(), "web1", "web2", "web3");
+        // A node is already ready with MySQL alone, when it would still miss a published trigger.
+        eventually(
+                "all nodes have subscribed",
+                () -> site.redis().ask("PUBSUB", "NUMSUB", "indexer:trigger").endsWith(" 3]"));
     }
 
     /** Starts a killed node again, and returns once it is ready. */
@@ -52,8 +58,8 @@ final class Fleet {
 
     private String settings() {
         return """
-                redis: { uris: ["%s"], commandTimeout: 500ms }
-                mysql: { uri: "%s", commandTimeout: 500ms }
+                redis: { uris: ["%s"], commandTimeout: 1500ms }
+                mysql: { uri: "%s", commandTimeout: 1500ms }
                 lock: { ttl: %dms, heartbeat: 1s, killGrace: 1s, minInterval: 1s }
                 include: [%s]
                 """.formatted(site.redis().uri(), mariadb.uri("shop"), TTL_MILLIS, JOBS_FILE);

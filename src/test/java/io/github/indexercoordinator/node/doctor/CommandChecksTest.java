@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.host.ThisUser;
 import io.github.indexercoordinator.node.doctor.Finding.Grade;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class CommandChecksTest {
-    private static final String ME = System.getProperty("user.name");
+    private static final String ME = ThisUser.nameOrUid();
 
     @TempDir
     private Path root;

@@ -22,6 +22,7 @@ import io.vertx.ext.web.handler.BodyHandler;
 import io.vertx.junit5.VertxExtension;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -35,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 @ExtendWith(VertxExtension.class)
 class AccessTest {
@@ -150,8 +151,17 @@ class AccessTest {
                 status, everywhere.get(path, "Authorization: " + authorization).status());
     }
 
+    /** Many containers have no IPv6. */
+    static List<String> loopbackHosts() throws IOException {
+        List<String> hosts = new ArrayList<>(List.of("127.0.0.1", "127.0.0.2", "localhost"));
+        if (NetworkInterface.getByInetAddress(InetAddress.getAllByName("::1")[0]) != null) {
+            hosts.add("::1");
+        }
+        return hosts;
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"127.0.0.1", "127.0.0.2", "localhost", "::1"})
+    @MethodSource("loopbackHosts")
     void onLoopbackItIsNot(String host) throws Exception {
         RawHttp local = new TestNode(vertx).start(host, Duration.ofSeconds(10));
 
