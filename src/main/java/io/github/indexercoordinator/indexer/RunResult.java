@@ -85,8 +85,8 @@ public record RunResult(
         return new RunResult(exitCode, succeeded, detail, List.copyOf(indexers), error, deferred);
     }
 
-    /** The detail may quote an error that the command stored in Magento's database. */
+    /** A plan's detail is a fixed text that nodes compare, so a password such as "magento" must not change it. */
     RunResult masked(UnaryOperator<String> mask) {
-        return new RunResult(exitCode, succeeded, detail.map(mask), repaired, error.map(mask), deferred);
+        return new RunResult(exitCode, succeeded, detail, repaired, error.map(mask), deferred);
     }
 }

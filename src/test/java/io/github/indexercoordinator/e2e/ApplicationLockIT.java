@@ -64,6 +64,8 @@ final class ApplicationLockIT extends ReindexFixture {
 
     @Test
     void acceptedReindexWaitsAndItsDeferredRunStartsNoFollower() throws Exception {
+        // This password is part of the run's detail.
+        reconfigure("indexers:", "defaults: { env: { DB_PASSWORD: magento-lock } }\nindexers:");
         reconfigure("[sh, nightly]", "['true'], after: [" + SEARCH + "]");
         Node node = startNode();
         holdManualRebuild(PRICE);
