@@ -141,7 +141,7 @@ final class RunsCommand extends Subcommand implements Callable<Integer> {
         return switch (state) {
             case RUNNING -> Cell.plain("running");
             case UNKNOWN -> new Cell("no end recorded yet", Style.fg_yellow);
-            case UNREPORTED -> new Cell("unknown until Redis is back", Style.fg_yellow);
+            case UNREPORTED -> new Cell(run.cancellation().orElse("unknown until Redis is back"), Style.fg_yellow);
             case LOST -> new Cell(run.cancellation().orElseGet(() -> lost(run)), Style.fg_yellow);
             case ENDED -> ended(run, run.end().orElseThrow());
         };

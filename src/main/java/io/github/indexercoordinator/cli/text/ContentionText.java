@@ -31,12 +31,12 @@ public record ContentionText(JsonObject contention, boolean coloured) {
         table.head("JOB", "TRIES", "WON", "WAITED", "SKIPPED", "MID-RUN SKIPS", "TYPICAL RUN", "LONGEST", "VERDICT");
         indexers().forEach(indexer -> table.row(summary(indexer)));
         List<String> lines = new ArrayList<>(table.lines());
-        String sameMoment = Verdict.Kind.SAME_MOMENT.label();
-        if (indexers()
-                .anyMatch(indexer -> firstVerdict(indexer).getString("kind").equals(sameMoment))) {
-            lines.add("");
-            lines.add(
-                    sameMoment + " is normal: all nodes receive a trigger, one runs the job, and the others skip it.");
+        for (Verdict.Kind kind : List.of(Verdict.Kind.SAME_MOMENT, Verdict.Kind.UNREMARKABLE)) {
+            if (indexers().anyMatch(job -> firstVerdict(job).getString("kind").equals(kind.label()))) {
+                lines.add("");
+                lines.add(kind.label()
+                        + " is normal: all nodes receive a trigger, one runs the job, and the others skip it.");
+            }
         }
         // An outage hits many at once.
         Map<String, List<String>> asking = new LinkedHashMap<>();

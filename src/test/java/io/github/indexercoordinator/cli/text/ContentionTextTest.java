@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ContentionTextTest {
     @Test
@@ -32,14 +34,14 @@ class ContentionTextTest {
         assertTrue(details(indexer).contains("1 \\u001b[2J"), details(indexer));
     }
 
-    @Test
-    void overviewExplainsThatSameMomentIsNormal() {
-        JsonObject job =
-                indexer().put("verdicts", JsonArray.of(JsonObject.of("level", "normal", "kind", "same-moment")));
+    @ParameterizedTest
+    @ValueSource(strings = {"same-moment", "unremarkable"})
+    void overviewExplainsThatSkipsAreNormal(String kind) {
+        JsonObject job = indexer().put("verdicts", JsonArray.of(JsonObject.of("level", "normal", "kind", kind)));
         JsonObject contention = JsonObject.of("indexers", JsonArray.of(job, job), "partial", JsonArray.of());
 
         assertThat(String.join("\n", new ContentionText(contention, false).overview()))
-                .containsOnlyOnce("same-moment is normal");
+                .containsOnlyOnce(kind + " is normal");
     }
 
     @Test
