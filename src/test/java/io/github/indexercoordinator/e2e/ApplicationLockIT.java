@@ -71,7 +71,9 @@ final class ApplicationLockIT extends ReindexFixture {
         holdManualRebuild(PRICE);
 
         try (CoordinatorProcess reindex = start("reindex " + SEARCH)) {
-            eventually("it says why it waits", () -> reindex.out().contains("which is rebuilding " + PRICE));
+            eventually(
+                    "it says why it waits",
+                    () -> reindex.out().contains("which holds the application lock of " + PRICE));
             JsonObject deferred = node.events().first("released", SEARCH);
             assertThat(deferred.getMap())
                     .containsEntry("outcome", "deferred")

@@ -48,7 +48,8 @@ final class DeferredRebuilds {
                     .filter(holders::containsKey)
                     .findFirst();
             if (locked.isPresent()) {
-                sayOnce("waiting for " + holders.get(locked.get()) + ", which is rebuilding " + locked.get());
+                sayOnce("waiting for " + holders.get(locked.get()) + ", which holds the application lock of "
+                        + locked.get());
                 remainingPolls.put(job, 1);
             } else if (remainingPolls.merge(job, -1, Integer::sum) == 0) {
                 remainingPolls.remove(job);

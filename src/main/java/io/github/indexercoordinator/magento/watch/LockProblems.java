@@ -13,7 +13,6 @@ import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -29,7 +28,12 @@ import java.util.OptionalLong;
  * @param skippedViews by view, since when {@code index_cron} skips it, as {@code LockedViews.php} records it
  */
 record LockProblems(
-        ShopJobs jobs, HeldLocks held, Map<String, IndexerState> states, JsonObject skippedViews, Instant now) {
+        ShopJobs jobs,
+        HeldLocks held,
+        Map<String, IndexerState> states,
+        JsonObject skippedViews,
+        LockSightings sightings,
+        Instant now) {
     private static final Duration REBUILD_GRACE = Duration.ofHours(1);
     /** For a holder that is probably the session of a vanished server. */
     private static final Duration ORPHAN_GRACE = Duration.ofMinutes(1);
@@ -40,6 +44,7 @@ record LockProblems(
             ShopDatabase database,
             Map<String, IndexerState> states,
             Collection<IndexerState> views,
+            LockSightings sightings,
             Instant now) {
         boolean isSettled = states.values().stream().allMatch(IndexerState::valid)
                 && views.stream().noneMatch(IndexerState::blocksUpdates);
@@ -51,7 +56,10 @@ record LockProblems(
                     if (!isSettled || !skipped.isEmpty()) {
                         locks = new ApplicationLocks(jobs, database).read();
                     }
-                    return locks.map(held -> new LockProblems(jobs, held, states, skipped, now));
+                    return locks.map(held -> {
+                        sightings.forgetAllBut(held.indexes().values());
+                        return new LockProblems(jobs, held, states, skipped, sightings, now);
+                    });
                 });
     }
 
@@ -69,7 +77,8 @@ record LockProblems(
             return Future.succeededFuture(Optional.empty());
         }
         return jobs.currentRuns(indexer).compose(current -> {
-            if (current.stream().anyMatch(run -> holds(run, locks))) {
+            locks.forEach(lock -> sightings.note(lock, current));
+            if (!locks.stream().allMatch(lock -> sightings.isForeign(lock, current))) {
                 return Future.succeededFuture(Optional.empty());
             }
             return jobs.blockedRuns(indexer)
@@ -78,12 +87,6 @@ record LockProblems(
                                     .or(() -> afterLongWait(indexer, locks.get(0), since)))
                             .map(problem -> problem.stream().toList()));
         });
-    }
-
-    /** A run that is about to be deferred has changed no state. */
-    private boolean holds(RunInfo run, List<Lock> locks) {
-        Instant second = startOf(run).truncatedTo(ChronoUnit.SECONDS);
-        return locks.stream().anyMatch(lock -> !changedAt(lock.indexer()).isBefore(second));
     }
 
     /** Empty if no run has tried to rebuild the index, as when its job is paused. */

@@ -34,6 +34,11 @@ public record ShopHealth(ShopJobs jobs, Optional<ShopDatabase> database, Duratio
 
     /** Fails if the database or the lock stores are unreachable. */
     public Future<List<Problem>> read(Instant now) {
+        return read(now, new LockSightings());
+    }
+
+    /** The same for one of a series of polls, which share their sightings. */
+    Future<List<Problem>> read(Instant now, LockSightings sightings) {
         if (database.isEmpty()) {
             return Future.succeededFuture(setup(
                     "magento.indexCron cannot rebuild invalid indexes without Magento's database.",
@@ -45,7 +50,7 @@ public record ShopHealth(ShopJobs jobs, Optional<ShopDatabase> database, Duratio
         Future<Optional<ShopReport>> report = ShopReport.read(database.get()).otherwise(Optional.empty());
         return Future.all(indexers, views, report)
                 .compose(all -> LockProblems.read(
-                        jobs, database.get(), indexers.result(), views.result().values(), now))
+                        jobs, database.get(), indexers.result(), views.result().values(), sightings, now))
                 .compose(locks -> problems(indexers.result(), views.result(), report.result(), locks, now))
                 .recover(cause -> isSetupError(cause)
                         ? Future.succeededFuture(

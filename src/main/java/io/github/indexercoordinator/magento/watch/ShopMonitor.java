@@ -55,6 +55,7 @@ public final class ShopMonitor extends VerticleBase {
     private final Supplier<List<Problem>> fleetProblems;
     private final InstantSource clock;
     private final DiscoverySchedule discovery = new DiscoverySchedule();
+    private final LockSightings sightings = new LockSightings();
     private final IndexGroupWatch indexGroup;
     private volatile Optional<List<Problem>> indexGroupProblems = Optional.empty();
     private volatile String triggeredMinute = "";
@@ -125,7 +126,7 @@ public final class ShopMonitor extends VerticleBase {
         triggerInvalid(current)
                 .compose(done -> confirmRepairs(current))
                 .onFailure(cause -> LOG.debug("cannot check for invalid indexes", cause))
-                .transform(done -> new ShopHealth(current, database, MARK_GRACE).read(clock.instant()))
+                .transform(done -> new ShopHealth(current, database, MARK_GRACE).read(clock.instant(), sightings))
                 .onSuccess(this::publish)
                 .onFailure(cause -> problems = Optional.empty());
     }

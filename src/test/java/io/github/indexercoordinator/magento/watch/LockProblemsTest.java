@@ -31,6 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class LockProblemsTest {
     private static final Instant DEFERRED_AT = Instant.parse("2030-01-01T10:00:00Z");
 
+    private final LockSightings sightings = new LockSightings();
+    private long session = 812;
     private Reason reason = Reason.TRIGGER;
     private String detail = "magento-locked";
     private Optional<Instant> searchRunsSince = Optional.empty();
@@ -42,7 +44,7 @@ final class LockProblemsTest {
     private LockProblems after(int seconds) throws Exception {
         Path file = Files.writeString(folder.resolve("c.yaml"), "jobs: { price: { group: g }, search: { group: g } }");
         Configuration configuration = new ConfigurationLoader(Map.of(), folder, List.of(), () -> "web1").load(file);
-        var held = Map.of("price", new HeldLocks.Lock("price", OptionalLong.of(812)));
+        var held = Map.of("price", new HeldLocks.Lock("price", OptionalLong.of(session)));
         return new LockProblems(
                 new ShopJobs(configuration, name -> Future.succeededFuture(deferred(name))),
                 new HeldLocks(held, held),
@@ -52,6 +54,7 @@ final class LockProblemsTest {
                         "search",
                         new IndexerState("invalid", "2030-01-01 10:00:00")),
                 JsonObject.of("price", DEFERRED_AT.getEpochSecond()),
+                sightings,
                 DEFERRED_AT.plusSeconds(seconds));
     }
 
@@ -100,12 +103,16 @@ final class LockProblemsTest {
     }
 
     @Test
-    void runKeepsTheProblemOpenUnlessItHoldsTheLocksItself() throws Exception {
-        searchRunsSince = Optional.of(DEFERRED_AT.plusSeconds(3599));
-        assertNamesTheSession(after(3600).ofIndex("price").result().orElseThrow(), "view-stuck");
+    void runKeepsTheProblemOpenButItsOwnSessionIsNeverNamed() throws Exception {
+        reason = Reason.TAKEOVER;
+        assertNamesTheSession(after(60).ofIndex("price").result().orElseThrow(), "view-stuck");
+        searchRunsSince = Optional.of(DEFERRED_AT.plusSeconds(89));
+        assertNamesTheSession(after(90).ofIndex("price").result().orElseThrow(), "view-stuck");
 
-        searchRunsSince = Optional.of(DEFERRED_AT.minusSeconds(65));
-        assertThat(after(3600).ofIndex("price").result()).isEmpty();
+        // The run has taken the locks, but has marked no index yet.
+        session = 813;
+        assertThat(after(91).ofIndex("price").result()).isEmpty();
+        assertThat(after(120).ofIndex("price").result()).isEmpty();
     }
 
     @Test

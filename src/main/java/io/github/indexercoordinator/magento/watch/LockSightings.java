@@ -1,0 +1,38 @@
+package io.github.indexercoordinator.magento.watch;
+
+import io.github.indexercoordinator.lock.RunInfo;
+import io.github.indexercoordinator.magento.plan.HeldLocks.Lock;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Distinguishes the application locks of other processes from those of our own runs, whose sessions an operator must
+ * never be advised to kill. A run cannot hold a lock that the same session already held before that run. Thread-safe.
+ */
+final class LockSightings {
+    /** By lock, the starts of the runs that were in progress when it was first seen. */
+    private final Map<Lock, List<Long>> possibleHolders = new ConcurrentHashMap<>();
+
+    void forgetAllBut(Collection<Lock> held) {
+        possibleHolders.keySet().retainAll(held);
+    }
+
+    /** @param current the runs in the lock's group, read after the lock */
+    void note(Lock lock, List<RunInfo> current) {
+        possibleHolders.putIfAbsent(lock, starts(current));
+    }
+
+    boolean isForeign(Lock lock, List<RunInfo> current) {
+        if (lock.session().isEmpty()) {
+            return current.isEmpty();
+        }
+        return Collections.disjoint(possibleHolders.getOrDefault(lock, starts(current)), starts(current));
+    }
+
+    private static List<Long> starts(List<RunInfo> runs) {
+        return runs.stream().map(RunInfo::startedAtMillis).toList();
+    }
+}
