@@ -20,6 +20,8 @@ final class RebuildRecoveryIT extends PhpScriptFixture {
     }
 
     private void rebuild(String indexer) throws Exception {
+        // These tests suspend a view only to hold it back. On an invalid index, that is the mark of a foreign rebuild.
+        setView(indexer, "idle");
         shop.setStatus(indexer, "invalid");
         run(0, PhpScript.REINDEX_INVALID, indexer);
     }
