@@ -46,6 +46,31 @@ final class QueueIT {
     @Test
     void aTriggerThatEveryNodeHearsIsRunOnce() throws Exception {
         fleet.trigger("price", "t-1");
+        assertOneRun();
+    }
+
+    /** This needs all nodes to receive the trigger at about the same time, which an overloaded host prevents. */
+    @Test
+    @Tag("gate")
+    void triggerWithoutAnIdThatEveryNodeReceivesIsRunOnce() throws Exception {
+        eventually("every node has read the last run", this::haveReadTheLedger);
+        fleet.trigger("price");
+        assertOneRun();
+    }
+
+    /** Until then, a node cannot know whether a run began before the trigger. */
+    private boolean haveReadTheLedger() throws Exception {
+        boolean haveRead = fleet.probe().calls("evalsha") >= NODES;
+        for (int number = 1; number <= NODES; number++) {
+            haveRead &= fleet.node("web" + number)
+                    .http("GET", "/api/indexers")
+                    .body()
+                    .contains("\"state\":\"idle\"");
+        }
+        return haveRead;
+    }
+
+    private void assertOneRun() throws Exception {
         channels.await(NODES - 1, "skipped", "price").forEach(skip -> assertEquals("held", skip.getString("reason")));
         run(1).exit(0);
         channels.first("released", "price");
@@ -71,6 +96,7 @@ final class QueueIT {
         assertEquals(2, channels.count("lock-won", "price"));
     }
 
+    /** Keep this among the quick tests, which must include a takeover. */
     @Test
     @Tag(Leases.EXPIRY)
     void whatWaitsOutlivesTheNodeThatHeardItAndTheNodeThatRan() throws Exception {

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.indexercoordinator.magento.plan.PhpScript;
-import io.github.indexercoordinator.testing.HostPrograms;
 import io.github.indexercoordinator.testing.Signal;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,12 +31,8 @@ class GuardHostsIT {
         GuardTools bare = new GuardTools(here.shell(), here.session(), here.session());
         GuardTools perl = new GuardTools(here.shell(), GuardTools.PERL, GuardTools.PERL);
         GuardTools ash = new GuardTools(GuardTools.BUSYBOX, here.session(), here.child());
-        return Stream.of(bare, perl, ash).filter(GuardHostsIT::isInstalled);
-    }
-
-    private static boolean isInstalled(GuardTools tools) {
-        return GuardTools.works(tools.shell(), List.of("true"))
-                && HostPrograms.succeeds(tools.session().get(0), "--version");
+        boolean busybox = GuardTools.works(GuardTools.BUSYBOX, List.of("true"));
+        return busybox ? Stream.of(bare, perl, ash) : Stream.of(bare, perl);
     }
 
     @ParameterizedTest
