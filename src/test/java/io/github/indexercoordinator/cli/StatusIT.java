@@ -37,7 +37,7 @@ final class StatusIT extends OneRedis {
     void anUntouchedFleetIsIdle() throws Exception {
         assertEquals("""
                 critical  No node is running, so triggers and schedules start no jobs [no-nodes]
-                          -> Start a node: systemctl start indexer-coordinator (without the service, use the run command)
+                          -> Start a node (with the plain jar, use run): systemctl start indexer-coordinator
 
                 JOB    STATE  LAST RUN
                 price  idle   no run recorded

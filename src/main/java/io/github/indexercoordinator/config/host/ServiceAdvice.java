@@ -22,9 +22,6 @@ public final class ServiceAdvice {
         if (IN_CONTAINER) {
             return forContainer(action);
         }
-        if (action.equals("start")) {
-            return "systemctl start indexer-coordinator (without the service, use the run command)";
-        }
         return "systemctl " + action + " indexer-coordinator";
     }
 

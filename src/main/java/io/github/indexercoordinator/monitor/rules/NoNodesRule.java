@@ -32,7 +32,7 @@ final class NoNodesRule extends NodeRule {
             return "Start the Java application that runs the jobs";
         }
         boolean hasCommands = fleet.configuration().indexers().values().stream().anyMatch(IndexerSettings::hasCommand);
-        return (hasCommands ? "Start" : "If a Java application runs the jobs, start it. Otherwise, start") + " a node: "
-                + ServiceAdvice.of("start");
+        return (hasCommands ? "Start" : "If a Java application runs the jobs, start it. Otherwise, start")
+                + " a node (with the plain jar, use run): " + ServiceAdvice.of("start");
     }
 }
