@@ -88,23 +88,29 @@ public record LockOperations(LockStores stores) {
                 name,
                 stores.members().stream()
                         .map(member -> member.store().read(List.of(name)))
-                        .toList());
+                        .toList(),
+                Optional.empty());
     }
 
-    /** The {@link #status} of each name, in the same order. See {@link LockStore#readEach} for the limits. */
-    public List<Future<LockStatus>> statusOfEach(List<String> names) {
+    /**
+     * The {@link #status} of each name, in the same order. See {@link LockStore#readEach} for the limits.
+     *
+     * @param earlier by name, an unmodified result of an earlier call, which saves parsing unchanged ledgers
+     */
+    public List<Future<LockStatus>> statusOfEach(List<String> names, Function<String, Optional<LockStatus>> earlier) {
         List<List<Future<View>>> byStore = stores.members().stream()
                 .map(member -> member.store().readEach(names))
                 .toList();
         return IntStream.range(0, names.size())
                 .mapToObj(i -> merge(
                         names.get(i),
-                        byStore.stream().map(reads -> reads.get(i)).toList()))
+                        byStore.stream().map(reads -> reads.get(i)).toList(),
+                        earlier.apply(names.get(i))))
                 .toList();
     }
 
     /** @param reads one for each store, in the order of the members */
-    private Future<LockStatus> merge(String name, List<Future<View>> reads) {
+    private Future<LockStatus> merge(String name, List<Future<View>> reads, Optional<LockStatus> earlier) {
         return Future.join(reads).transform(all -> {
             Map<String, View> views = new LinkedHashMap<>();
             Map<String, String> storeErrors = new LinkedHashMap<>();
@@ -118,7 +124,7 @@ public record LockOperations(LockStores stores) {
             }
             return views.isEmpty()
                     ? Future.failedFuture(String.join("; ", storeErrors.values()))
-                    : Future.succeededFuture(LockStatus.of(name, views, storeErrors));
+                    : Future.succeededFuture(LockStatus.of(name, views, storeErrors, earlier));
         });
     }
 

@@ -29,16 +29,19 @@ public record LockStatus(
         Map<String, Copy> copies,
         Map<String, String> storeErrors) {
 
-    static LockStatus of(String name, Map<String, View> views, Map<String, String> storeErrors) {
-        Ledger ledger = Ledger.NONE;
+    /** Combines the stores' replies. A ledger whose text is the same as in the earlier status is not parsed again. */
+    static LockStatus of(
+            String name, Map<String, View> views, Map<String, String> storeErrors, Optional<LockStatus> earlier) {
         long clock = 0;
         Map<String, Optional<Holder>> holders = new LinkedHashMap<>();
         Map<String, Copy> copies = new LinkedHashMap<>();
         for (Map.Entry<String, View> view : views.entrySet()) {
-            Copy copy = Copy.of(view.getValue().ledgerText());
+            String text = view.getValue().ledgerText();
+            Copy copy = earlier.map(status -> status.copies.get(view.getKey()))
+                    .filter(known -> known.text().equals(text))
+                    .orElseGet(() -> Copy.of(text));
             Lock lock = view.getValue().locks().get(0);
             copies.put(view.getKey(), copy);
-            ledger = ledger.merge(copy.ledger());
             clock = Math.max(clock, view.getValue().clockMicros());
             holders.put(
                     view.getKey(),
@@ -51,6 +54,9 @@ public record LockStatus(
                                     copy.ledger(),
                                     view.getValue().clockMicros())));
         }
+        Ledger ledger = earlier.filter(status -> status.copies.equals(copies))
+                .map(LockStatus::ledger)
+                .orElseGet(() -> copies.values().stream().map(Copy::ledger).reduce(Ledger.NONE, Ledger::merge));
         return new LockStatus(name, ledger, clock, holders, copies, storeErrors);
     }
 

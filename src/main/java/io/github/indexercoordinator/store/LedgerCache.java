@@ -57,6 +57,10 @@ public final class LedgerCache {
             return entry;
         }
 
+        Optional<LockStatus> lastStatus() {
+            return entry().map(Entry::status).filter(AsyncResult::succeeded).map(AsyncResult::result);
+        }
+
         /** Returns the receiver for the reply to a new request. */
         synchronized Consumer<Entry> expectReply() {
             long request = ++requested;
@@ -124,7 +128,8 @@ public final class LedgerCache {
         Duration readAt = clock.now();
         List<Consumer<Entry>> receivers =
                 names.stream().map(name -> slot(name).expectReply()).toList();
-        List<Future<LockStatus>> statuses = locks.statusOfEach(names);
+        List<Future<LockStatus>> statuses =
+                locks.statusOfEach(names, name -> slot(name).lastStatus());
         return Future.join(statuses).transform(done -> {
             Map<String, Entry> entries = new LinkedHashMap<>();
             for (int i = 0; i < names.size(); i++) {

@@ -13,6 +13,7 @@ import io.github.indexercoordinator.testing.SilenceableStore;
 import io.github.indexercoordinator.testing.VirtualTime;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -179,5 +180,54 @@ final class LedgerCacheTest {
 
         assertThat(state(price(older))).isEqualTo(LockStatus.State.IDLE);
         assertThat(readPrice(slow)).isSameAs(price(newer));
+    }
+
+    private static LockStatus refreshPrice(LedgerCache from) {
+        return price(from.refresh(PRICE)).status().result();
+    }
+
+    /** Each parse or merge would produce a new object. */
+    @Test
+    void unchangedLedgerIsParsedOnceWhileItsLockStaysCurrent() {
+        redis.remembers("price", JsonObject.of("fence", 7));
+        LockStatus first = refreshPrice(cache);
+        lockPrice();
+        time.advance(MAX_AGE);
+
+        LockStatus second = refreshPrice(cache);
+
+        assertThat(second.ledger()).isSameAs(first.ledger());
+        assertThat(second.state()).isEqualTo(LockStatus.State.RUNNING);
+        assertThat(second.clockMicros()).isGreaterThan(first.clockMicros());
+    }
+
+    @Test
+    void onlyTheRestoredCopyOfTwoIsParsedAgain() {
+        SilenceableStore mysql = store("mysql");
+        LedgerCache both = cacheOf(redis, mysql);
+        redis.remembers("price", JsonObject.of("fence", 5));
+        mysql.remembers("price", JsonObject.of("fence", 7));
+        LockStatus first = refreshPrice(both);
+        mysql.remembers("price", JsonObject.of("fence", 6));
+
+        LockStatus restored = refreshPrice(both);
+
+        assertThat(restored.ledger().fence()).isEqualTo(6);
+        assertThat(restored.seenBy("redis").ledger())
+                .isSameAs(first.seenBy("redis").ledger());
+    }
+
+    @Test
+    void copyOfAStoreCountsOnlyWhileItResponds() {
+        SilenceableStore mysql = store("mysql");
+        LedgerCache both = cacheOf(redis, mysql);
+        mysql.remembers("price", JsonObject.of("fence", 7));
+        assertThat(refreshPrice(both).ledger().fence()).isEqualTo(7);
+
+        mysql.silent = true;
+        assertThat(refreshPrice(both).ledger().fence()).isZero();
+
+        mysql.silent = false;
+        assertThat(refreshPrice(both).ledger().fence()).isEqualTo(7);
     }
 }

@@ -5,8 +5,12 @@ import io.github.indexercoordinator.lock.RestoredLedger;
 import io.vertx.core.Future;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.WeakHashMap;
 
 /**
  * Writes the database's name into each ledger, and neutralizes ledgers with a different name. A dump that is restored
@@ -17,6 +21,11 @@ public final class DatabaseTaggingStore implements LockStore {
 
     private final LockStore store;
     private final String database;
+    /**
+     * By stored text, the result of {@link #withoutTag} for the ledgers of batch reads. An entry lasts while {@link
+     * KnownLedgers}, whose size is limited, holds its key. No value may therefore be its own key.
+     */
+    private final Map<String, Optional<String>> converted = Collections.synchronizedMap(new WeakHashMap<>());
 
     public DatabaseTaggingStore(LockStore store, String database) {
         this.store = store;
@@ -30,7 +39,18 @@ public final class DatabaseTaggingStore implements LockStore {
 
     @Override
     public List<Future<View>> readEach(List<String> names) {
-        return store.readEach(names).stream().map(look -> look.map(this::shown)).toList();
+        return store.readEach(names).stream()
+                .map(read -> read.map(this::rememberAndShow))
+                .toList();
+    }
+
+    private View rememberAndShow(View stored) {
+        String text = stored.ledgerText();
+        // Parsed outside the map's lock, which heartbeats need too.
+        if (!converted.containsKey(text)) {
+            converted.put(text, withoutTag(text));
+        }
+        return shown(stored);
     }
 
     /** The caller has seen the text without its tag. If adding ours does not restore it, the refusal shows it. */
@@ -64,11 +84,20 @@ public final class DatabaseTaggingStore implements LockStore {
     }
 
     private String untagged(String text) {
+        return Objects.requireNonNullElseGet(converted.get(text), () -> withoutTag(text))
+                .orElse(text);
+    }
+
+    /** Empty if the text is shown as it is stored. */
+    private Optional<String> withoutTag(String text) {
         JsonObject json = parse(text).orElseGet(JsonObject::new);
         if (!(json.remove(TAG) instanceof String origin)) {
-            return text;
+            return Optional.empty();
         }
-        return origin.equals(database) ? json.encode() : RestoredLedger.neutralize(text, origin);
+        if (origin.equals(database)) {
+            return Optional.of(json.encode());
+        }
+        return Optional.of(RestoredLedger.neutralize(text, origin)).filter(neutral -> !neutral.equals(text));
     }
 
     private static Optional<JsonObject> parse(String text) {
