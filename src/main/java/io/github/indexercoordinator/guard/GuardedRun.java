@@ -166,7 +166,7 @@ final class GuardedRun implements GuardedProcess {
     }
 
     RunProcessIds processIds() {
-        return processes.ids(command.runId());
+        return processes.ids(command.runId(), guard);
     }
 
     @Override

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** This host's processes. Each fact is read from {@code /proc} once, so many runs can share one search. Not thread-safe. */
@@ -67,12 +68,19 @@ public final class ProcessTable {
      * @param sessions receives the further sessions that marked processes lead
      */
     Set<Long> membersOf(String mark, Optional<Path> cgroup, Set<Long> sessions) throws IOException {
+        return membersOf(mark, cgroup, sessions, pid -> true);
+    }
+
+    /** The same, but only the candidates are searched for the mark and the sessions. */
+    Set<Long> membersOf(String mark, Optional<Path> cgroup, Set<Long> sessions, Predicate<Long> isCandidate)
+            throws IOException {
         Set<Long> all = pids();
         Set<Long> found = new HashSet<>();
         if (cgroup.isPresent() && Files.exists(cgroup.get())) {
             Files.readAllLines(cgroup.get().resolve("cgroup.procs")).forEach(line -> found.add(Long.parseLong(line)));
         }
         all.stream()
+                .filter(isCandidate)
                 .filter(pid -> marks(pid).contains(mark))
                 .filter(this::lives)
                 .forEach(found::add);
@@ -82,6 +90,7 @@ public final class ProcessTable {
                 .filter(id -> id > 0 && (found.contains(id) || !all.contains(id)))
                 .forEach(sessions::add);
         all.stream()
+                .filter(isCandidate)
                 .filter(pid -> sessions.contains(session(pid)))
                 .filter(this::lives)
                 .forEach(found::add);
@@ -97,11 +106,16 @@ public final class ProcessTable {
                         .contains(wanted));
     }
 
+    /** False if the process has exited, or if the mount option {@code hidepid} denies access to it. */
+    boolean isReadable(long pid) {
+        return !stat(pid).text().isEmpty();
+    }
+
     boolean isStopped(long pid) {
         return stat(pid).fields()[STATE].equals("T");
     }
 
-    private Set<Long> pids() throws IOException {
+    Set<Long> pids() throws IOException {
         if (pids.isEmpty()) {
             try (Stream<Path> entries = Files.list(proc)) {
                 pids.addAll(entries.map(entry -> entry.getFileName().toString())
@@ -132,7 +146,7 @@ public final class ProcessTable {
         return stat.length > THREADS && (!"ZX".contains(stat[STATE]) || Long.parseLong(stat[THREADS]) > 1);
     }
 
-    private long session(long pid) {
+    long session(long pid) {
         return stat(pid).session();
     }
 

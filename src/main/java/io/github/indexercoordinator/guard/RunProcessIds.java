@@ -9,8 +9,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Identifies the processes of a run, also for a later node process on the same host. It contains no secret. */
-public record RunProcessIds(String runId, Optional<Path> cgroup, Set<Long> sessions) {
+/**
+ * Identifies the processes of a run, also for a later node process on the same host. It contains no secret.
+ *
+ * @param startTicks {@linkplain ProcessTable#startOf when} the run's guard started, or 0 if that is unknown. Only
+ *     samples use it, so it is not stored.
+ */
+public record RunProcessIds(String runId, Optional<Path> cgroup, Set<Long> sessions, long startTicks) {
+    public RunProcessIds(String runId, Optional<Path> cgroup, Set<Long> sessions) {
+        this(runId, cgroup, sessions, 0);
+    }
+
     /** Completes, on any thread, when the command has started. Never completes for work without a local guard. */
     public static Future<RunProcessIds> of(GuardedProcess process) {
         return process instanceof BackgroundStart start
@@ -18,8 +27,22 @@ public record RunProcessIds(String runId, Optional<Path> cgroup, Set<Long> sessi
                 : Promise.<RunProcessIds>promise().future();
     }
 
-    Set<Long> alive(ProcessTable table) throws IOException {
-        return table.membersOf(GuardLauncher.RUN_ID + "=" + runId, cgroup, new HashSet<>(sessions));
+    private String mark() {
+        return GuardLauncher.RUN_ID + "=" + runId;
+    }
+
+    private Set<Long> alive(ProcessTable table) throws IOException {
+        return table.membersOf(mark(), cgroup, new HashSet<>(sessions));
+    }
+
+    /** The live processes, except one that is older than the run and has only taken on its mark. */
+    Set<Long> sampled(ProcessTable table, KnownProcesses known) throws IOException {
+        Set<Long> sessionsSoFar = new HashSet<>(sessions);
+        return table.membersOf(
+                mark(),
+                cgroup,
+                sessionsSoFar,
+                pid -> !known.isUnrelated(pid, startTicks, sessionsSoFar) && table.isReadable(pid));
     }
 
     /**

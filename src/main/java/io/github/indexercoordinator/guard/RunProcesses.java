@@ -124,7 +124,12 @@ final class RunProcesses {
         return new ProcessTable(proc).isStopped(pid);
     }
 
-    synchronized RunProcessIds ids(String runId) {
-        return new RunProcessIds(runId, cgroup, Set.copyOf(sessions));
+    synchronized RunProcessIds ids(String runId, Process guard) {
+        // Once the guard has exited, its id may belong to a later process.
+        long start = new ProcessTable(proc)
+                .startOf(guard.pid())
+                .filter(ticks -> guard.isAlive())
+                .orElse(0L);
+        return new RunProcessIds(runId, cgroup, Set.copyOf(sessions), start);
     }
 }

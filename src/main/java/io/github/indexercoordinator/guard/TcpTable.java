@@ -24,16 +24,19 @@ public record TcpTable(Path proc) {
     private static final int LOCAL = 1;
     private static final int REMOTE = 2;
     private static final int STATE = 3;
-    private static final int INODE = 9;
     private static final String ESTABLISHED = "01";
+    /** ESTABLISHED, FIN_WAIT1, FIN_WAIT2, CLOSE_WAIT, LAST_ACK, LISTEN and CLOSING. */
+    private static final Set<String> SETTLED = Set.of(ESTABLISHED, "04", "05", "08", "09", "0A", "0B");
+
     private static final String SOCKET = "socket:[";
     private static final int WORD = 8;
     private static final int HEX = 16;
 
     /** Those that some processes have. */
     Set<TcpConnection> of(Collection<Long> pids) {
-        Set<String> inodes = socketsOf(pids);
-        return inodes.isEmpty() ? Set.of() : Set.copyOf(byInode(inodes).values());
+        return settled(socketsOf(pids)).values().stream()
+                .flatMap(Optional::stream)
+                .collect(Collectors.toSet());
     }
 
     /** The inodes of these processes' sockets, of any kind. */
@@ -45,32 +48,28 @@ public record TcpTable(Path proc) {
 
     /** Those of all processes. */
     public Set<TcpConnection> all() {
-        return established().map(TcpTable::connection).collect(Collectors.toSet());
+        return rows().flatMap(row -> connection(row).stream()).collect(Collectors.toSet());
     }
 
-    Map<String, TcpConnection> byInode(Set<String> inodes) {
-        return established()
-                .filter(row -> inodes.contains(row[INODE]))
-                .collect(Collectors.toMap(row -> row[INODE], TcpTable::connection, (first, listedTwice) -> first));
-    }
-
-    private Stream<String[]> established() {
-        return Stream.of("net/tcp", "net/tcp6")
-                .flatMap(file -> lines(proc.resolve(file)))
-                .map(line -> line.strip().split("\\s+"))
-                .filter(row -> row.length > INODE && row[STATE].equals(ESTABLISHED));
-    }
-
-    private static TcpConnection connection(String[] row) {
-        return new TcpConnection(address(row[LOCAL]), address(row[REMOTE]));
-    }
-
-    private static Stream<String> lines(Path file) {
-        try {
-            return Files.readAllLines(file).stream();
-        } catch (IOException e) {
-            return Stream.empty(); // no Linux, or no IPv6
+    /** Those of these sockets that are connected, listening or closing, by inode. Only the first have a connection. */
+    Map<String, Optional<TcpConnection>> settled(Set<String> inodes) {
+        if (inodes.isEmpty()) {
+            return Map.of();
         }
+        return rows().filter(row -> SETTLED.contains(row.column(STATE)) && inodes.contains(row.inode()))
+                .collect(Collectors.toMap(
+                        SocketRow::inode, TcpTable::connection, (first, listedTwice) -> first.or(() -> listedTwice)));
+    }
+
+    private Stream<SocketRow> rows() {
+        return SocketRow.in(proc, "tcp", "tcp6");
+    }
+
+    private static Optional<TcpConnection> connection(SocketRow row) {
+        if (!row.column(STATE).equals(ESTABLISHED)) {
+            return Optional.empty();
+        }
+        return Optional.of(new TcpConnection(address(row.column(LOCAL)), address(row.column(REMOTE))));
     }
 
     private void addSockets(long pid, Set<String> inodes) {

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.guard;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.indexercoordinator.testing.VirtualTime;
@@ -16,5 +17,20 @@ final class RunProcessesTest {
                 new RunProcesses(folder.resolve("missing"), "run", Optional.empty(), new VirtualTime());
 
         assertThatThrownBy(processes::connections).isInstanceOf(UncheckedIOException.class);
+    }
+
+    @Test
+    void runStartsWithItsGuardAndTheStartIsUnknownAfterItsExit() throws Exception {
+        Path proc = Path.of("/proc");
+        RunProcesses processes = new RunProcesses(proc, "run", Optional.empty(), new VirtualTime());
+        Process guard = new ProcessBuilder("cat").start();
+        try {
+            assertThat(new ProcessTable(proc).startOf(guard.pid()))
+                    .contains(processes.ids("run", guard).startTicks());
+        } finally {
+            guard.destroyForcibly().waitFor();
+        }
+
+        assertThat(processes.ids("run", guard).startTicks()).isZero();
     }
 }

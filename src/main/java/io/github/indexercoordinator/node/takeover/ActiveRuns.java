@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.guard.RunProcessIds;
+import io.github.indexercoordinator.guard.RunSampler;
 import io.github.indexercoordinator.guard.RunSockets;
 import io.github.indexercoordinator.guard.TcpConnection;
 import io.github.indexercoordinator.indexer.RunTracker;
@@ -47,7 +48,7 @@ final class ActiveRuns implements RunTracker {
     private static final int MAX_SESSIONS = 200;
 
     private final RunRecordFiles files;
-    private final Path proc;
+    private final RunSampler sampler;
     private final Optional<DatabaseSessions> database;
     private final Predicate<InetSocketAddress> isLockStore;
     private final BootClock clock;
@@ -87,7 +88,7 @@ final class ActiveRuns implements RunTracker {
             BootClock clock,
             ScheduledExecutorService thread) {
         this.files = files;
-        this.proc = proc;
+        sampler = new RunSampler(proc);
         this.database = database;
         this.isLockStore = isLockStore;
         this.clock = clock;
@@ -168,7 +169,7 @@ final class ActiveRuns implements RunTracker {
     private boolean observeAll(List<Entry> sampled) {
         try {
             Map<RunProcessIds, RunSockets> sockets =
-                    RunSockets.ofEach(sampled.stream().map(run -> run.processes).toList(), proc);
+                    sampler.sample(sampled.stream().map(run -> run.processes).toList(), this::hasUnidentifiedClient);
             sampled.forEach(run -> observe(run, requireNonNull(sockets.get(run.processes))));
             return true;
         } catch (IOException | RuntimeException e) {
@@ -177,13 +178,23 @@ final class ActiveRuns implements RunTracker {
         }
     }
 
+    /** A port identifies a session only while its connection is open, so a remembered connection is not enough. */
+    private boolean hasUnidentifiedClient(RunProcessIds processes, RunSockets sockets) {
+        Entry run = requireNonNull(runs.get(processes.runId()));
+        return database.isPresent() && !run.identifiedClients.containsAll(clientsOf(database.get(), sockets));
+    }
+
+    private static Set<InetSocketAddress> clientsOf(DatabaseSessions server, RunSockets sockets) {
+        return sockets.tcp().stream()
+                .filter(connection -> server.isDatabase(connection.remote()))
+                .map(TcpConnection::local)
+                .collect(Collectors.toSet());
+    }
+
     private void observe(Entry run, RunSockets sockets) {
         RemoteWork.inSockets(sockets, isLockStore).ifPresent(doubt -> doubtfulConnections.put(run.job.id(), doubt));
         database.ifPresent(server -> {
-            Set<InetSocketAddress> clients = sockets.tcp().stream()
-                    .filter(connection -> server.isDatabase(connection.remote()))
-                    .map(TcpConnection::local)
-                    .collect(Collectors.toSet());
+            Set<InetSocketAddress> clients = clientsOf(server, sockets);
             if (!run.identifiedClients.containsAll(clients)) {
                 server.identify(clients)
                         .onSuccess(found -> thread.execute(() -> addSessions(run, clients, found)))
