@@ -144,6 +144,8 @@ magento:
   watch: 0s
   # Least time between the starts of two consecutive watch runs, such as 15s. At most 1m.
   watchSpacing: 0s
+  # true: the PHP of indexCron keeps compiled code in the node's state directory, and so starts faster.
+  opcache: false
   # true: a search update that changes none of a category's documents does not purge that category.
   keepUnchangedListings: false
   # true: report a problem if Magento's own cron stops, or one of its jobs keeps failing or being missed.

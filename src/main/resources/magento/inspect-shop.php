@@ -11,7 +11,9 @@ use IndexerCoordinator\Cron\View\ShopReport;
 Shop::run(static function (Shop $shop): bool {
     // The inspection creates objects of extensions, which must not write either.
     $shop->database->forbidWrites();
-    $report = json_encode((new ShopReport($shop))->inspect(), JSON_THROW_ON_ERROR);
+    // This process never has the file cache, so it reports whether a run could.
+    $facts = (new ShopReport($shop))->inspect() + ['fileCache' => (bool) ini_get('opcache.enable')];
+    $report = json_encode($facts, JSON_THROW_ON_ERROR);
     echo "\n[indexer-coordinator-report]$report\n";
     return true;
 });

@@ -31,6 +31,7 @@ public record ReloadPlan(Configuration configuration, List<String> restartRequir
             Schema.MAGENTO_WATCH,
             Schema.MAGENTO_WATCH_SPACING,
             Schema.MAGENTO_KEEP_UNCHANGED_LISTINGS,
+            Schema.MAGENTO_OPCACHE,
             Schema.MAGENTO_MONITOR_CRON,
             Schema.MAGENTO_IGNORE_CRON_JOBS,
             Schema.STOP_WAIT,

@@ -131,6 +131,7 @@ final class Run implements Lease.Listener {
                         resources.tracker().ended(id);
                     }
                     resources.outputs().end(id, run().info().origin());
+                    plan.close();
                 });
     }
 
@@ -236,8 +237,8 @@ final class Run implements Lease.Listener {
         if (stopOutcome == null && step instanceof RunPlan.Next.Command command) {
             return waitFor(command.delay())
                     .compose(due -> command.progressSaved() ? progressSaved() : Future.succeededFuture())
-                    .compose(decided ->
-                            stopOutcome == null ? launch(command.words()) : Future.succeededFuture(Optional.empty()));
+                    .compose(decided -> host.onContext(plan.prepare(command.words())))
+                    .compose(words -> stopOutcome == null ? launch(words) : Future.succeededFuture(Optional.empty()));
         }
         if (stopOutcome == null && step instanceof RunPlan.Next.Repair repair) {
             return host.onContext(repair.action().apply(output::masked)).map(Optional::of);

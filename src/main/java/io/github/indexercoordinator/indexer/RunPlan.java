@@ -25,6 +25,11 @@ public interface RunPlan {
     /** Returns the first step. */
     Future<Next> begin();
 
+    /** Returns the words with which to start a command, just before its start. Only the outermost plan is asked. */
+    default Future<List<String>> prepare(List<String> words) {
+        return Future.succeededFuture(words);
+    }
+
     /** Receives a line of the current command's output. */
     void onOutput(String line);
 
@@ -51,6 +56,9 @@ public interface RunPlan {
     default Optional<String> remedy() {
         return Optional.empty();
     }
+
+    /** Called on the outermost plan when the run is over, however it has ended. */
+    default void close() {}
 
     /** A step of the plan. */
     sealed interface Next {

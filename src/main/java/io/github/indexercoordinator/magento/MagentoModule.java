@@ -1,11 +1,15 @@
 package io.github.indexercoordinator.magento;
 
 import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.indexer.RunPlans;
 import io.github.indexercoordinator.magento.install.ShopDatabase;
 import io.github.indexercoordinator.magento.install.ShopVersion;
+import io.github.indexercoordinator.magento.opcache.FileCachePlan;
+import io.github.indexercoordinator.magento.opcache.FileCaches;
+import io.github.indexercoordinator.magento.opcache.PhpOptions;
 import io.github.indexercoordinator.magento.plan.MagentoPlans;
 import io.github.indexercoordinator.magento.plan.PhpScript;
 import io.github.indexercoordinator.magento.plan.ShopJobs;
@@ -72,6 +76,7 @@ public final class MagentoModule {
     private final Optional<MysqlReads> connection;
     private final Optional<ShopDatabase> database;
     private final Optional<BacklogWatch> backlogs;
+    private volatile Optional<FileCaches> fileCaches = Optional.empty();
 
     /** An edition and its version, with a name such as {@code Magento Open Source 2.4.8-p1}. */
     public record Version(String name, boolean tested) {}
@@ -83,7 +88,7 @@ public final class MagentoModule {
             boolean searchReplacesInOneRequest,
             List<String> unclearableCaches,
             boolean forksDropLocks,
-            boolean watchLacksFileCache) {}
+            boolean lacksFileCache) {}
 
     /** The shop's indexes, for {@code reindex}. Each future fails if Magento's database is unreachable. */
     public interface Indexes {
@@ -146,6 +151,11 @@ public final class MagentoModule {
         return database.map(shop -> new ShopIndexes(jobs(), shop));
     }
 
+    /** Without this call, {@code magento.opcache} has no effect. Only a node needs it. */
+    public void keepFileCacheIn(Path stateDirectory) {
+        fileCaches = Optional.of(FileCaches.in(stateDirectory, configuration.get()));
+    }
+
     /** Starts to poll the backlogs. Only a node needs this. */
     public void start() {
         backlogs.ifPresent(BacklogWatch::start);
@@ -196,21 +206,10 @@ public final class MagentoModule {
 
     /** What the last scheduled run of {@code index_cron} found; empty if that is unknown. Never fails. */
     public Future<Optional<Extensions>> readExtensions() {
-        boolean watches = configuration
-                .get()
-                .magento()
-                .filter(shop -> !shop.watch().isZero())
-                .isPresent();
         return database.filter(shop -> jobs().indexCron().isPresent())
                 .map(ShopReport::read)
                 .orElseGet(() -> Future.succeededFuture(Optional.empty()))
-                .map(report -> report.map(known -> new Extensions(
-                        known.customWalkers(),
-                        known.searchChecked(),
-                        known.searchReplacesInOneRequest(),
-                        known.unclearableCaches(),
-                        known.forksDropLocks(),
-                        watches && !known.fileCache())))
+                .map(report -> report.map(MagentoModule::extensions))
                 .otherwise(Optional.empty());
     }
 
@@ -221,14 +220,30 @@ public final class MagentoModule {
      */
     public static Extensions inspect(Configuration configuration, Map<String, String> environment, boolean asRoot)
             throws IOException {
-        ShopReport report = new ShopInspection(configuration, environment, asRoot).run();
+        return extensions(new ShopInspection(configuration, environment, asRoot).run());
+    }
+
+    private static Extensions extensions(ShopReport report) {
         return new Extensions(
                 report.customWalkers(),
                 report.searchChecked(),
                 report.searchReplacesInOneRequest(),
                 report.unclearableCaches(),
                 report.forksDropLocks(),
-                /* watchLacksFileCache= */ false);
+                !report.fileCache());
+    }
+
+    /** Ends a sentence about the command of {@code index_cron}. Empty if {@code magento.opcache} applies to it. */
+    public static Optional<String> whyCommandGetsNoFileCache(Configuration configuration) {
+        return configuration.indexers().values().stream()
+                .filter(IndexerSettings::updatesViews)
+                .findFirst()
+                .flatMap(cron -> PhpOptions.obstacle(PhpScript.interpreterOf(cron)));
+    }
+
+    /** Empty if a node of this user can keep the cache of {@code magento.opcache} there. Blocks. */
+    public static Optional<String> whyDirectoryHoldsNoFileCache(Configuration configuration, Path stateDirectory) {
+        return FileCaches.in(stateDirectory, configuration).obstacle();
     }
 
     /** The catalog indexers on "Update on Save". Empty without a database; fails if it is unreachable. */
@@ -256,10 +271,15 @@ public final class MagentoModule {
 
     /** Decides which commands each run executes. A job that is not Magento's runs its configured command. */
     public RunPlans plans() {
+        if (configuration.get().magento().isEmpty()) {
+            return RunPlans.ONE_COMMAND;
+        }
         Runnable reported = () -> vertx.eventBus().publish(ShopMonitor.REPORTED, "");
-        return configuration.get().magento().isPresent()
-                ? new MagentoPlans(this::jobs, database, PhpScript::canRunIn, reported, clock, new SecureRandom())
-                : RunPlans.ONE_COMMAND;
+        RunPlans plans =
+                new MagentoPlans(this::jobs, database, PhpScript::canRunIn, reported, clock, new SecureRandom());
+        return fileCaches
+                .map(caches -> FileCachePlan.around(plans, caches, this::jobs))
+                .orElse(plans);
     }
 
     /**
@@ -303,8 +323,11 @@ public final class MagentoModule {
         backlogs.ifPresent(BacklogWatch::close);
     }
 
-    /** Closes the connection to Magento's database. */
+    /** Closes the connection to Magento's database, and deletes the file cache. */
     public Future<Void> close() {
-        return connection.map(MysqlReads::close).orElseGet(Future::succeededFuture);
+        return connection
+                .map(MysqlReads::close)
+                .orElseGet(Future::succeededFuture)
+                .eventually(() -> fileCaches.map(FileCaches::close).orElseGet(Future::succeededFuture));
     }
 }

@@ -40,8 +40,7 @@ record ShopInspection(Configuration configuration, Map<String, String> environme
             Map<String, String> variables = new HashMap<>(environment);
             variables.putAll(EnvFile.read(job).variables());
             variables.putAll(job.environment());
-            List<String> php = job.command().subList(0, job.command().indexOf(IndexerSettings.UPDATE_VIEWS));
-            return ask(php, variables, Path.of(job.directory()));
+            return ask(PhpScript.interpreterOf(job), variables, Path.of(job.directory()));
         }
         if (!shop.discover()) {
             throw new IOException("magento.discover is off");

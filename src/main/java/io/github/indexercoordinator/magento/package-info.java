@@ -5,6 +5,7 @@
  *
  * <ul>
  *   <li>{@code install}: reads {@code env.php}, the modules and their indexer declarations
+ *   <li>{@code opcache}: the directories and options for PHP's file cache
  *   <li>{@code plan}: the commands of a run, the meaning of their output, and repairs after a killed run
  *   <li>{@code watch}: polls the shop's database for changelogs, invalid indexes and faults
  * </ul>

@@ -110,6 +110,7 @@ final class Node implements StoreHealth.Listener {
 
         stores = StoreConnections.ofNode(vertx, configuration, host.clock(), new StoreHealth(host.wallClock(), this));
         magento = new MagentoModule(vertx, live::current, stores, host.wallClock());
+        stateDirectory.ifPresent(magento::keepFileCacheIn);
         servers = new Servers(vertx, configuration, stores, magento);
         socket = configuration.door().map(settings -> new LocalSocket(live, settings, host, servers));
         history = new NodeHistory(vertx, live, stores, json, host, stateDirectory);

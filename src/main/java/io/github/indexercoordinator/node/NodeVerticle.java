@@ -105,7 +105,8 @@ public final class NodeVerticle extends VerticleBase {
 
     /**
      * Makes the node store its runs and their output in this directory, within the {@code output} settings. Without
-     * this call, it keeps them only in memory. Call it before the deployment.
+     * this call, it keeps them only in memory, and {@code magento.opcache} has no effect. Call it before the
+     * deployment.
      *
      * @param directory the node's state directory
      */

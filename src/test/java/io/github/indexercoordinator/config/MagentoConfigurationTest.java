@@ -272,10 +272,12 @@ final class MagentoConfigurationTest {
 
     @Test
     void costSettingsSayWhatTheyNeed() {
+        assertThat(load().faultsOf("magento: { root: shop, opcache: true }"))
+                .containsExactly("c.yaml:1: magento.opcache: requires magento.indexCron: true");
         assertThat(load().faultsOf("magento: { root: shop, keepUnchangedListings: true }"))
                 .containsExactly("c.yaml:1: magento.keepUnchangedListings: requires magento.indexCron: true");
-        assertThat(load().faultsOf("magento: { keepUnchangedListings: true, watchSpacing: 1s }"))
-                .hasSize(2)
+        assertThat(load().faultsOf("magento: { keepUnchangedListings: true, watchSpacing: 1s, opcache: true }"))
+                .hasSize(3)
                 .allMatch(fault -> fault.contains("without magento.root"));
         assertThat(load().faultsOf("magento: { root: shop, indexCron: true, watch: 1s, watchSpacing: 61s }"))
                 .singleElement()
@@ -290,7 +292,8 @@ final class MagentoConfigurationTest {
     void costSettingsAreReloadedAndOnlyKeptListingsChangeTheHash() throws Exception {
         String shop = "magento: { root: shop, indexCron: true, watch: 1s%s }";
         Configuration plain = load().of(shop.formatted(""));
-        Configuration spaced = load().of(shop.formatted(", watchSpacing: 15s, keepUnchangedListings: false"));
+        Configuration spaced =
+                load().of(shop.formatted(", watchSpacing: 15s, opcache: true, keepUnchangedListings: false"));
         Configuration both = load().of(shop.formatted(", watchSpacing: 15s, keepUnchangedListings: true"));
         assertThat(spaced.hash()).isEqualTo(plain.hash()).isNotEqualTo(both.hash());
 

@@ -26,6 +26,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -78,6 +79,10 @@ final class Node {
     /** Returns once it is deployed; it may not be ready yet. */
     void deploy() {
         deployment = answer(vertx.deployVerticle(verticle));
+    }
+
+    void storeRunsIn(Path stateDirectory) {
+        verticle.storeRunsIn(stateDirectory);
     }
 
     Reloader reloader() {

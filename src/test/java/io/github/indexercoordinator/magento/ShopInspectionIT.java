@@ -9,6 +9,7 @@ import io.github.indexercoordinator.node.doctor.Finding;
 import io.github.indexercoordinator.node.doctor.MagentoChecks;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,7 +37,9 @@ final class ShopInspectionIT extends PhpScriptFixture {
         MagentoInstallations shops = new MagentoInstallations(Map.of(), "no-php", shop.root(), true);
         Configuration configuration =
                 new ConfigurationLoader(Map.of(), shop.root(), List.of(), () -> "web1", shops).load(file);
-        return MagentoChecks.code(configuration, System.getenv(), asRoot, lastRun).stream()
+        Map<String, String> environment = new HashMap<>(System.getenv());
+        environment.put("XDG_STATE_HOME", shop.root().resolve("state").toString());
+        return MagentoChecks.code(configuration, environment, asRoot, lastRun).stream()
                 .map(Finding::toString)
                 .collect(Collectors.joining("\n"));
     }
@@ -74,6 +77,35 @@ final class ShopInspectionIT extends PhpScriptFixture {
 
         shop.set("application-lock", "on");
         assertThat(check(INDEX_CRON)).contains("WARNING", "one thread", "lock module");
+    }
+
+    @Test
+    void saysWhyOpcacheHasNoEffect() throws Exception {
+        String settings = """
+                magento: { root: ., indexCron: true, opcache: true }
+                jobs: { index_cron: { command: [%s, update-views.php] } }
+                """;
+        assertThat(check(settings.formatted("php"))).doesNotContain("WARNING");
+        assertThat(shop.root().resolve("state")).doesNotExist();
+        assertThat(check(settings.formatted("env, php"))).contains("magento.opcache has no effect", "wrapper");
+        assertThat(check(settings.formatted("php, -dopcache.jit=off"))).contains("its own opcache options");
+
+        Files.writeString(shop.root().resolve("off.ini"), "opcache.enable=Off\n");
+        assertThat(check(settings.formatted("php, -c, off.ini"))).contains("OPcache is missing or disabled");
+
+        Files.createFile(shop.root().resolve("state"));
+        assertThat(check(settings.formatted("php"))).contains("state is not a writable directory");
+    }
+
+    @Test
+    void reportsALastRunWithoutTheFileCache() throws Exception {
+        lastRun = Optional.of(new Extensions(List.of(), true, true, List.of(), false, /* lacksFileCache= */ true));
+
+        assertThat(check(INDEX_CRON)).doesNotContain("WARNING");
+        assertThat(check("magento: { root: ., indexCron: true, watch: 1s }"))
+                .contains("had no OPcache file cache", "set magento.opcache: true");
+        assertThat(check("magento: { root: ., indexCron: true, opcache: true }"))
+                .contains("had no effect in the last");
     }
 
     @Test

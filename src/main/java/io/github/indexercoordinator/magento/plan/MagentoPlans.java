@@ -147,9 +147,8 @@ public record MagentoPlans(
     /** The PHP command with which this job can run the scripts of {@code indexCron}; empty if it cannot. */
     private Future<Optional<List<String>>> interpreter(
             IndexerSettings settings, ReindexCommand command, ShopJobs jobs) {
-        Optional<List<String>> php = jobs.indexCron()
-                .map(cron -> cron.command().subList(0, cron.command().indexOf(IndexerSettings.UPDATE_VIEWS)))
-                .flatMap(command::interpreter);
+        Optional<List<String>> php =
+                jobs.indexCron().map(PhpScript::interpreterOf).flatMap(command::interpreter);
         return php.isEmpty()
                 ? Future.succeededFuture(php)
                 : hasCode.apply(settings).map(found -> found ? php : Optional.empty());

@@ -6,7 +6,9 @@ import io.vertx.core.Future;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The PHP programs that run the jobs of Magento's {@code index} cron group. */
@@ -35,6 +37,20 @@ public enum PhpScript {
         return Future.fromCompletionStage(FileAccess.to(job.directory())
                         .start(() -> Files.isRegularFile(Path.of(job.directory(), PhpPackage.BOOTSTRAP))))
                 .otherwise(true);
+    }
+
+    /** The words before the script in a command that runs one of these scripts; empty for any other command. */
+    public static Optional<List<String>> interpreterOf(List<String> command) {
+        return Stream.of(values())
+                .map(script -> Collections.indexOfSubList(command, script.source))
+                .filter(start -> start >= 0)
+                .findFirst()
+                .map(start -> command.subList(0, start));
+    }
+
+    /** The words before the script in the command of {@code index_cron}. */
+    public static List<String> interpreterOf(IndexerSettings indexCron) {
+        return indexCron.command().subList(0, indexCron.command().indexOf(UPDATE_VIEWS.file));
     }
 
     /** Replaces the script's name in a configured command with the arguments that make PHP run it. */

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
  * @param searchReplacesInOneRequest false if Magento deletes search documents in a request of their own
  * @param unclearableCaches the in-memory caches that the shop has renamed or removed
  * @param forksDropLocks whether the shop asks for parallel rebuilds, which would lose its application locks
- * @param fileCache whether PHP ran with OPcache's file cache
+ * @param fileCache whether PHP ran with OPcache's file cache, or for an inspection, whether it could
  */
 public record ShopReport(
         Set<String> indexers,

@@ -38,15 +38,11 @@ public final class MagentoChecks {
             Map<String, String> environment,
             boolean asRoot,
             Optional<Extensions> lastRun) {
+        FileCacheChecks fileCache = new FileCacheChecks(configuration, environment, lastRun);
         try {
             Extensions found = MagentoModule.inspect(configuration, environment, asRoot);
-            List<Finding> findings = of(new Extensions(
-                    found.viewsWithOwnWalker(),
-                    found.searchWritesChecked(),
-                    found.searchReplacesInOneRequest(),
-                    found.unclearableCaches(),
-                    found.forksDropLocks(),
-                    lastRun.filter(Extensions::watchLacksFileCache).isPresent()));
+            List<Finding> findings = of(found);
+            fileCache.check(Optional.of(found)).ifPresent(findings::add);
             listingsNotKept(configuration, found).ifPresent(findings::add);
             return findings.isEmpty()
                     ? List.of(Finding.ok(SUBJECT, "indexCron supports the shop's " + CHECKED))
@@ -55,20 +51,27 @@ public final class MagentoChecks {
             String unchecked = "the shop's %s were not checked (%s)"
                     .formatted(
                             CHECKED, new Redactor(configuration, environment).redact(String.valueOf(e.getMessage())));
-            if (lastRun.isPresent()) {
-                List<Finding> findings = of(lastRun.get());
-                listingsNotKept(configuration, lastRun.get()).ifPresent(findings::add);
-                findings.add(0, Finding.ok(SUBJECT, unchecked + "; using the report of the last run"));
-                return findings;
-            }
-            return List.of(
-                    configuration.indexers().values().stream().anyMatch(IndexerSettings::updatesViews)
-                            ? Finding.warning(
-                                    SUBJECT,
-                                    unchecked,
-                                    "run doctor as the owner of Magento's files, for whom bin/magento must work")
-                            : Finding.ok(SUBJECT, unchecked + "; only indexCron depends on them"));
+            List<Finding> findings = new ArrayList<>(withoutInspection(configuration, unchecked, lastRun));
+            fileCache.check(Optional.empty()).ifPresent(findings::add);
+            return findings;
         }
+    }
+
+    private static List<Finding> withoutInspection(
+            Configuration configuration, String unchecked, Optional<Extensions> lastRun) {
+        if (lastRun.isPresent()) {
+            List<Finding> findings = of(lastRun.get());
+            listingsNotKept(configuration, lastRun.get()).ifPresent(findings::add);
+            findings.add(0, Finding.ok(SUBJECT, unchecked + "; using the report of the last run"));
+            return findings;
+        }
+        return List.of(
+                configuration.indexers().values().stream().anyMatch(IndexerSettings::updatesViews)
+                        ? Finding.warning(
+                                SUBJECT,
+                                unchecked,
+                                "run doctor as the owner of Magento's files, for whom bin/magento must work")
+                        : Finding.ok(SUBJECT, unchecked + "; only indexCron depends on them"));
     }
 
     private static Optional<Finding> listingsNotKept(Configuration configuration, Extensions shop) {
@@ -140,12 +143,6 @@ public final class MagentoChecks {
                     SUBJECT,
                     "a parallel rebuild loses Magento's application lock and never becomes valid, so indexCron rebuilds with one thread",
                     "install the lock module (docs/reference/magento-locks.md), or remove MAGE_INDEXER_THREADS_COUNT"));
-        }
-        if (extensions.watchLacksFileCache()) {
-            findings.add(Finding.warning(
-                    SUBJECT,
-                    "the last scheduled run of index_cron had no OPcache file cache, so changes take longer to be indexed",
-                    "set opcache.enable_cli and opcache.file_cache on every server (docs/magento.md)"));
         }
         return findings;
     }

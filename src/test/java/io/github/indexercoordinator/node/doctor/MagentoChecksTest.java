@@ -60,7 +60,7 @@ final class MagentoChecksTest {
                         /* searchReplacesInOneRequest= */ true,
                         List.of(),
                         /* forksDropLocks= */ false,
-                        /* watchLacksFileCache= */ false)))
+                        /* lacksFileCache= */ false)))
                 .isEmpty();
         assertThat(MagentoChecks.of(new Extensions(
                         List.of("feed"),
@@ -68,12 +68,11 @@ final class MagentoChecksTest {
                         /* searchReplacesInOneRequest= */ true,
                         List.of("Repository::$instances"),
                         /* forksDropLocks= */ false,
-                        /* watchLacksFileCache= */ true)))
+                        /* lacksFileCache= */ false)))
                 .extracting(Finding::what)
                 .satisfiesExactly(
                         walker -> assertThat(walker).endsWith(": feed"),
                         search -> assertThat(search).contains("inactive"),
-                        cache -> assertThat(cache).endsWith(": Repository::$instances"),
-                        opcache -> assertThat(opcache).contains("OPcache"));
+                        cache -> assertThat(cache).endsWith(": Repository::$instances"));
     }
 }

@@ -1,0 +1,129 @@
+package io.github.indexercoordinator.magento.opcache;
+
+import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.indexer.IndexChanges;
+import io.github.indexercoordinator.indexer.RunPlan;
+import io.github.indexercoordinator.indexer.RunPlans;
+import io.github.indexercoordinator.indexer.RunStart;
+import io.github.indexercoordinator.magento.plan.PhpScript;
+import io.github.indexercoordinator.magento.plan.ShopJobs;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Gives OPcache's file cache to those commands of a plan that run a {@link PhpScript}. */
+public final class FileCachePlan implements RunPlan {
+    /** PHP's exit code after a fatal error of OPcache, such as a directory that it cannot open. */
+    private static final int OPCACHE_FAILED = 254;
+
+    private static final String REFUSAL = "opcache.file_cache_only is set without a proper setting";
+
+    private final RunPlan plan;
+    private final FileCaches.Use cache;
+
+    /** The path that leads to the current release. */
+    private final String shop;
+
+    /** The current command without the options, from when they are added until its script reports anything. */
+    private volatile Optional<List<String>> unconfirmed = Optional.empty();
+
+    private volatile boolean wasRefused;
+
+    /** Applies {@code magento.opcache} as it is set at the start of each run. */
+    public static RunPlans around(RunPlans plans, FileCaches caches, Supplier<ShopJobs> jobs) {
+        return new RunPlans() {
+            @Override
+            public RunPlan of(RunStart run, IndexerSettings settings) {
+                RunPlan plan = plans.of(run, settings);
+                ShopJobs current = jobs.get();
+                Optional<IndexerSettings> cron = current.indexCron();
+                if (cron.isPresent() && current.configuration().magentoUsesOpcache()) {
+                    return new FileCachePlan(plan, caches, cron.get().directory());
+                }
+                var unused = caches.discardAll();
+                return plan;
+            }
+
+            @Override
+            public boolean usesDatabaseSocket(IndexerSettings settings) {
+                return plans.usesDatabaseSocket(settings);
+            }
+        };
+    }
+
+    private FileCachePlan(RunPlan plan, FileCaches caches, String shop) {
+        this.plan = plan;
+        this.shop = shop;
+        cache = caches.newUse();
+    }
+
+    @Override
+    public Future<Next> begin() {
+        return plan.begin();
+    }
+
+    @Override
+    public Future<List<String>> prepare(List<String> words) {
+        unconfirmed = Optional.empty();
+        Optional<List<String>> php = PhpScript.interpreterOf(words);
+        if (wasRefused || php.isEmpty() || PhpOptions.obstacle(php.get()).isPresent()) {
+            return Future.succeededFuture(words);
+        }
+        return cache.prepare(words.get(0), shop).map(directory -> {
+            if (directory.isEmpty()) {
+                return words;
+            }
+            unconfirmed = Optional.of(words);
+            return PhpOptions.addTo(words, directory.get());
+        });
+    }
+
+    @Override
+    public void onOutput(String line) {
+        if (unconfirmed.isPresent() && line.contains(REFUSAL)) {
+            wasRefused = true;
+            return;
+        }
+        if (line.contains(CONTROL_PREFIX)) {
+            unconfirmed = Optional.empty();
+        }
+        plan.onOutput(line);
+    }
+
+    /**
+     * Repeats a command without the options if PHP did not start with them. The directory can vanish after its check,
+     * and a program named php can be a wrapper.
+     */
+    @Override
+    public Future<Next> ended(int exitCode) {
+        Optional<List<String>> command = unconfirmed;
+        if (command.isPresent() && (wasRefused || exitCode == OPCACHE_FAILED)) {
+            wasRefused = true;
+            cache.recordRefusal(command.get().get(0));
+            return Future.succeededFuture(new Next.Command(command.get(), Duration.ZERO));
+        }
+        return plan.ended(exitCode);
+    }
+
+    @Override
+    public Future<IndexChanges> indexChanges() {
+        return plan.indexChanges();
+    }
+
+    @Override
+    public Future<List<String>> cleanUp(Supplier<Future<Boolean>> mayWrite) {
+        return plan.cleanUp(mayWrite);
+    }
+
+    @Override
+    public Optional<String> remedy() {
+        return plan.remedy();
+    }
+
+    @Override
+    public void close() {
+        var unused = cache.close();
+    }
+}

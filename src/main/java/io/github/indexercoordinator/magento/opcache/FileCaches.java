@@ -1,0 +1,256 @@
+package io.github.indexercoordinator.magento.opcache;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
+import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.host.FileAccess;
+import io.github.indexercoordinator.config.host.ThisUser;
+import io.github.indexercoordinator.monitor.history.disk.DiskHistory;
+import io.vertx.core.Future;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A node's directories for OPcache's file cache. PHP never deletes cached files, and recognizes a source file only by
+ * its path and time, so each node process and each release starts with a new directory.
+ *
+ * <p>Thread-safe. Only the threads of {@link FileAccess} touch the disk or take this object's lock.
+ */
+public final class FileCaches {
+    private static final Logger LOG = LoggerFactory.getLogger(FileCaches.class);
+    private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+    /** PHP executes the cached files, which include the passwords of env.php. */
+    private static final Set<PosixFilePermission> PRIVATE = PosixFilePermissions.fromString("rwx------");
+
+    private final Path root;
+    private final Set<Use> uses = ConcurrentHashMap.newKeySet();
+    private final Set<Path> obsolete = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
+    private volatile @Nullable Cache current;
+    private volatile boolean knowsLeftovers;
+
+    /**
+     * The cache of one release.
+     *
+     * @param refusedBy the programs that could not open the directory, although the node can
+     */
+    private record Cache(Path directory, Path release, Set<String> refusedBy) {}
+
+    FileCaches(Path root) {
+        this.root = root.toAbsolutePath();
+    }
+
+    /** Touches nothing before the first run, so that a node that is started twice by mistake deletes nothing. */
+    public static FileCaches in(Path stateDirectory, Configuration configuration) {
+        Path node = DiskHistory.directory(stateDirectory, configuration).getFileName();
+        return new FileCaches(stateDirectory.resolve("opcache").resolve(node));
+    }
+
+    /** Says why this user could not fill a cache. Blocks, and writes nothing. */
+    public Optional<String> obstacle() {
+        try {
+            return FileAccess.to(root).call(this::findObstacle);
+        } catch (IOException e) {
+            return Optional.of("%s cannot be checked (%s)".formatted(root, e.getMessage()));
+        }
+    }
+
+    private Optional<String> findObstacle() throws IOException {
+        Path nearest = root;
+        while (!Files.exists(nearest, NOFOLLOW_LINKS) && nearest.getParent() != null) {
+            nearest = nearest.getParent();
+        }
+        if (!Files.isDirectory(nearest) || !Files.isWritable(nearest)) {
+            return Optional.of(nearest + " is not a writable directory");
+        }
+        if (Files.getFileStore(nearest).getUsableSpace() == 0) {
+            return Optional.of("the file system of %s is full".formatted(nearest));
+        }
+        return Optional.empty();
+    }
+
+    Use newUse() {
+        Use use = new Use();
+        uses.add(use);
+        return use;
+    }
+
+    /** Keeps the directory of a run's current process from being deleted. */
+    final class Use {
+        private volatile @Nullable Cache cache;
+
+        /** Checks or creates the directory for the run's next process. Empty if there is none. Never fails. */
+        Future<Optional<Path>> prepare(String program, String shop) {
+            return Future.fromCompletionStage(
+                            FileAccess.to(root).within(PATIENCE).start(() -> assign(this, shop)))
+                    .map(found -> {
+                        hasWarned.set(false);
+                        return Optional.of(found.directory())
+                                .filter(directory -> !found.refusedBy().contains(program));
+                    })
+                    .otherwise(cause -> {
+                        if (!hasWarned.getAndSet(true)) {
+                            LOG.warn(
+                                    "magento.opcache has no effect, because {} cannot be prepared ({}); check its owner"
+                                            + " and free space",
+                                    root,
+                                    cause.toString());
+                        }
+                        return Optional.empty();
+                    });
+        }
+
+        /** The program is not given this directory again. */
+        void recordRefusal(String program) {
+            Cache refused = cache;
+            if (refused != null && refused.refusedBy().add(program)) {
+                LOG.warn(
+                        "magento.opcache has no effect, because {} cannot open {}; if it is a wrapper, set the opcache"
+                                + " options there",
+                        program,
+                        refused.directory());
+            }
+        }
+
+        /** Completes when the obsolete directories without a user are deleted. Never fails. */
+        Future<Void> close() {
+            uses.remove(this);
+            return deleteObsolete();
+        }
+    }
+
+    /** Deletes each directory as soon as no run uses it. Never fails. */
+    Future<Void> discardAll() {
+        if (knowsLeftovers && current == null) {
+            return deleteObsolete();
+        }
+        return cleanUp(() -> {
+                    synchronized (this) {
+                        discardCurrent();
+                        discardLeftovers();
+                    }
+                    return true;
+                })
+                .compose(discarded -> deleteObsolete());
+    }
+
+    /** Call it when all runs have ended. Never fails. */
+    public Future<Void> close() {
+        return knowsLeftovers ? discardAll() : Future.succeededFuture();
+    }
+
+    private Cache assign(Use use, String shop) throws IOException {
+        // The shop's mount may hang, so it is read without the lock.
+        Path release = Path.of(shop).toRealPath();
+        synchronized (this) {
+            discardLeftovers();
+            Cache cache = current;
+            if (cache == null || !cache.release().equals(release) || !isUsable(cache.directory())) {
+                discardCurrent();
+                cache = new Cache(createDirectory(), release, ConcurrentHashMap.newKeySet());
+                current = cache;
+            }
+            use.cache = cache;
+            return cache;
+        }
+    }
+
+    private Path createDirectory() throws IOException {
+        Files.createDirectories(root, PosixFilePermissions.asFileAttribute(PRIVATE));
+        if (!isOurs(root)) {
+            throw new IOException("it is a link, or belongs to a different user");
+        }
+        Files.setPosixFilePermissions(root, PRIVATE);
+        return Files.createTempDirectory(root, "", PosixFilePermissions.asFileAttribute(PRIVATE));
+    }
+
+    private static boolean isOurs(Path directory) throws IOException {
+        return Files.isDirectory(directory, NOFOLLOW_LINKS) && ThisUser.owns(directory);
+    }
+
+    private static boolean isUsable(Path directory) throws IOException {
+        return isOurs(directory)
+                && Files.getPosixFilePermissions(directory).equals(PRIVATE)
+                && Files.isWritable(directory);
+    }
+
+    private void discardCurrent() {
+        Cache cache = current;
+        if (cache != null) {
+            obsolete.add(cache.directory());
+            current = null;
+        }
+    }
+
+    /** A node that was killed has left its directories. */
+    private void discardLeftovers() throws IOException {
+        if (knowsLeftovers) {
+            return;
+        }
+        knowsLeftovers = true;
+        if (isOurs(root)) {
+            obsolete.addAll(children(root));
+        }
+    }
+
+    private Future<Void> deleteObsolete() {
+        if (obsolete.isEmpty()) {
+            return Future.succeededFuture();
+        }
+        return cleanUp(() -> {
+            for (Path directory : obsolete) {
+                if (!isInUse(directory) && obsolete.remove(directory)) {
+                    deleteTree(directory);
+                }
+            }
+            return true;
+        });
+    }
+
+    private boolean isInUse(Path directory) {
+        return uses.stream()
+                .map(use -> use.cache)
+                .anyMatch(cache -> cache != null && cache.directory().equals(directory));
+    }
+
+    /** Has its own name for {@link FileAccess}, so that a slow deletion does not keep runs from the new cache. */
+    private Future<Void> cleanUp(FileAccess.Work<?, IOException> work) {
+        return Future.fromCompletionStage(
+                        FileAccess.to("the cleanup of " + root).start(work))
+                .<Void>mapEmpty()
+                .recover(cause -> {
+                    LOG.warn("cannot delete an old file cache in {} ({})", root, cause.toString());
+                    return Future.succeededFuture();
+                });
+    }
+
+    private static void deleteTree(Path path) throws IOException {
+        if (Files.isDirectory(path, NOFOLLOW_LINKS)) {
+            Files.setPosixFilePermissions(path, PRIVATE); // Wrong permissions may be why it was replaced.
+            for (Path child : children(path)) {
+                deleteTree(child);
+            }
+        }
+        Files.deleteIfExists(path);
+    }
+
+    private static List<Path> children(Path directory) throws IOException {
+        try (Stream<Path> children = Files.list(directory)) {
+            return children.toList();
+        }
+    }
+}

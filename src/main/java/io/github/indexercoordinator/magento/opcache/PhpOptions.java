@@ -1,0 +1,62 @@
+package io.github.indexercoordinator.magento.opcache;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** The options that turn on OPcache's file cache, and the commands that accept them. */
+public final class PhpOptions {
+    /** Matches names such as php, php8.3, php83-cli, ea-php83 and php-8.3. */
+    private static final Pattern PHP = Pattern.compile("(.*/)?(ea-|alt-|zts-)?php(-?[0-9][0-9.]*|-cli|-zts)*");
+
+    private static final Set<String> WITH_VALUE = Set.of("-d", "--define", "-c", "--php-ini", "-z", "--zend-extension");
+
+    private PhpOptions() {}
+
+    /**
+     * Says why a command must stay unchanged, as the end of a sentence about it. Empty if it accepts the options.
+     *
+     * @param interpreter the words before the script
+     */
+    public static Optional<String> obstacle(List<String> interpreter) {
+        if (!startsPhpDirectly(interpreter)) {
+            // The wrapper may start PHP in a container or as a different user, without access to the directory.
+            return Optional.of("starts PHP through a wrapper");
+        }
+        if (interpreter.stream().skip(1).anyMatch(word -> word.contains("opcache."))) {
+            return Optional.of("has its own opcache options");
+        }
+        return Optional.empty();
+    }
+
+    private static boolean startsPhpDirectly(List<String> words) {
+        if (words.isEmpty() || !PHP.matcher(words.get(0)).matches()) {
+            return false;
+        }
+        for (int i = 1; i < words.size(); i++) {
+            if (!words.get(i).startsWith("-") && !WITH_VALUE.contains(words.get(i - 1))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Both validations are explicit, because a production php.ini often turns them off. */
+    static List<String> addTo(List<String> command, Path directory) {
+        // PHP parses the value as a double-quoted INI string.
+        String escaped = directory.toString().replaceAll("[\\\\\"$]", "\\\\$0");
+        List<String> words = new ArrayList<>(command);
+        words.addAll(
+                1,
+                List.of(
+                        "-dopcache.enable_cli=1",
+                        "-dopcache.file_cache=" + escaped,
+                        "-dopcache.file_cache_only=1",
+                        "-dopcache.validate_timestamps=1",
+                        "-dopcache.file_cache_consistency_checks=1"));
+        return words;
+    }
+}

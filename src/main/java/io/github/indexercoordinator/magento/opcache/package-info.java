@@ -1,0 +1,5 @@
+/** Implements {@code magento.opcache}. Start with {@code FileCachePlan}. */
+@NullMarked
+package io.github.indexercoordinator.magento.opcache;
+
+import org.jspecify.annotations.NullMarked;
