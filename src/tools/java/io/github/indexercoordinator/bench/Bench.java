@@ -15,6 +15,9 @@ public final class Bench {
             "sentinel",
             "many",
             "idle",
+            "aged",
+            "watching",
+            "heap",
             "metrics",
             "status",
             "flood",
@@ -43,6 +46,7 @@ public final class Bench {
             System.exit(64);
         }
         Site site = Site.untilExit("indexer-bench", () -> {});
+        site.useLauncherHeap();
         site.startRedis();
         Report report = new Report(System.out);
         report.begin();
@@ -68,6 +72,9 @@ public final class Bench {
             case "fallback" -> new FallbackPart();
             case "sentinel" -> new SentinelPart();
             case "idle" -> new IdlePart();
+            case "aged" -> new AgedPart();
+            case "watching" -> new WatchingPart();
+            case "heap" -> new HeapPart();
             case "metrics" -> new MetricsPart();
             case "status" -> new StatusPart();
             case "flood" -> new FloodPart();

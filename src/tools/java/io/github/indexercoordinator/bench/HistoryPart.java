@@ -110,7 +110,7 @@ final class HistoryPart implements Bench.Part {
                     .orElseThrow();
         }
         report.check(
-                "A job prints 100 MB, with a heap of 128 MB",
+                "A job prints 100 MB",
                 "%s in %.1f s, with %.1f s of the node's CPU time; %d of %d heartbeats late, by %d ms at most"
                         .formatted(
                                 end.getString("outcome"),

@@ -1,6 +1,6 @@
 package io.github.indexercoordinator.bench;
 
-import io.github.indexercoordinator.testing.EventFeed;
+import io.github.indexercoordinator.bench.AgedJobs.Stores;
 import io.github.indexercoordinator.testing.MariadbProcess;
 import io.github.indexercoordinator.testing.MysqlProbe;
 import io.github.indexercoordinator.testing.RedisProcess;
@@ -8,38 +8,18 @@ import io.github.indexercoordinator.testing.RespConnection;
 import io.github.indexercoordinator.testing.Site;
 import io.vertx.core.Vertx;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /** Measures one idle node for a minute: its requests to the lock stores, its bytes from MySQL, and its CPU time. */
 final class IdlePart implements Bench.Part {
-    private static final int WARM_UP_SECONDS = 30;
+    static final int WARM_UP_SECONDS = 30;
     /** The default TTL, so that each job polls once. */
-    private static final int MEASURED_SECONDS = 60;
+    static final int MEASURED_SECONDS = 60;
 
     private static final int MAX_REQUESTS = 600;
     /** Each job's poll reads its ledger once. The 20 or more rounds of batch reads must add little to that. */
     private static final int MAX_READS_OF_EACH_LEDGER = 4;
-    /** A ledger grows until it has the ids of 50 triggers. */
-    private static final int RUNS_TO_AGE = 60;
-
-    private String agedLedger = "";
-
-    private enum Stores {
-        REDIS("Redis"),
-        MYSQL("MySQL"),
-        BOTH("Redis and MySQL");
-
-        final String label;
-
-        Stores(String label) {
-            this.label = label;
-        }
-    }
 
     private record Load(long redisRequests, long mysqlRequests, long mysqlBytes, Duration cpu) {
         @Override
@@ -51,14 +31,18 @@ final class IdlePart implements Bench.Part {
 
     @Override
     public void measure(Site site, Report report) throws Exception {
-        agedLedger = agedLedger(site);
-        report.row("A ledger after %d runs".formatted(RUNS_TO_AGE), agedLedger.length() + " bytes");
-        Load small = idleMinute(site, Stores.REDIS, 15, "[]");
+        AgedJobs aged = AgedJobs.fromRealRuns(site);
+        report.row(
+                "A ledger after %d runs".formatted(AgedJobs.RUNS_TO_AGE),
+                aged.ledger().length() + " bytes");
+        Load small = idleMinute(site, aged, Stores.REDIS, 15, "[]");
         report.row("An idle minute with 15 jobs and Redis", small.toString());
-        report.row("… 15 jobs, MySQL", idleMinute(site, Stores.MYSQL, 15, "[]").toString());
-        long maxBytes = 150L * MAX_READS_OF_EACH_LEDGER * agedLedger.length();
+        report.row(
+                "… 15 jobs, MySQL",
+                idleMinute(site, aged, Stores.MYSQL, 15, "[]").toString());
+        long maxBytes = 150L * MAX_READS_OF_EACH_LEDGER * aged.ledger().length();
         for (Stores stores : Stores.values()) {
-            Load load = idleMinute(site, stores, 150, "[1m]");
+            Load load = idleMinute(site, aged, stores, 150, "[1m]");
             report.check(
                     "… 150 jobs with `retries`, " + stores.label,
                     load.toString(),
@@ -69,31 +53,17 @@ final class IdlePart implements Bench.Part {
         for (Stores stores : Stores.values()) {
             report.row(
                     "… 1,500 jobs with `retries`, " + stores.label,
-                    idleMinute(site, stores, 1500, "[1m]").toString());
+                    idleMinute(site, aged, stores, 1500, "[1m]").toString());
         }
     }
 
-    private static String agedLedger(Site site) throws Exception {
-        site.startNodes(BenchNodes.settings(site), "aging");
-        try (RespConnection redis = new RespConnection(site.redis().port());
-                EventFeed events = new EventFeed(new RespConnection(site.redis().port()), event -> {})) {
-            for (int run = 0; run < RUNS_TO_AGE; run++) {
-                BenchNodes.ask(redis, "PUBLISH", "indexer:trigger", BenchNodes.trigger("catalog_product_price"));
-                events.next("released");
-            }
-            site.stopNodes();
-            return BenchNodes.ask(redis, "HGET", "{indexer_lock:catalog_product_price}:ledger", "ledger")
-                    .toString();
-        }
-    }
-
-    private Load idleMinute(Site site, Stores stores, int jobs, String retries) throws Exception {
+    private static Load idleMinute(Site site, AgedJobs aged, Stores stores, int jobs, String retries) throws Exception {
         String uri = MariadbProcess.shared().uri("idle");
         Vertx vertx = Vertx.vertx();
         try (MysqlProbe mysql = new MysqlProbe(vertx, uri);
                 RespConnection redis = new RespConnection(site.redis().port())) {
-            site.startNodes(settings(site, stores, uri, jobs, retries), "idle");
-            seedLedgers(redis, mysql, stores, jobs);
+            site.startNodes(AgedJobs.settings(site.redis(), stores, uri, jobs, retries), "idle");
+            aged.seed(redis, mysql, stores, jobs);
             Process node = site.node("idle").process();
             idle(node, WARM_UP_SECONDS);
 
@@ -117,33 +87,6 @@ final class IdlePart implements Bench.Part {
     static void idle(Process node, int seconds) throws InterruptedException {
         if (node.waitFor(seconds, TimeUnit.SECONDS)) {
             throw new IllegalStateException("the node exited with " + node.exitValue());
-        }
-    }
-
-    private static String settings(Site site, Stores stores, String mysqlUri, int jobs, String retries) {
-        return """
-                redis: { %s }
-                %s
-                defaults: { command: ["true"], directory: /, retries: %s }
-                indexers: { %s }
-                """.formatted(
-                stores == Stores.MYSQL
-                        ? "topology: none"
-                        : "uris: [\"%s\"]".formatted(site.redis().uri()),
-                stores == Stores.REDIS ? "" : "mysql: { uri: \"%s\" }".formatted(mysqlUri),
-                retries,
-                IntStream.range(0, jobs).mapToObj(job -> "idle" + job + ": {}").collect(Collectors.joining(", ")));
-    }
-
-    /** Gives every job the ledger of a job that has run for a long time. */
-    private void seedLedgers(RespConnection redis, MysqlProbe mysql, Stores stores, int jobs) throws Exception {
-        for (int job = 0; job < jobs; job++) {
-            String lock = "indexer_lock:idle" + job;
-            BenchNodes.ask(redis, "HSET", "{" + lock + "}:ledger", "ledger", agedLedger);
-            if (stores != Stores.REDIS) {
-                mysql.tell("REPLACE INTO indexer_lock (name, ledger) VALUES ('%s', X'%s')"
-                        .formatted(lock, HexFormat.of().formatHex(agedLedger.getBytes(StandardCharsets.UTF_8))));
-            }
         }
     }
 

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.bench;
 
 import io.github.indexercoordinator.testing.MariadbProcess;
+import io.github.indexercoordinator.testing.NodeProcess;
 import io.github.indexercoordinator.testing.Site;
 import io.github.indexercoordinator.testing.SqlProxy;
 import io.vertx.core.json.JsonObject;
@@ -93,7 +94,7 @@ final class ManyPart implements Bench.Part {
         Process node = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:+UseSerialGC",
-                        "-Xmx" + MAX_HEAP_MB + "m",
+                        NodeProcess.LAUNCHER_MAX_HEAP,
                         "-cp",
                         System.getProperty("java.class.path"),
                         ManyNode.class.getName(),

@@ -15,6 +15,8 @@ import java.util.concurrent.TimeUnit;
  */
 public final class NodeProcess {
     public static final String TOKEN = "not-a-secret";
+    /** The limit that {@code scripts/indexer-coordinator} gives a node. Tests use half of it. */
+    public static final String LAUNCHER_MAX_HEAP = "-Xmx256m";
 
     private final String name;
     private final int port;
@@ -38,27 +40,28 @@ public final class NodeProcess {
     }
 
     static NodeProcess start(String name, Path folder, String settings, List<String> jvmOptions) throws IOException {
-        return start(List.of(), name, folder, settings, jvmOptions);
+        return start(List.of(), name, folder, settings, jvmOptions, ClassArchive.JAR);
     }
 
     /** Starts a node through a program that replaces itself with its arguments, such as {@code setpriv}. */
     public static NodeProcess startThrough(List<String> wrapper, String name, Path folder, String settings)
             throws IOException {
-        return start(wrapper, name, folder, settings, ClassArchive.options());
+        return start(wrapper, name, folder, settings, ClassArchive.options(), ClassArchive.JAR);
     }
 
-    private static NodeProcess start(
-            List<String> wrapper, String name, Path folder, String settings, List<String> jvmOptions)
+    static NodeProcess start(
+            List<String> wrapper, String name, Path folder, String settings, List<String> jvmOptions, Path jar)
             throws IOException {
         int port = Ports.free();
         // A token of its own, so that none is made in the home of whoever runs this.
         String own = "node: %s%nhttp: { port: %d, token: %s }%n".formatted(name, port, TOKEN);
         Path file = Files.writeString(folder.resolve(name + ".yaml"), own + settings);
         Path log = folder.resolve(name + ".log");
-        return new NodeProcess(name, port, log, launch(wrapper, folder, file, log, jvmOptions));
+        return new NodeProcess(name, port, log, launch(wrapper, folder, file, log, jvmOptions, jar));
     }
 
-    private static Process launch(List<String> wrapper, Path folder, Path file, Path log, List<String> jvmOptions)
+    private static Process launch(
+            List<String> wrapper, Path folder, Path file, Path log, List<String> jvmOptions, Path jar)
             throws IOException {
         ProcessBuilder builder = new ProcessBuilder(
                 "env",
@@ -72,7 +75,7 @@ public final class NodeProcess {
                 "-Djava.io.tmpdir=" + folder);
         builder.command().addAll(0, wrapper);
         builder.command().addAll(jvmOptions);
-        builder.command().addAll(List.of("-jar", ClassArchive.JAR.toString(), "-c", file.toString(), "run"));
+        builder.command().addAll(List.of("-jar", jar.toString(), "-c", file.toString(), "run"));
         builder.environment().keySet().removeIf(variable -> variable.startsWith("COORDINATOR_"));
         builder.environment()
                 .put("XDG_STATE_HOME", folder.toAbsolutePath().resolve("state").toString());

@@ -19,6 +19,7 @@ public final class Site implements AutoCloseable {
     private final RedisProcess redis = new RedisProcess();
     private final List<ServerProcess> others = new ArrayList<>();
     private final List<NodeProcess> nodes = new ArrayList<>();
+    private List<String> heapOptions = List.of();
     private boolean closed;
 
     /** Makes the folder; nothing runs yet. */
@@ -63,10 +64,20 @@ public final class Site implements AutoCloseable {
         return another.start();
     }
 
+    /** Gives the nodes that start from now on the same heap as the launcher does. */
+    public synchronized void useLauncherHeap() {
+        heapOptions = List.of("-Xms16m", NodeProcess.LAUNCHER_MAX_HEAP);
+    }
+
     /** Starts a node, whatever becomes of it. */
     @CanIgnoreReturnValue
     public NodeProcess startNode(String name, String settings) throws IOException {
-        start(name, settings);
+        return startNode(name, settings, ClassArchive.JAR);
+    }
+
+    /** The same with any release's jar. */
+    public NodeProcess startNode(String name, String settings, Path jar) throws IOException {
+        start(name, settings, jar);
         return node(name);
     }
 
@@ -78,16 +89,18 @@ public final class Site implements AutoCloseable {
     /** Starts nodes, each with the settings for its name, and returns once all are ready. */
     public void startNodes(UnaryOperator<String> settings, String... names) throws Exception {
         for (String name : names) {
-            start(name, settings.apply(name));
+            start(name, settings.apply(name), ClassArchive.JAR);
         }
         for (NodeProcess node : nodes()) {
             node.awaitReady();
         }
     }
 
-    private synchronized void start(String name, String settings) throws IOException {
+    private synchronized void start(String name, String settings, Path jar) throws IOException {
         refuseIfClosed();
-        nodes.add(NodeProcess.start(name, folder, settings));
+        List<String> options = new ArrayList<>(ClassArchive.options(jar));
+        options.addAll(heapOptions);
+        nodes.add(NodeProcess.start(List.of(), name, folder, settings, options, jar));
     }
 
     private void refuseIfClosed() {
