@@ -5,20 +5,31 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /** Remembers when each process started, so that samples open no file of a process that is older than a run. */
 final class KnownProcesses {
     private final Path proc;
     private final Map<Long, Known> byPid = new HashMap<>();
+    /** The processes that were alive and readable at the last refresh. */
+    private final List<Known> live = new ArrayList<>();
 
-    /** A process that reuses an id gets a new directory in {@code /proc}, with its own inode number and time. */
-    private record Directory(Object inode, FileTime time) {}
-
-    private record Known(Directory directory, long startTicks, long session) {}
+    private record Known(long pid, long startTicks, long session, Path directory, Object inode, FileTime created) {
+        /** A process that reuses an id gets a new directory in {@code /proc}, with its own inode number and time. */
+        boolean stillOwnsItsId() {
+            try {
+                BasicFileAttributes current = Files.readAttributes(directory, BasicFileAttributes.class);
+                return inode.equals(current.fileKey()) && created.equals(current.lastModifiedTime());
+            } catch (IOException e) {
+                return false;
+            }
+        }
+    }
 
     KnownProcesses(Path proc) {
         this.proc = proc;
@@ -28,40 +39,50 @@ final class KnownProcesses {
     ProcessTable refresh() throws IOException {
         ProcessTable table = new ProcessTable(proc);
         Set<Long> pids = table.pids();
-        byPid.keySet().retainAll(pids);
-        for (long pid : pids) {
-            // Read first, so that a new process's directory is never paired with the start of its predecessor.
-            Optional<Directory> directory = directoryOf(pid);
+        live.clear();
+        for (Long pid : pids) {
             Known known = byPid.get(pid);
-            if (known == null || !directory.equals(Optional.of(known.directory()))) {
-                byPid.remove(pid);
-                directory.ifPresent(current -> learn(pid, current, table));
+            if (known != null && known.stillOwnsItsId()) {
+                live.add(known);
+            } else {
+                learn(pid, table);
             }
+        }
+        if (byPid.size() > live.size()) {
+            byPid.keySet().retainAll(pids);
         }
         return table;
     }
 
-    private void learn(long pid, Directory directory, ProcessTable table) {
-        table.startOf(pid).ifPresent(start -> byPid.put(pid, new Known(directory, start, table.session(pid))));
-    }
-
-    private Optional<Directory> directoryOf(long pid) {
+    private void learn(long pid, ProcessTable table) {
+        byPid.remove(pid);
+        Path directory = proc.resolve(Long.toString(pid));
         try {
-            BasicFileAttributes attributes =
-                    Files.readAttributes(proc.resolve(Long.toString(pid)), BasicFileAttributes.class);
-            return Optional.ofNullable(attributes.fileKey())
-                    .map(inode -> new Directory(inode, attributes.lastModifiedTime()));
+            // Read first, so that a new process's directory is never paired with the start of its predecessor.
+            BasicFileAttributes attributes = Files.readAttributes(directory, BasicFileAttributes.class);
+            table.startOf(pid).ifPresent(start -> {
+                Known known = new Known(
+                        pid, start, table.session(pid), directory, attributes.fileKey(), attributes.lastModifiedTime());
+                byPid.put(pid, known);
+                live.add(known);
+            });
         } catch (IOException e) {
-            return Optional.empty(); // It has exited, or is hidden.
+            // It has exited, or is hidden.
         }
     }
 
     /**
-     * Whether the process is known to be older than a run and outside its sessions. It then cannot have inherited the
-     * run's mark, and no process can enter an existing session.
+     * The processes that may belong to a run. An older process cannot have inherited the run's mark, and cannot enter an
+     * existing session, so it counts only if it was already in one of these.
      */
-    boolean isUnrelated(long pid, long runStartTicks, Set<Long> sessions) {
-        Known known = byPid.get(pid);
-        return known != null && known.startTicks() < runStartTicks && !sessions.contains(known.session());
+    List<Long> candidates(long runStartTicks, Set<Long> sessions) {
+        long[] sorted = sessions.stream().mapToLong(Long::longValue).sorted().toArray();
+        List<Long> candidates = new ArrayList<>();
+        for (Known known : live) {
+            if (known.startTicks() >= runStartTicks || Arrays.binarySearch(sorted, known.session()) >= 0) {
+                candidates.add(known.pid());
+            }
+        }
+        return candidates;
     }
 }

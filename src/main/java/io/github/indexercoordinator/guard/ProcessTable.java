@@ -4,15 +4,19 @@ import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** This host's processes. Each fact is read from {@code /proc} once, so many runs can share one search. Not thread-safe. */
@@ -24,7 +28,7 @@ public final class ProcessTable {
     private static final String MARK_PREFIX = "INDEXER_";
 
     private final Path proc;
-    private final Set<Long> pids = new HashSet<>();
+    private Set<Long> pids = Set.of();
     private final Map<Long, Stat> stats = new HashMap<>();
     private final Map<Long, List<String>> marks = new HashMap<>();
     private final Map<Long, String> arguments = new HashMap<>();
@@ -68,19 +72,20 @@ public final class ProcessTable {
      * @param sessions receives the further sessions that marked processes lead
      */
     Set<Long> membersOf(String mark, Optional<Path> cgroup, Set<Long> sessions) throws IOException {
-        return membersOf(mark, cgroup, sessions, pid -> true);
+        Set<Long> all = pids();
+        return membersOf(mark, cgroup, sessions, known -> all);
     }
 
-    /** The same, but only the candidates are searched for the mark and the sessions. */
-    Set<Long> membersOf(String mark, Optional<Path> cgroup, Set<Long> sessions, Predicate<Long> isCandidate)
+    /** The same, but outside the cgroup it searches only the candidates for the sessions that are known so far. */
+    Set<Long> membersOf(
+            String mark, Optional<Path> cgroup, Set<Long> sessions, Function<Set<Long>, Collection<Long>> candidates)
             throws IOException {
         Set<Long> all = pids();
         Set<Long> found = new HashSet<>();
         if (cgroup.isPresent() && Files.exists(cgroup.get())) {
             Files.readAllLines(cgroup.get().resolve("cgroup.procs")).forEach(line -> found.add(Long.parseLong(line)));
         }
-        all.stream()
-                .filter(isCandidate)
+        candidates.apply(sessions).stream()
                 .filter(pid -> marks(pid).contains(mark))
                 .filter(this::lives)
                 .forEach(found::add);
@@ -89,8 +94,7 @@ public final class ProcessTable {
                 .map(this::session)
                 .filter(id -> id > 0 && (found.contains(id) || !all.contains(id)))
                 .forEach(sessions::add);
-        all.stream()
-                .filter(isCandidate)
+        candidates.apply(sessions).stream()
                 .filter(pid -> sessions.contains(session(pid)))
                 .filter(this::lives)
                 .forEach(found::add);
@@ -106,23 +110,26 @@ public final class ProcessTable {
                         .contains(wanted));
     }
 
-    /** False if the process has exited, or if the mount option {@code hidepid} denies access to it. */
-    boolean isReadable(long pid) {
-        return !stat(pid).text().isEmpty();
-    }
-
     boolean isStopped(long pid) {
         return stat(pid).fields()[STATE].equals("T");
     }
 
+    /** {@link java.io.File#list} would be faster, but it reports no error that cuts the list short. */
     Set<Long> pids() throws IOException {
         if (pids.isEmpty()) {
-            try (Stream<Path> entries = Files.list(proc)) {
-                pids.addAll(entries.map(entry -> entry.getFileName().toString())
-                        .filter(name -> Character.isDigit(name.charAt(0)))
-                        .map(Long::valueOf)
-                        .toList());
+            List<Long> listed = new ArrayList<>();
+            try (DirectoryStream<Path> entries = Files.newDirectoryStream(proc)) {
+                for (Path entry : entries) {
+                    String path = entry.toString();
+                    int name = path.lastIndexOf('/') + 1;
+                    if (Character.isDigit(path.charAt(name))) {
+                        listed.add(Long.parseLong(path, name, path.length(), 10));
+                    }
+                }
+            } catch (DirectoryIteratorException e) {
+                throw e.getCause();
             }
+            pids = new HashSet<>(listed);
         }
         return pids;
     }

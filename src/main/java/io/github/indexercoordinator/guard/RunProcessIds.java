@@ -37,12 +37,7 @@ public record RunProcessIds(String runId, Optional<Path> cgroup, Set<Long> sessi
 
     /** The live processes, except one that is older than the run and has only taken on its mark. */
     Set<Long> sampled(ProcessTable table, KnownProcesses known) throws IOException {
-        Set<Long> sessionsSoFar = new HashSet<>(sessions);
-        return table.membersOf(
-                mark(),
-                cgroup,
-                sessionsSoFar,
-                pid -> !known.isUnrelated(pid, startTicks, sessionsSoFar) && table.isReadable(pid));
+        return table.membersOf(mark(), cgroup, new HashSet<>(sessions), soFar -> known.candidates(startTicks, soFar));
     }
 
     /**
