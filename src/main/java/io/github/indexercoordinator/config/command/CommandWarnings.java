@@ -18,7 +18,7 @@ public record CommandWarnings(
     /** Follows advice to use {@code shell: bash} for its syntax, because that also stops at the first failure. */
     public static final String PLAIN_BASH = "; to continue after a failed command, write command: [bash, -c, 'LINE']";
 
-    private static final String GUIDE = " (see docs/reference/crontab-lines.md)";
+    static final String GUIDE = " (see docs/reference/crontab-lines.md)";
 
     private static final String HANDLE_GREP = "; remove grep if it only shortens the log, or else write"
             + " { grep … || test $? = 1; } with shell: bash. successCodes: [0, 1] would hide failures";
@@ -26,7 +26,6 @@ public record CommandWarnings(
     private static final String USE_SHELL = "; shell syntax needs sh -c: [sh, -c, 'LINE']";
 
     private static final Pattern SCHEDULE = Pattern.compile("^\\h*([\\d*][\\d*/,-]*\\h+){3}\\S+\\h+\\S+\\h");
-    private static final Pattern SCHEDULER = Pattern.compile("cron:run|schedule:(run|work)");
     private static final Pattern CONSUMER =
             Pattern.compile("queue:(consumers:start|work|listen)|messenger:consume|rabbitmq:consumer|horizon");
     private static final Pattern ENDS_BY_ITSELF = Pattern.compile("--(once|stop-when-empty|max-time|time-limit)(=.*)?");
@@ -114,7 +113,9 @@ public record CommandWarnings(
     }
 
     private static Optional<String> unfitAsJob(List<String> words, String firstStep) {
-        return scheduler(words, firstStep).or(() -> consumer(words, firstStep));
+        return Schedulers.in(words)
+                .map(name -> Schedulers.warning(name, firstStep))
+                .or(() -> consumer(words, firstStep));
     }
 
     /** The {@code shell} setting does not change a list. */
@@ -127,17 +128,6 @@ public record CommandWarnings(
     private static boolean isComment(String line) {
         return !line.isBlank()
                 && line.lines().map(String::strip).allMatch(text -> text.isEmpty() || text.startsWith("#"));
-    }
-
-    private static Optional<String> scheduler(List<String> words, String firstStep) {
-        String text = String.join(" ", words);
-        // In this form, Magento runs only the indexers, and in the foreground.
-        if (text.matches(".* --group[= ]index\\b.*") && text.contains("standaloneProcessStarted=1")) {
-            return Optional.empty();
-        }
-        return first(words, SCHEDULER)
-                .map(name -> name + " is a scheduler: as a job, one long task makes it skip the others, and its"
-                        + " background processes are killed; " + firstStep + "leave its line in the crontab" + GUIDE);
     }
 
     private static Optional<String> consumer(List<String> words, String firstStep) {
@@ -200,7 +190,7 @@ public record CommandWarnings(
         return words.stream().filter(pattern.asMatchPredicate()).findFirst();
     }
 
-    private static String program(String path) {
+    static String program(String path) {
         return path.substring(path.lastIndexOf('/') + 1);
     }
 }

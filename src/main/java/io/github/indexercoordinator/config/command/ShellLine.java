@@ -37,6 +37,11 @@ public final class ShellLine {
         return !text.isBlank() && !PROGRAM.matcher(text).matches();
     }
 
+    /** Whether a program's name or path is that of a shell with this syntax. */
+    public static boolean isShell(String program) {
+        return SHELL.matcher(program).matches();
+    }
+
     /** The program that a job's shell line starts first, if only its name decides which file that is. */
     public static Optional<String> firstProgram(List<String> command) {
         String line = in(command).orElse("");

@@ -23,6 +23,7 @@ public final class CrontabImport {
 
         A job or a prefixed line runs on ONE server, and is skipped while its previous run is in progress.
         Per-server lines, such as the cleanup of local files, must stay in cron on every server: remove their jobs here.
+        Background processes are killed 5 s after the command exits. If a program leaves work running, set waitForChildren.
         A job's output is stored, not mailed. For alerts, set notify.targets. For alerts about any output, add warnOnOutput.
         """;
 

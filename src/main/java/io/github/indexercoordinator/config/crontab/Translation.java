@@ -3,8 +3,12 @@ package io.github.indexercoordinator.config.crontab;
 import io.github.indexercoordinator.config.EnvFile;
 import io.github.indexercoordinator.config.Timetable;
 import io.github.indexercoordinator.config.command.CommandWarnings;
+import io.github.indexercoordinator.config.command.Schedulers;
 import io.github.indexercoordinator.config.command.ShellLine;
 import io.github.indexercoordinator.config.yaml.UnfitException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,6 +38,8 @@ final class Translation {
     private static final Pattern TIME_FIELD =
             Pattern.compile("(?i)" + TIME_VALUE + "(?:[,/#-]" + TIME_VALUE + "){0,30}\\h++[^-]");
 
+    private static final Duration FREQUENT = Duration.ofMinutes(5);
+
     enum Kind {
         JOB,
         PREFIXED,
@@ -47,6 +53,7 @@ final class Translation {
     final List<String> notes = new ArrayList<>();
     final Map<String, Object> keys = new LinkedHashMap<>();
     final Map<String, String> variables;
+    private final ScriptReview.Result scripts;
     Kind kind = Kind.JOB;
     boolean hidesFailures;
 
@@ -60,7 +67,8 @@ final class Translation {
                 .keySet()
                 .removeIf(variable ->
                         CRON_SETTINGS.contains(variable) && !entry.command().contains(variable));
-        Optional<String> reasonToStay = reasonToStay(apparentUsers);
+        scripts = ScriptReview.of(command, variables);
+        Optional<String> reasonToStay = reasonToStay(apparentUsers).or(() -> reasonInScripts(host));
         name = reasonToStay.isPresent() ? "" : names.ofLine(command.line(), entry.description());
         try {
             if (reasonToStay.isPresent()) {
@@ -94,7 +102,6 @@ final class Translation {
 
     private Optional<String> reasonToStay(Set<String> apparentUsers) {
         String line = command.line();
-        List<String> words = List.of(line.split("[\\s'\";&|()]+"));
         List<String> programs =
                 Step.of(line).stream().filter(Step::isMain).map(Step::name).toList();
         boolean perServer = programs.stream().anyMatch(PER_SERVER.asMatchPredicate())
@@ -141,7 +148,37 @@ final class Translation {
                     "An & moves its work to the background, where a job would kill it. Put quotes around a URL with &,"
                             + " write >FILE 2>&1 for &>FILE, or add wait, and import it again");
         }
-        return CommandWarnings.unfitAsJob(words);
+        return Step.of(command.expandedLine()).stream()
+                .flatMap(step -> unfitAsJob(step).stream())
+                .findFirst();
+    }
+
+    /** Also looks inside quotes, which may hold the command for {@code ssh}. */
+    private static Optional<String> unfitAsJob(Step step) {
+        return CommandWarnings.unfitAsJob(List.of(String.join(" ", step.words()).split("[\\s'\";&|()]+")));
+    }
+
+    private Optional<String> reasonInScripts(CronHost host) {
+        if (host.timesOf(entry).filter(Translation::isFrequent).isEmpty()) {
+            return Optional.empty();
+        }
+        if (scripts.leavesWork()) {
+            return Optional.of(
+                    "It leaves work in the background and runs at least every five minutes, as schedulers and"
+                            + " watchdogs do. A job would kill that work or skip runs, so keep it in cron");
+        }
+        return scripts.scheduler().map(Schedulers::warning);
+    }
+
+    /** Whether it runs at least every five minutes during the hours in which it runs at all. */
+    private static boolean isFrequent(Timetable times) {
+        Instant first = times.next(
+                LocalDate.EPOCH.atStartOfDay(times.zone()).toInstant().minusSeconds(1));
+        Instant time = first;
+        while (!times.next(time).isAfter(time.plus(FREQUENT)) && time.isBefore(first.plus(Duration.ofHours(1)))) {
+            time = times.next(time);
+        }
+        return Duration.between(first, time).plus(FREQUENT).toHours() >= 1;
     }
 
     private void translate(Timetable times, CronHost host) {
@@ -178,6 +215,12 @@ final class Translation {
         if (!entry.description().isEmpty()) {
             keys.put("description", entry.description());
         }
+        if (scripts.leavesWork()) {
+            keys.put("waitForChildren", "12h");
+            notes.add("BACKGROUND: it leaves work in the background, so each run keeps its lock until that work ends.");
+            notes.add("After waitForChildren, the work is killed. If it is a daemon, run it as a service instead.");
+        }
+        scripts.scheduler().ifPresent(scheduler -> notes.add("Warning: " + Schedulers.warning(scheduler) + "."));
         describeDependence();
         checks(List.of(0, 1)).hiddenFailure(words(command.line())).ifPresent(warning -> {
             hidesFailures = true;
