@@ -54,6 +54,13 @@ record StoreUri(String scheme, String expected) {
             return text;
         }
         ServerUri uri = REDIS.read(entry, text);
+        if (uri.path().contains("?")) {
+            throw invalidPath(
+                    uri,
+                    entry
+                            + "has options after ?, which are not supported; remove them, and use rediss:// with redis.tls"
+                            + " for TLS, redis.password for a password, and a path such as /0 for the database");
+        }
         if (!uri.path().matches("/?|/[0-9]{1,5}")) {
             throw invalidPath(uri, entry + "must end with the number of a database, such as /0");
         }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.indexercoordinator.testing.DisguisedRedis;
 import io.github.indexercoordinator.testing.DocumentedRights;
 import io.github.indexercoordinator.testing.Eventually;
+import io.github.indexercoordinator.testing.Ports;
 import io.github.indexercoordinator.testing.RedisProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -77,6 +78,38 @@ final class DoctorRedisIT extends OneRedis {
         String out = site.type("doctor").out();
         assertTrue(out.contains("-> set maxmemory-policy noeviction"), out);
         assertTrue(out.contains("-> set appendonly yes"), out);
+    }
+
+    @Test
+    void managedServerGetsOnlyAdviceThatItsUserCanFollow() throws Exception {
+        try (RedisProcess managed =
+                new RedisProcess("--rename-command", "CONFIG", "", "--maxmemory-policy", "volatile-lru").start()) {
+            String redis = "redis: { uris: [" + managed.uri() + "] }";
+            String mysql = "\nmysql: { uri: 'mysql://test@127.0.0.1:%d/locks', required: %s }";
+
+            assertThat(doctor(redis))
+                    .contains("managed service", "parameter group", "configure MySQL")
+                    .doesNotContain("CONFIG SET");
+            assertThat(doctor(redis + mysql.formatted(Ports.free(), false)))
+                    .contains("set mysql.required: true")
+                    .doesNotContain("configure MySQL");
+            assertThat(doctor(redis + mysql.formatted(Ports.free(), true)))
+                    .containsPattern("ok +redis +appendonly is off")
+                    .doesNotContain("mysql.required: true", "CONFIG SET");
+        }
+    }
+
+    @Test
+    void deniedConfigGetsAdviceForBothKindsOfServer() throws Exception {
+        site.probe.tell("acl", "setuser", "default", "-config");
+
+        assertThat(site.type("doctor").out()).contains("administrator", "managed service");
+    }
+
+    private String doctor(String settings) throws Exception {
+        try (OperationsSite other = new OperationsSite(directory, "price: {}", settings)) {
+            return other.type("doctor").out().replaceAll("\\s+", " ");
+        }
     }
 
     @Test

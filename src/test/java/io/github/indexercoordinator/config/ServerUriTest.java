@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.indexercoordinator.config.yaml.Given;
 import io.github.indexercoordinator.config.yaml.Place;
@@ -11,6 +12,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Seeded property tests of the address parser. */
 class ServerUriTest {
@@ -63,6 +66,14 @@ class ServerUriTest {
                 assertThat(rejected.getMessage()).doesNotContain("hunter2");
             }
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/0?ssl[verify_peer]=0", "?password=hunter2", "/?db=1&auth=hunter2", "/0?hunter2"})
+    void redisOptionsAreRefusedWithoutQuotingThem(String ending) {
+        assertThatThrownBy(() -> read("rediss://u:hunter2@cache:6379" + ending))
+                .hasMessageContainingAll("options after ?", "redis.tls")
+                .hasMessageNotContaining("hunter2");
     }
 
     private static String read(String text) throws UnfitException {

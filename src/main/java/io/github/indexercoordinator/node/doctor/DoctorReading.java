@@ -3,7 +3,6 @@ package io.github.indexercoordinator.node.doctor;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Configuration.MagentoSettings;
 import io.github.indexercoordinator.config.IndexerSettings;
-import io.github.indexercoordinator.config.RedisSettings.Topology;
 import io.github.indexercoordinator.config.host.Version;
 import io.github.indexercoordinator.lock.LockStores.Member;
 import io.github.indexercoordinator.magento.MagentoModule;
@@ -117,8 +116,10 @@ public final class DoctorReading {
 
     private Future<?> inspect(RedisLink redis) {
         return facts(redis)
-                .onSuccess(this::tell)
-                .compose(facts ->
+                .compose(facts -> PersistenceAdvice.read(redis, facts, configuration)
+                        .map(advice -> RedisChecks.of(facts, advice)))
+                .onSuccess(findings::addAll)
+                .compose(checked ->
                         RedisTrial.commands(redis, configuration, stores.redis().keys()))
                 .onSuccess(fault -> fault.ifPresent(findings::add));
     }
@@ -126,10 +127,6 @@ public final class DoctorReading {
     private Future<?> clock(RedisLink redis) {
         Instant asked = Instant.now();
         return redis.time().onSuccess(time -> clocks.put("redis", ClockChecks.ahead(asked, time, Instant.now())));
-    }
-
-    private void tell(RedisFacts facts) {
-        findings.addAll(RedisChecks.of(facts, configuration.redis().topology() == Topology.REDLOCK));
     }
 
     private Future<RedisFacts> facts(RedisLink redis) {

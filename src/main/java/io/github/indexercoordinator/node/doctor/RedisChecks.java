@@ -18,19 +18,15 @@ public final class RedisChecks {
 
     private RedisChecks() {}
 
-    /**
-     * All that was found, the good as well.
-     *
-     * @param redlock whether it is one of several that decide together
-     */
-    public static List<Finding> of(RedisFacts facts, boolean redlock) {
+    /** The results of all checks, including those that passed. */
+    static List<Finding> of(RedisFacts facts, PersistenceAdvice advice) {
         List<Finding> findings = new ArrayList<>();
         findings.add(Finding.ok(REDIS, facts.address() + " (" + facts.product() + ") is up and is a primary"));
         facts.of("redis_version")
                 .flatMap(RedisVersion::fault)
                 .ifPresent(fault -> findings.add(Finding.problem(REDIS, fault, RedisVersion.REMEDY)));
         findings.add(eviction(facts));
-        findings.add(persistence(facts, redlock));
+        findings.add(persistence(facts, advice));
         findings.add(permissions(facts));
         neighbours(facts).ifPresent(findings::add);
         return findings;
@@ -51,6 +47,12 @@ public final class RedisChecks {
 
     private static Finding eviction(RedisFacts facts) {
         Optional<String> policy = facts.of("maxmemory_policy");
+        if (policy.isEmpty() && hasInfo(facts)) {
+            return Finding.warning(
+                    REDIS,
+                    "cannot check the eviction policy, because INFO does not report it",
+                    "check that it is noeviction in the service's settings");
+        }
         if (policy.isEmpty()) {
             return unasked("the eviction policy");
         }
@@ -58,7 +60,8 @@ public final class RedisChecks {
             return Finding.problem(
                     REDIS,
                     "more than 90% of maxmemory is in use; a full Redis rejects every lock",
-                    "raise maxmemory, or use a separate server for the locks" + Warning.STOP_NODES_FIRST);
+                    "raise maxmemory (on a managed service, choose a larger instance),"
+                            + " or use a separate server for the locks" + Warning.STOP_NODES_FIRST);
         }
         if (policy.get().equals("noeviction")) {
             return Finding.ok(REDIS, "keys are never evicted (maxmemory-policy noeviction)");
@@ -67,12 +70,13 @@ public final class RedisChecks {
         return Finding.warning(
                 REDIS,
                 "maxmemory-policy is " + policy.get() + ": a running job's lock can be evicted" + unlimited,
-                "set maxmemory-policy noeviction, or use a separate server for the locks" + Warning.STOP_NODES_FIRST);
+                "set maxmemory-policy noeviction (on a managed service, in its parameter group or settings),"
+                        + " or use a separate server for the locks" + Warning.STOP_NODES_FIRST);
     }
 
-    private static Finding persistence(RedisFacts facts, boolean redlock) {
+    private static Finding persistence(RedisFacts facts, PersistenceAdvice advice) {
         if (facts.of("aof_enabled").isEmpty()) {
-            return unasked("persistence or detect restarts");
+            return hasInfo(facts) ? advice.withUnknownPersistence() : unasked("persistence or detect restarts");
         }
         if (facts.is("aof_last_write_status", "err") || facts.is("rdb_last_bgsave_status", "err")) {
             return Finding.problem(
@@ -82,14 +86,7 @@ public final class RedisChecks {
         }
         return facts.is("aof_enabled", "1")
                 ? Finding.ok(REDIS, "data survives a restart (appendonly yes)")
-                : Finding.warning(
-                        REDIS,
-                        "appendonly is off: a crash loses the locks and history written since the last snapshot",
-                        "set appendonly yes on the running server (CONFIG SET appendonly yes, then CONFIG REWRITE),"
-                                + " because a restart with only the file changed loses all data"
-                                + (redlock
-                                        ? ""
-                                        : ". Or configure MySQL with mysql.required: true" + Warning.STOP_NODES_FIRST));
+                : advice.withoutAppendOnlyFile();
     }
 
     private static Finding permissions(RedisFacts facts) {
@@ -133,7 +130,15 @@ public final class RedisChecks {
         };
     }
 
+    /** Without INFO, at most the version is known. */
+    private static boolean hasInfo(RedisFacts facts) {
+        return facts.info().size() > 1;
+    }
+
     private static Finding unasked(String what) {
-        return Finding.warning(REDIS, "without INFO, cannot check " + what, "grant +info");
+        return Finding.warning(
+                REDIS,
+                "without INFO, cannot check " + what,
+                "grant +info; if a managed service does not allow that, check its settings");
     }
 }

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.indexercoordinator.node.doctor.Finding.Grade;
+import io.github.indexercoordinator.node.doctor.PersistenceAdvice.ConfigCommand;
+import io.github.indexercoordinator.node.doctor.PersistenceAdvice.OtherStores;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -76,6 +78,13 @@ final class RedisChecksTest {
     }
 
     @Test
+    void reducedInfoIsNotBlamedOnPermissions() {
+        assertThat(troubles("redis_version:7.1.0\nrole:master"))
+                .hasSize(2)
+                .noneMatch(finding -> finding.advice().contains("+info"));
+    }
+
+    @Test
     void appendOnlyIsEnabledWithoutARestart() {
         assertThat(troubles(HEALTHY.replace("aof_enabled:1", "aof_enabled:0"))
                         .get(0)
@@ -98,7 +107,7 @@ final class RedisChecksTest {
     }
 
     private static List<Finding> troubles(RedisFacts facts) {
-        return RedisChecks.of(facts, false).stream()
+        return RedisChecks.of(facts, new PersistenceAdvice(ConfigCommand.ALLOWED, OtherStores.NONE)).stream()
                 .filter(finding -> finding.grade() != Grade.OK)
                 .toList();
     }
