@@ -3,6 +3,7 @@ package io.github.indexercoordinator.node.http;
 import io.github.indexercoordinator.config.Configuration.HttpSettings;
 import io.github.indexercoordinator.config.Secret;
 import io.github.indexercoordinator.event.PrintableText;
+import io.github.indexercoordinator.store.link.FailureText;
 import io.netty.util.NetUtil;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
@@ -120,7 +121,7 @@ public final class HttpVerticle extends VerticleBase {
     private IOException cannotListen(Throwable failure) {
         return new IOException(
                 "cannot listen on %s:%d (http.host, http.port): %s"
-                        .formatted(settings.host(), settings.port(), failure.getMessage()),
+                        .formatted(settings.host(), settings.port(), FailureText.describe(failure)),
                 failure);
     }
 

@@ -2,6 +2,7 @@ package io.github.indexercoordinator.node.socket;
 
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.Limits;
+import io.github.indexercoordinator.config.host.ThisUser;
 import io.github.indexercoordinator.event.PrintableText;
 import io.github.indexercoordinator.indexer.Exec.Result;
 import io.github.indexercoordinator.indexer.ExecMessages;
@@ -280,7 +281,7 @@ final class SocketClient {
 
     /** Continues an {@code exec} after a node restart. The node's user is trusted, because it could kill the command too. */
     private Future<String> resume(List<String> words) {
-        return user.equals(System.getProperty("user.name"))
+        return user.equals(ThisUser.nameOrUid())
                 ? exec(words.subList(1, words.size()), Optional.of(words.get(0)))
                 : Future.failedFuture("only the node's user can resume a command");
     }

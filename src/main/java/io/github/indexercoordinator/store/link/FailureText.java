@@ -3,6 +3,7 @@ package io.github.indexercoordinator.store.link;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.nio.channels.ClosedChannelException;
+import java.nio.channels.UnsupportedAddressTypeException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -33,6 +34,9 @@ public final class FailureText {
         }
         if (root instanceof ConnectException && message.startsWith("Connection refused")) {
             return "connection refused";
+        }
+        if (root instanceof UnsupportedAddressTypeException) {
+            return "IPv6 is not available on this host; use an IPv4 address";
         }
         if (root instanceof UnknownHostException) {
             return "unknown host: " + message;
