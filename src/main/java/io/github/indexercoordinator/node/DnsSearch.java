@@ -24,6 +24,12 @@ record DnsSearch(List<String> domains, int ndots) {
     private static final Pattern NDOTS = Pattern.compile("ndots:([0-9]{1,9})");
     private static final int MAX_NDOTS = 15;
 
+    /**
+     * A name with this many dots is first tried as written, because an unanswered search domain ends Netty's lookup.
+     * Shorter names, such as {@code redis-0.redis.shop.svc}, need the search list, and could also be public hosts.
+     */
+    private static final int QUALIFIED_DOTS = 4;
+
     /** Blocks on the file system. */
     static DnsSearch ofThisHost() {
         return parse(readResolvConf(), System.getenv(), HostName.current());
@@ -87,6 +93,8 @@ record DnsSearch(List<String> domains, int ndots) {
             // With Docker's ndots:0, Netty would skip the search list. The C library tries it after the name itself.
             searched.add(0, "");
         }
-        return new AddressResolverOptions().setSearchDomains(searched).setNdots(Math.max(1, ndots));
+        return new AddressResolverOptions()
+                .setSearchDomains(searched)
+                .setNdots(Math.max(1, Math.min(ndots, QUALIFIED_DOTS)));
     }
 }

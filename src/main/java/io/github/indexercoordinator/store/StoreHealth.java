@@ -104,7 +104,7 @@ public final class StoreHealth {
                         since,
                         Optional.of(error),
                         Optional.of(cause)
-                                .filter(fault -> fault.kind() == LinkFailure.Kind.FAULT)
+                                .filter(fault -> fault.kind() == LinkFailure.Kind.FAULT || fault.isLookupTimeout())
                                 .map(LinkAdvice.forStore(store)::on)));
         first(store).tryFail(cause);
         // The link logs a linkage error, which is no outage of the store.

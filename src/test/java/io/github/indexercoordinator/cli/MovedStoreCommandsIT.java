@@ -35,19 +35,20 @@ final class MovedStoreCommandsIT {
     private final RedisProcess newRedis = new RedisProcess();
     private HttpServer node;
     private Path folder;
+    private volatile JsonObject problem;
 
     @BeforeEach
     void start(@TempDir Path temporary) throws Exception {
         folder = temporary;
         newRedis.start();
-        JsonObject moved = DatabaseMismatchRule.ofMovedName("redis", "localhost", InetAddress.getLoopbackAddress())
+        problem = DatabaseMismatchRule.ofMovedName("redis", "localhost", InetAddress.getLoopbackAddress())
                 .toJson();
         node = answer(vertx.createHttpServer()
                 .requestHandler(request -> {
                     var unused = request.response()
                             .end(JsonObject.of(
                                             "problems",
-                                            JsonArray.of(moved),
+                                            JsonArray.of(problem),
                                             "stores",
                                             JsonArray.of(JsonObject.of("store", "redis")))
                                     .encode());
@@ -90,6 +91,14 @@ final class MovedStoreCommandsIT {
     @Test
     void doctorShowsTheMove() throws Exception {
         assertThat(run(78, "doctor")).contains("redis has moved", "Stop the old server");
+    }
+
+    @Test
+    void commandsShowALookupThatFailsOnlyInTheNode() throws Exception {
+        problem = problem.copy().put("kind", "store-down").put("summary", "redis is down: the DNS lookup timed out");
+
+        assertThat(run(2, "status --check")).contains("DNS").doesNotContain("No node is running");
+        assertThat(run(78, "doctor")).contains("DNS");
     }
 
     @Test

@@ -6,19 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
 import io.vertx.core.internal.VertxInternal;
-import java.io.IOException;
-import java.net.DatagramPacket;
-import java.net.DatagramSocket;
-import java.net.InetAddress;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.CopyOnWriteArraySet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,7 +17,7 @@ class NodeVertxTest {
     @Test
     void anAddressThatMovesIsFoundThoughItsOldOneIsStillValid() throws Exception {
         try (NameServer names = new NameServer()) {
-            Vertx vertx = start(names, new DnsSearch(List.of(), 1));
+            Vertx vertx = names.vertx(new DnsSearch(List.of(), 1));
             names.address = 1;
             assertEquals("127.0.0.1", resolved(vertx));
             names.address = 2;
@@ -49,7 +39,7 @@ class NodeVertxTest {
     })
     void namesAreTriedInTheOrderOfTheCLibrary(String lines, String host, String expected) throws Exception {
         try (NameServer names = new NameServer()) {
-            Vertx vertx = start(names, DnsSearch.parse(lines.replace('|', '\n'), Map.of(), "web1.lan"));
+            Vertx vertx = names.vertx(DnsSearch.parse(lines.replace('|', '\n'), Map.of(), "web1.lan"));
             answer(((VertxInternal) vertx)
                     .nameResolver()
                     .resolve(host)
@@ -57,6 +47,22 @@ class NodeVertxTest {
             answer(vertx.close());
 
             assertThat(String.join(" ", names.queried)).isEqualTo(expected);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "office.test, redis.shop.svc.cluster.test, redis.shop.svc.cluster.test",
+        "cluster.test office.test, redis-0.redis.shop.svc, redis-0.redis.shop.svc.cluster.test"
+    })
+    void deadSearchDomainIsNotQueried(String domains, String host, String expected) throws Exception {
+        try (NameServer names = new NameServer()) {
+            names.address = 1;
+            Vertx vertx = names.vertx(new DnsSearch(List.of(domains.split(" ")), 5));
+            answer(((VertxInternal) vertx).nameResolver().resolve(host));
+            answer(vertx.close());
+
+            assertThat(names.queried).containsExactly(expected);
         }
     }
 
@@ -68,79 +74,8 @@ class NodeVertxTest {
                 .isEqualTo(new DnsSearch(List.of("a", "b"), 15));
     }
 
-    private static Vertx start(NameServer names, DnsSearch search) {
-        // Commands that ran in this JVM switch to the JDK resolver, which ignores the server given here.
-        System.clearProperty("vertx.disableDnsResolver");
-        VertxOptions options = NodeVertx.options(search);
-        options.setAddressResolverOptions(
-                options.getAddressResolverOptions().setServers(List.of("127.0.0.1:" + names.port())));
-        return Vertx.vertx(options);
-    }
-
     private static String resolved(Vertx vertx) {
         return answer(((VertxInternal) vertx).nameResolver().resolve("redis.example."))
                 .getHostAddress();
-    }
-
-    /** Says of every name that it is at 127.0.0.x, and will be for an hour. While x is 0, no name exists. */
-    private static final class NameServer implements AutoCloseable {
-        private static final int HEAD = 12;
-        private static final int ADDRESS = 1;
-
-        private final DatagramSocket socket = new DatagramSocket(0, InetAddress.getLoopbackAddress());
-        private final Set<String> queried = new CopyOnWriteArraySet<>();
-        private volatile int address;
-
-        NameServer() throws IOException {
-            Thread answering = new Thread(this::answerAll, "name-server");
-            answering.setDaemon(true);
-            answering.start();
-        }
-
-        int port() {
-            return socket.getLocalPort();
-        }
-
-        private void answerAll() {
-            DatagramPacket packet = new DatagramPacket(new byte[512], 512);
-            try {
-                while (true) {
-                    socket.receive(packet);
-                    packet.setData(answer(packet.getData()));
-                    socket.send(packet);
-                    packet.setData(new byte[512]);
-                }
-            } catch (IOException closed) {
-                return;
-            }
-        }
-
-        /** RFC 1035, section 4: the question again, and for the type A one record that points to its name. */
-        private byte[] answer(byte[] query) {
-            int end = HEAD;
-            List<String> labels = new ArrayList<>();
-            while (query[end] != 0) {
-                labels.add(new String(query, end + 1, query[end], StandardCharsets.US_ASCII));
-                end += query[end] + 1;
-            }
-            queried.add(String.join(".", labels));
-            boolean wanted = address != 0 && ByteBuffer.wrap(query).getShort(end + 1) == ADDRESS;
-            ByteBuffer reply = ByteBuffer.allocate(end + 5 + (wanted ? 16 : 0)).put(query, 0, end + 5);
-            if (wanted) {
-                reply.putShort((short) (0xc000 | HEAD))
-                        .putShort((short) ADDRESS)
-                        .putShort((short) 1);
-                reply.putInt(3600).putShort((short) 4).put(new byte[] {127, 0, 0, (byte) address});
-            }
-            return reply.putShort(2, (short) (address == 0 ? 0x8183 : 0x8180))
-                    .putShort(6, (short) (wanted ? 1 : 0))
-                    .putInt(8, 0)
-                    .array();
-        }
-
-        @Override
-        public void close() {
-            socket.close();
-        }
     }
 }

@@ -6,13 +6,15 @@ import io.github.indexercoordinator.config.ServerUri;
 import io.github.indexercoordinator.monitor.fleet.JsonFields;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
+import io.github.indexercoordinator.store.link.ResolvedHost;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
  * Asks a node whether the host name of a lock store has moved. A command cannot read that from the stores, because it
- * connects to the new server while the node writes to the old one.
+ * connects to the new server while the node writes to the old one. The same holds for a name whose lookup times out
+ * only in the node, because commands wait longer for DNS.
  */
 public final class MovedStoreQuery {
     /** A frozen node must not delay a monitoring check for long. */
@@ -49,7 +51,12 @@ public final class MovedStoreQuery {
                 .toList();
         return report.objects("problems").stream()
                 .flatMap(problem -> Problem.fromJson(problem.json()).stream())
-                .filter(problem -> problem.is(ProblemKind.DATABASE_MISMATCH) && stores.contains(problem.subject()))
+                .filter(problem -> stores.contains(problem.subject()))
+                .filter(problem -> problem.is(ProblemKind.DATABASE_MISMATCH) || isLookupTimeout(problem))
                 .toList();
+    }
+
+    private static boolean isLookupTimeout(Problem problem) {
+        return problem.is(ProblemKind.STORE_DOWN) && problem.summary().contains(ResolvedHost.TIMED_OUT);
     }
 }

@@ -35,6 +35,9 @@ record Channel(
         Optional<MailDelivery> mail) {
     static final Duration TIMEOUT = Duration.ofSeconds(15);
 
+    /** Ends before the delivery times out, so that the error can name DNS. */
+    static final Duration LOOKUP_TIMEOUT = TIMEOUT.minusSeconds(1);
+
     /** Programs track problems one by one, so they receive a batch only for a real burst. */
     private static final int PROGRAM_BATCH = 5;
 

@@ -3,6 +3,7 @@ package io.github.indexercoordinator.monitor.notify;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.indexercoordinator.config.Secret;
+import io.github.indexercoordinator.store.link.ResolvedHost;
 import io.github.indexercoordinator.store.link.TrustedCertificates;
 import io.netty.handler.codec.DateFormatter;
 import io.vertx.core.Future;
@@ -15,6 +16,8 @@ import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.net.ProxyOptions;
+import io.vertx.core.net.SocketAddress;
 import java.net.URLDecoder;
 import java.time.Duration;
 import java.time.Instant;
@@ -60,9 +63,7 @@ record HttpPost(Vertx vertx, Proxies proxies, UnaryOperator<String> mask) {
         HttpClient client =
                 vertx.createHttpClient(new HttpClientOptions().setTrustOptions(TrustedCertificates.standard()));
         return Future.succeededFuture(options)
-                .map(direct -> proxies.select(direct.isSsl(), direct.getHost(), direct.getPort())
-                        .map(direct::setProxyOptions)
-                        .orElse(direct))
+                .compose(this::route)
                 // Only the client's own future calls back on its thread. Elsewhere, a short reply could end unread.
                 .compose(routed -> client.request(routed)
                         .compose(request -> request.send(body.toBuffer())
@@ -71,6 +72,19 @@ record HttpPost(Vertx vertx, Proxies proxies, UnaryOperator<String> mask) {
                 .timeout(Channel.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .recover(cause -> Future.failedFuture(nameProxy(cause, options)))
                 .eventually(client::close);
+    }
+
+    private Future<RequestOptions> route(RequestOptions request) {
+        Optional<ProxyOptions> proxy = proxies.select(request.isSsl(), request.getHost(), request.getPort());
+        if (proxy.isPresent()) {
+            return Future.succeededFuture(request.setProxyOptions(proxy.get()));
+        }
+        return ResolvedHost.lookUp(vertx, request.getHost(), Channel.LOOKUP_TIMEOUT)
+                .map(host -> host.at(request.getPort())
+                        // Given a name, the client would look it up again. TLS still uses the host of the URL.
+                        .map(server -> SocketAddress.inetSocketAddress(server.port(), server.hostAddress()))
+                        .map(request::setServer)
+                        .orElse(request));
     }
 
     private static Throwable nameProxy(Throwable cause, RequestOptions options) {

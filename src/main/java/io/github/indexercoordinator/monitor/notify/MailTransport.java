@@ -5,6 +5,7 @@ import io.github.indexercoordinator.config.NotifySettings.MailTls;
 import io.github.indexercoordinator.config.ServerUri;
 import io.github.indexercoordinator.config.host.FileAccess;
 import io.github.indexercoordinator.store.link.FailureText;
+import io.github.indexercoordinator.store.link.ResolvedHost;
 import io.github.indexercoordinator.store.link.TrustedCertificates;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -102,7 +103,11 @@ record MailTransport(Vertx vertx, NotifySettings.Mail target) {
     }
 
     private Future<MailResult> attempt(MailMessage mail, MailConfig settings) {
-        MailClient client = MailClient.create(vertx, settings);
+        return ResolvedHost.lookUp(vertx, settings.getHostname(), Channel.LOOKUP_TIMEOUT)
+                .compose(host -> sendAndClose(MailClient.create(host.pinnedIn(vertx), settings), mail));
+    }
+
+    private static Future<MailResult> sendAndClose(MailClient client, MailMessage mail) {
         // Closing waits for the server's reply, which must not delay the result.
         return client.sendMail(mail)
                 .timeout(Channel.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)

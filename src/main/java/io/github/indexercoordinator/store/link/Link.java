@@ -349,6 +349,9 @@ final class Link<S extends Link.Session> {
     /** Logs once per outage, and once more for each new fault that an operator must fix. */
     private void reportDown(LinkFailure cause) {
         String fault = cause.kind() == Kind.FAULT ? cause.code() : "";
+        if (cause.isLookupTimeout()) {
+            fault = ResolvedHost.TIMED_OUT;
+        }
         if (!down || !reportedFault.equals(fault)) {
             reportedFault = fault;
             log(cause);

@@ -34,7 +34,7 @@ public enum LinkAdvice {
             case "NOPERM" -> GRANT;
             case "CROSSSLOT" -> "use the same namespace on every node; see docs/reference/redis.md";
             case "MISCONF" -> "free space on its disk; Redis then accepts writes again";
-            case "OOM" -> "free memory, or raise maxmemory";
+            case "OOM" -> "free memory, or raise maxmemory (on a managed service, choose a larger instance)";
             case "NOREPLICAS" -> "restore its replicas, or lower min-replicas-to-write";
             case "1045", "1698", "1130" ->
                 "MySQL refuses the login: check the user and password, and that the account may connect from this host";
@@ -54,6 +54,10 @@ public enum LinkAdvice {
             case LinkFailure.UNFIT ->
                 this == REDIS ? "check redis.topology, redis.uris and redis.sentinelMaster" : forOtherFaults;
             default -> {
+                if (failure.isLookupTimeout()) {
+                    yield "check the name in " + uriKey
+                            + ", and the name servers and search domains in /etc/resolv.conf";
+                }
                 if (failure.isUnknownHost()) {
                     yield "correct the name in " + uriKey;
                 }

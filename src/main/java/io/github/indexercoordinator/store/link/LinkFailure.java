@@ -90,6 +90,11 @@ public final class LinkFailure extends Exception {
         return unknownHost;
     }
 
+    /** Whether DNS did not respond for the name of a server. */
+    public boolean isLookupTimeout() {
+        return String.valueOf(getMessage()).contains(ResolvedHost.TIMED_OUT);
+    }
+
     /** The same failure with more context. */
     LinkFailure reworded(Kind newKind, String message) {
         return new LinkFailure(newKind, code, message, unknownHost);

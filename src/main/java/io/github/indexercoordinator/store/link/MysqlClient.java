@@ -52,7 +52,7 @@ final class MysqlClient {
         driver = new SocketClosingDriver(handshake);
         int connectMillis = (int) connectLimit(address.timeout()).toMillis();
         loginMillis = Math.max(connectMillis, (int) limit.toMillis());
-        connectOptions = ConnectionSettings.read(vertx, options);
+        connectOptions = ConnectionSettings.read(vertx, options).compose(read -> resolved(vertx, address, read));
         pool = driver.createPool(
                 vertx,
                 () -> connectOptions,
@@ -63,6 +63,15 @@ final class MysqlClient {
                         .setConnectionTimeoutUnit(TimeUnit.MILLISECONDS),
                 new NetClientOptions().setTcpKeepAlive(true).setTcpNoDelay(true).setConnectTimeout(connectMillis),
                 null);
+    }
+
+    private static Future<MySQLConnectOptions> resolved(
+            Vertx vertx, MysqlAddress address, MySQLConnectOptions options) {
+        if (address.socket().isPresent()) {
+            return Future.succeededFuture(options);
+        }
+        return ResolvedHost.lookUp(vertx, address.host(), connectLimit(address.timeout()))
+                .map(host -> new FixedServer(options, host.at(address.port()).orElseGet(options::getSocketAddress)));
     }
 
     /** @param limit extends the time for the login, but not for opening its connection */
@@ -80,7 +89,7 @@ final class MysqlClient {
                 address,
                 Duration.ZERO,
                 new MysqlHandshake(),
-                () -> new TlsOnAnyTransport(connectOptions(address))
+                () -> new FixedServer(connectOptions(address))
                         .setSslMode(SslMode.PREFERRED)
                         .setSslOptions(new ClientSSLOptions().setTrustAll(true).setHostnameVerificationAlgorithm("")));
     }
@@ -126,13 +135,17 @@ final class MysqlClient {
         }
     }
 
-    /** The client switches TLS off on a Unix socket, although the server supports it there. */
-    private static final class TlsOnAnyTransport extends MySQLConnectOptions {
+    /** Connects to a given address. It also allows TLS on a Unix socket, where the client would switch it off. */
+    private static final class FixedServer extends MySQLConnectOptions {
         private final SocketAddress server;
 
-        TlsOnAnyTransport(MySQLConnectOptions options) {
+        FixedServer(MySQLConnectOptions options) {
+            this(options, options.getSocketAddress());
+        }
+
+        FixedServer(MySQLConnectOptions options, SocketAddress server) {
             super(options);
-            server = options.getSocketAddress();
+            this.server = server;
         }
 
         @Override

@@ -9,6 +9,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -67,13 +68,19 @@ public record RedisAddress(
         return new RedisAddress(moved, username, password, tls, timeout, name);
     }
 
-    /** The Vert.x client rejects host names with underscores, so they are replaced by their current IP address. */
-    Future<RedisAddress> connectable(Vertx vertx) {
-        if (isUnixSocket(parse(uri)) || parse(uri).getHost() != null) {
-            return Future.succeededFuture(this);
+    Future<ResolvedHost> lookUp(Vertx vertx) {
+        if (isUnixSocket(parse(uri))) {
+            return Future.succeededFuture(ResolvedHost.AS_WRITTEN);
         }
-        ServerUri server = ServerUri.parse(uri);
-        return Link.resolve(vertx, server.host()).map(ip -> at(ip.getHostAddress(), server.port()));
+        return ResolvedHost.lookUp(vertx, ServerUri.parse(uri).host(), ConnectionSettings.connectLimit(timeout));
+    }
+
+    /** The Vert.x client rejects host names with underscores. For those, this is the same server by its IP address. */
+    Optional<RedisAddress> substitute(ResolvedHost host) {
+        if (isUnixSocket(parse(uri)) || parse(uri).getHost() != null) {
+            return Optional.empty();
+        }
+        return host.at(ServerUri.parse(uri).portOr(DEFAULT_PORT)).map(ip -> at(ip.hostAddress(), ip.port()));
     }
 
     @Override

@@ -4,8 +4,10 @@ import static io.github.indexercoordinator.store.link.ConnectionSettings.connect
 import static io.github.indexercoordinator.store.link.ConnectionSettings.pem;
 
 import io.github.indexercoordinator.config.TlsSettings;
+import io.vertx.core.Vertx;
 import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.PemKeyCertOptions;
+import io.vertx.redis.client.Redis;
 import io.vertx.redis.client.RedisOptions;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +19,12 @@ final class RedisClient {
     private static final int IN_FLIGHT = 16_384;
 
     private RedisClient() {}
+
+    static Redis create(Vertx vertx, RedisAddress address, ResolvedHost host, RedisOptions options) {
+        return address.substitute(host)
+                .map(byIp -> Redis.createClient(vertx, options.setConnectionString(named(byIp))))
+                .orElseGet(() -> Redis.createClient(host.pinnedIn(vertx), options));
+    }
 
     static RedisOptions options(RedisAddress address, Duration readIdle) {
         RedisOptions client = new RedisOptions()

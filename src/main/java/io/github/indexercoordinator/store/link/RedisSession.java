@@ -80,10 +80,8 @@ final class RedisSession extends Link.Session {
     /** Uses a dedicated client, because only closing it frees a stuck socket. Fails with a {@link LinkFailure}. */
     static Link.Opening<RedisSession> open(Vertx vertx, RedisAddress address) {
         Future<Redis> client = ConnectionSettings.read(vertx, () -> RedisClient.options(address, idleLimit(address)))
-                .compose(options -> address.connectable(vertx)
-                        .timeout(connectLimit(address.timeout()).toMillis(), TimeUnit.MILLISECONDS)
-                        .map(target ->
-                                Redis.createClient(vertx, options.setConnectionString(RedisClient.named(target)))));
+                .compose(options ->
+                        address.lookUp(vertx).map(host -> RedisClient.create(vertx, address, host, options)));
         Runnable close = () -> client.onSuccess(RedisSession::closeQuietly);
         Future<RedisSession> session = client.compose(created -> created.connect()
                         .compose(RedisSession::requirePing)

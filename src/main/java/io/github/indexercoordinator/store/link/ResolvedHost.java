@@ -1,0 +1,115 @@
+package io.github.indexercoordinator.store.link;
+
+import io.netty.resolver.dns.DnsNameResolverTimeoutException;
+import io.netty.util.NetUtil;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.internal.VertxInternal;
+import io.vertx.core.internal.VertxWrapper;
+import io.vertx.core.internal.net.NetClientInternal;
+import io.vertx.core.net.ConnectOptions;
+import io.vertx.core.net.NetClient;
+import io.vertx.core.net.NetClientOptions;
+import io.vertx.core.net.SocketAddress;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * The address of a host, for one connection. Looking it up in advance distinguishes a DNS timeout from a slow server.
+ * TLS gets the name without its final dot.
+ */
+public final class ResolvedHost {
+    /** For an IP address or a Unix socket. */
+    static final ResolvedHost AS_WRITTEN = new ResolvedHost(Optional.empty());
+
+    /** Part of each error about an unanswered lookup. Commands recognize a node's problem by it. */
+    public static final String TIMED_OUT = "the DNS lookup timed out";
+
+    private final Optional<InetAddress> address;
+
+    private ResolvedHost(Optional<InetAddress> address) {
+        this.address = address;
+    }
+
+    /** Resolves a host. The limit does not interrupt the JVM's blocking resolver, which commands use. */
+    public static Future<ResolvedHost> lookUp(Vertx vertx, String host, Duration limit) {
+        if (host.contains(":") || NetUtil.isValidIpV4Address(host)) {
+            return Future.succeededFuture(AS_WRITTEN);
+        }
+        long startNanos = System.nanoTime();
+        return Link.resolve(vertx, host)
+                .timeout(limit.toMillis(), TimeUnit.MILLISECONDS)
+                .compose(found -> named(host, found), cause -> {
+                    // The JVM's resolver reports a timeout as an unknown host.
+                    boolean late = System.nanoTime() - startNanos >= limit.toNanos();
+                    return Future.failedFuture(late || isTimeout(cause) ? timedOut(host) : cause);
+                });
+    }
+
+    private static Future<ResolvedHost> named(String host, InetAddress found) {
+        try {
+            InetAddress named = InetAddress.getByAddress(host.replaceFirst("\\.$", ""), found.getAddress());
+            return Future.succeededFuture(new ResolvedHost(Optional.of(named)));
+        } catch (UnknownHostException invalid) {
+            return Future.failedFuture(invalid);
+        }
+    }
+
+    private static boolean isTimeout(Throwable cause) {
+        Throwable root = FailureText.rootCause(cause);
+        return root instanceof TimeoutException || root instanceof DnsNameResolverTimeoutException;
+    }
+
+    private static LinkFailure timedOut(String host) {
+        if (host.endsWith(".")) {
+            return LinkFailure.notSent(TIMED_OUT + "; check the name servers in /etc/resolv.conf");
+        }
+        return LinkFailure.notSent(TIMED_OUT + "; to skip the search domains, write the full name with a final dot (\""
+                + host + ".\" if that is complete)");
+    }
+
+    /** The address to connect to, with the name for TLS. Empty if no lookup was needed. */
+    public Optional<SocketAddress> at(int port) {
+        return address.map(ip -> SocketAddress.inetSocketAddress(new InetSocketAddress(ip, port)));
+    }
+
+    /** A Vert.x whose TCP clients connect to this address, for client libraries that accept only a name. */
+    public Vertx pinnedIn(Vertx vertx) {
+        if (address.isEmpty()) {
+            return vertx;
+        }
+        return new VertxWrapper((VertxInternal) vertx) {
+            @Override
+            public NetClient createNetClient(NetClientOptions options) {
+                return pinned(super.createNetClient(options));
+            }
+        };
+    }
+
+    /** Each library, and each of its versions, uses a different overload of {@code connect}. */
+    private NetClient pinned(NetClient client) {
+        InvocationHandler calls = (proxy, method, arguments) -> {
+            if (method.getName().startsWith("connect")) {
+                if (arguments[0] instanceof Integer port) {
+                    return client.connect(at(port).orElseThrow());
+                }
+                if (arguments[0] instanceof SocketAddress server) {
+                    arguments[0] = at(server.port()).orElseThrow();
+                } else if (arguments[0] instanceof ConnectOptions options) {
+                    arguments[0] = options.setRemoteAddress(
+                            at(options.getRemoteAddress().port()).orElseThrow());
+                }
+            }
+            return method.invoke(client, arguments);
+        };
+        return (NetClient) Proxy.newProxyInstance(
+                NetClient.class.getClassLoader(), new Class<?>[] {NetClientInternal.class}, calls);
+    }
+}
