@@ -6,14 +6,17 @@ namespace IndexerCoordinator\Check;
 
 use RuntimeException;
 
-/** Two nodes with the recommended Magento configuration, and their Redis. */
+/** Two nodes with indexCron and watch, and their Redis. */
 final class Nodes
 {
+    private const RECOMMENDED = ['watchSpacing' => '15s', 'opcache' => true];
+
     /** The choices of the variable SETTINGS. */
     public const SETTINGS = [
         'defaults' => [],
+        'recommended' => self::RECOMMENDED,
         'listings' => ['keepUnchangedListings' => true],
-        'economical' => ['keepUnchangedListings' => true, 'watchSpacing' => '15s'],
+        'economical' => self::RECOMMENDED + ['keepUnchangedListings' => true],
     ];
 
     /** @var array<string, mixed> further keys of the section "magento", for the nodes that start from now on */
@@ -33,11 +36,11 @@ final class Nodes
         $this->redis = new Process('redis.log', 'redis-server', ...$options);
     }
 
-    /** Starts the nodes that are not running. */
-    public function start(): void
+    /** @param list<string> $names the nodes to start, unless they are running */
+    public function start(array $names = ['web1', 'web2']): void
     {
         $ports = [];
-        foreach (array_diff(['web1', 'web2'], array_keys($this->running)) as $name) {
+        foreach (array_diff($names, array_keys($this->running)) as $name) {
             $ports[$name] = Process::freePort();
             $file = TestShop::WORK . "/$name.yaml";
             file_put_contents($file, json_encode([

@@ -29,6 +29,7 @@ $nodes = new Nodes($argv[1]);
 $check = match ($argv[2]) {
     'parity' => new Parity($shop, $nodes, $purges),
     'latency' => new Latency($shop, $nodes, $purges),
+    'price' => new PriceCost($shop, $nodes),
     'overlap' => new Overlap($shop, $nodes, $purges, $varnish),
     'reindex' => new RebuildCost($shop, $nodes),
     'feed' => new RandomFeed($shop, $nodes),

@@ -30,7 +30,8 @@ final class Parts
     ) {
         $this->parts = Options::someOf('PARTS', self::PARTS) ?? ['faults', 'changes', 'mixed'];
         $this->caches = Options::someOf('CACHES', [PageCache::BUILT_IN, PageCache::VARNISH]);
-        foreach (Options::someOf('SETTINGS', array_keys(Nodes::SETTINGS)) ?? ['defaults', 'economical'] as $name) {
+        $settings = Options::someOf('SETTINGS', array_keys(Nodes::SETTINGS)) ?? ['recommended', 'economical'];
+        foreach ($settings as $name) {
             $this->nodeSides[$name] = new NodeIndexing($shop, $nodes, Nodes::SETTINGS[$name]);
         }
     }
