@@ -233,12 +233,12 @@ public final class MagentoModule {
                 !report.fileCache());
     }
 
-    /** Ends a sentence about the command of {@code index_cron}. Empty if {@code magento.opcache} applies to it. */
+    /** Ends a sentence about the command of {@code index_cron}. Empty if {@code magento.opcache} applies. Blocks. */
     public static Optional<String> whyCommandGetsNoFileCache(Configuration configuration) {
         return configuration.indexers().values().stream()
                 .filter(IndexerSettings::updatesViews)
                 .findFirst()
-                .flatMap(cron -> PhpOptions.obstacle(PhpScript.interpreterOf(cron)));
+                .flatMap(cron -> PhpOptions.obstacle(PhpScript.interpreterOf(cron), cron.directory()));
     }
 
     /** Empty if a node of this user can keep the cache of {@code magento.opcache} there. Blocks. */

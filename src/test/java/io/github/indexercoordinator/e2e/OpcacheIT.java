@@ -33,6 +33,7 @@ final class OpcacheIT {
     private final Path state;
     private final List<Node> nodes = new ArrayList<>();
     private int changes;
+    private String path = System.getenv().getOrDefault("PATH", "/usr/bin");
 
     private record Seen(String version, String cache) {}
 
@@ -70,9 +71,9 @@ final class OpcacheIT {
                 http: { port: 0, token: not-a-secret }
                 magento: { root: current, indexCron: true, opcache: %s }
                 jobs:
-                  index_cron: { schedule: "0 0 29 2 *", command: [%s, update-views.php] }
+                  index_cron: { schedule: "0 0 29 2 *", command: [%s, update-views.php], env: { PATH: "%s" } }
                   customer_grid: {}
-                """.formatted(opcache, php));
+                """.formatted(opcache, php, path));
     }
 
     private Configuration load(String opcache, String php) throws Exception {
@@ -177,14 +178,16 @@ final class OpcacheIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "2>/dev/null", "| cat"})
-    void wrapperNamedPhpThatCannotSeeTheDirectoryGetsTheOptionsOnlyOnce(String redirection) throws Exception {
+    void phpOnThePathThatCannotSeeTheDirectoryGetsTheOptionsOnlyOnce(String redirection) throws Exception {
         Path php = Files.writeString(shop.root().resolve("php"), """
                 #!/bin/bash
                 echo "$1" >>var/calls
+                PATH=${PATH#*:}
                 php "${@/#-dopcache.file_cache=/-dopcache.file_cache=/missing}" %s
                 """.formatted(redirection));
         Files.setPosixFilePermissions(php, PosixFilePermissions.fromString("rwx------"));
-        start("./php");
+        path = shop.root() + ":" + path;
+        start("php");
 
         assertThat(indexOneChange().cache()).isEmpty();
         assertThat(indexOneChange().cache()).isEmpty();

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.magento.opcache;
 
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.host.FileAccess;
 import io.github.indexercoordinator.indexer.IndexChanges;
 import io.github.indexercoordinator.indexer.RunPlan;
 import io.github.indexercoordinator.indexer.RunPlans;
@@ -8,6 +9,8 @@ import io.github.indexercoordinator.indexer.RunStart;
 import io.github.indexercoordinator.magento.plan.PhpScript;
 import io.github.indexercoordinator.magento.plan.ShopJobs;
 import io.vertx.core.Future;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +25,7 @@ public final class FileCachePlan implements RunPlan {
 
     private final RunPlan plan;
     private final FileCaches.Use cache;
+    private final String jobDirectory;
 
     /** The path that leads to the current release. */
     private final String shop;
@@ -40,7 +44,8 @@ public final class FileCachePlan implements RunPlan {
                 ShopJobs current = jobs.get();
                 Optional<IndexerSettings> cron = current.indexCron();
                 if (cron.isPresent() && current.configuration().magentoUsesOpcache()) {
-                    return new FileCachePlan(plan, caches, cron.get().directory());
+                    return new FileCachePlan(
+                            plan, caches, settings.directory(), cron.get().directory());
                 }
                 var unused = caches.discardAll();
                 return plan;
@@ -53,7 +58,8 @@ public final class FileCachePlan implements RunPlan {
         };
     }
 
-    private FileCachePlan(RunPlan plan, FileCaches caches, String shop) {
+    private FileCachePlan(RunPlan plan, FileCaches caches, String jobDirectory, String shop) {
+        this.jobDirectory = jobDirectory;
         this.plan = plan;
         this.shop = shop;
         cache = caches.newUse();
@@ -68,10 +74,25 @@ public final class FileCachePlan implements RunPlan {
     public Future<List<String>> prepare(List<String> words) {
         unconfirmed = Optional.empty();
         Optional<List<String>> php = PhpScript.interpreterOf(words);
-        if (wasRefused || php.isEmpty() || PhpOptions.obstacle(php.get()).isPresent()) {
+        if (wasRefused || php.isEmpty()) {
             return Future.succeededFuture(words);
         }
-        return cache.prepare(words.get(0), shop).map(directory -> {
+        return Future.fromCompletionStage(FileAccess.to(shop).start(() -> releaseFor(php.get())))
+                .otherwise(Optional.empty()) // The command's start reports a missing shop or a hung mount.
+                .compose(release ->
+                        release.isPresent() ? addOptions(words, release.get()) : Future.succeededFuture(words));
+    }
+
+    /** Empty if the command must stay unchanged. Blocks. */
+    private Optional<Path> releaseFor(List<String> php) throws IOException {
+        if (PhpOptions.obstacle(php, jobDirectory).isPresent()) {
+            return Optional.empty();
+        }
+        return Optional.of(Path.of(shop).toRealPath());
+    }
+
+    private Future<List<String>> addOptions(List<String> words, Path release) {
+        return cache.prepare(words.get(0), release).map(directory -> {
             if (directory.isEmpty()) {
                 return words;
             }
@@ -94,7 +115,7 @@ public final class FileCachePlan implements RunPlan {
 
     /**
      * Repeats a command without the options if PHP did not start with them. The directory can vanish after its check,
-     * and a program named php can be a wrapper.
+     * and the php on the PATH can be a wrapper.
      */
     @Override
     public Future<Next> ended(int exitCode) {

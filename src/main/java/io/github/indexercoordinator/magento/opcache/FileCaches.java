@@ -6,6 +6,7 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.host.FileAccess;
 import io.github.indexercoordinator.config.host.ThisUser;
 import io.github.indexercoordinator.monitor.history.disk.DiskHistory;
+import io.github.indexercoordinator.monitor.history.disk.FreeSpace;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,6 +38,7 @@ public final class FileCaches {
     private static final Set<PosixFilePermission> PRIVATE = PosixFilePermissions.fromString("rwx------");
 
     private final Path root;
+    private final FreeSpace freeSpace;
     private final Set<Use> uses = ConcurrentHashMap.newKeySet();
     private final Set<Path> obsolete = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean hasWarned = new AtomicBoolean();
@@ -50,37 +52,41 @@ public final class FileCaches {
      */
     private record Cache(Path directory, Path release, Set<String> refusedBy) {}
 
-    FileCaches(Path root) {
+    FileCaches(Path root, FreeSpace freeSpace) {
+        this.freeSpace = freeSpace;
         this.root = root.toAbsolutePath();
     }
 
     /** Touches nothing before the first run, so that a node that is started twice by mistake deletes nothing. */
     public static FileCaches in(Path stateDirectory, Configuration configuration) {
         Path node = DiskHistory.directory(stateDirectory, configuration).getFileName();
-        return new FileCaches(stateDirectory.resolve("opcache").resolve(node));
+        return new FileCaches(stateDirectory.resolve("opcache").resolve(node), FreeSpace.OF_FILE_SYSTEM);
     }
 
     /** Says why this user could not fill a cache. Blocks, and writes nothing. */
     public Optional<String> obstacle() {
         try {
-            return FileAccess.to(root).call(this::findObstacle);
+            return FileAccess.to(root).call(() -> {
+                checkLocation();
+                return Optional.<String>empty();
+            });
         } catch (IOException e) {
-            return Optional.of("%s cannot be checked (%s)".formatted(root, e.getMessage()));
+            return Optional.of(String.valueOf(e.getMessage()));
         }
     }
 
-    private Optional<String> findObstacle() throws IOException {
+    private void checkLocation() throws IOException {
         Path nearest = root;
         while (!Files.exists(nearest, NOFOLLOW_LINKS) && nearest.getParent() != null) {
             nearest = nearest.getParent();
         }
         if (!Files.isDirectory(nearest) || !Files.isWritable(nearest)) {
-            return Optional.of(nearest + " is not a writable directory");
+            throw new IOException(nearest + " is not a writable directory");
         }
-        if (Files.getFileStore(nearest).getUsableSpace() == 0) {
-            return Optional.of("the file system of %s is full".formatted(nearest));
+        if (Files.isSymbolicLink(root)) {
+            throw new IOException(root + " is a symbolic link");
         }
-        return Optional.empty();
+        freeSpace.require(nearest, 0);
     }
 
     Use newUse() {
@@ -94,9 +100,9 @@ public final class FileCaches {
         private volatile @Nullable Cache cache;
 
         /** Checks or creates the directory for the run's next process. Empty if there is none. Never fails. */
-        Future<Optional<Path>> prepare(String program, String shop) {
+        Future<Optional<Path>> prepare(String program, Path release) {
             return Future.fromCompletionStage(
-                            FileAccess.to(root).within(PATIENCE).start(() -> assign(this, shop)))
+                            FileAccess.to(root).within(PATIENCE).start(() -> assign(this, release)))
                     .map(found -> {
                         hasWarned.set(false);
                         return Optional.of(found.directory())
@@ -119,8 +125,7 @@ public final class FileCaches {
             Cache refused = cache;
             if (refused != null && refused.refusedBy().add(program)) {
                 LOG.warn(
-                        "magento.opcache has no effect, because {} cannot open {}; if it is a wrapper, set the opcache"
-                                + " options there",
+                        "{} cannot open {}, so it runs without the file cache of magento.opcache",
                         program,
                         refused.directory());
             }
@@ -153,26 +158,26 @@ public final class FileCaches {
         return knowsLeftovers ? discardAll() : Future.succeededFuture();
     }
 
-    private Cache assign(Use use, String shop) throws IOException {
-        // The shop's mount may hang, so it is read without the lock.
-        Path release = Path.of(shop).toRealPath();
-        synchronized (this) {
-            discardLeftovers();
-            Cache cache = current;
-            if (cache == null || !cache.release().equals(release) || !isUsable(cache.directory())) {
-                discardCurrent();
-                cache = new Cache(createDirectory(), release, ConcurrentHashMap.newKeySet());
-                current = cache;
-            }
-            use.cache = cache;
-            return cache;
+    private synchronized Cache assign(Use use, Path release) throws IOException {
+        discardLeftovers();
+        Cache cache = current;
+        if (cache != null && (!cache.release().equals(release) || !isUsable(cache.directory()))) {
+            discardCurrent();
+            cache = null;
         }
+        checkLocation();
+        if (cache == null) {
+            cache = new Cache(createDirectory(), release, ConcurrentHashMap.newKeySet());
+            current = cache;
+        }
+        use.cache = cache;
+        return cache;
     }
 
     private Path createDirectory() throws IOException {
         Files.createDirectories(root, PosixFilePermissions.asFileAttribute(PRIVATE));
-        if (!isOurs(root)) {
-            throw new IOException("it is a link, or belongs to a different user");
+        if (!isOurs(root) || !isOurs(root.resolve("..").toRealPath())) {
+            throw new IOException("it or its parent belongs to a different user");
         }
         Files.setPosixFilePermissions(root, PRIVATE);
         return Files.createTempDirectory(root, "", PosixFilePermissions.asFileAttribute(PRIVATE));

@@ -1,5 +1,9 @@
 package io.github.indexercoordinator.magento.opcache;
 
+import io.github.indexercoordinator.config.host.FileAccess;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,11 +22,13 @@ public final class PhpOptions {
 
     /**
      * Says why a command must stay unchanged, as the end of a sentence about it. Empty if it accepts the options.
+     * Blocks for a limited time.
      *
      * @param interpreter the words before the script
+     * @param directory the job's
      */
-    public static Optional<String> obstacle(List<String> interpreter) {
-        if (!startsPhpDirectly(interpreter)) {
+    public static Optional<String> obstacle(List<String> interpreter, String directory) {
+        if (!startsPhpDirectly(interpreter) || isScript(interpreter.get(0), directory)) {
             // The wrapper may start PHP in a container or as a different user, without access to the directory.
             return Optional.of("starts PHP through a wrapper");
         }
@@ -44,7 +50,24 @@ public final class PhpOptions {
         return true;
     }
 
-    /** Both validations are explicit, because a production php.ini often turns them off. */
+    /** The php on the PATH counts as PHP even if it is a script, as under a version manager. */
+    private static boolean isScript(String program, String directory) {
+        if (!program.contains("/")) {
+            return false;
+        }
+        Path file = Path.of(directory).resolve(program);
+        try {
+            return FileAccess.to(file).call(() -> {
+                try (InputStream start = Files.newInputStream(file)) {
+                    return start.read() == '#' && start.read() == '!';
+                }
+            });
+        } catch (IOException unreadable) {
+            return false; // Only a binary can be executed without being read.
+        }
+    }
+
+    /** The last four options repeat PHP's defaults, which a php.ini for production may have changed. */
     static List<String> addTo(List<String> command, Path directory) {
         // PHP parses the value as a double-quoted INI string.
         String escaped = directory.toString().replaceAll("[\\\\\"$]", "\\\\$0");
@@ -56,7 +79,9 @@ public final class PhpOptions {
                         "-dopcache.file_cache=" + escaped,
                         "-dopcache.file_cache_only=1",
                         "-dopcache.validate_timestamps=1",
-                        "-dopcache.file_cache_consistency_checks=1"));
+                        "-dopcache.file_cache_consistency_checks=1",
+                        "-dopcache.file_update_protection=2",
+                        "-dopcache.save_comments=1"));
         return words;
     }
 }

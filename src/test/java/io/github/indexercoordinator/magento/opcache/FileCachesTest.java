@@ -3,6 +3,7 @@ package io.github.indexercoordinator.magento.opcache;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -15,13 +16,20 @@ final class FileCachesTest {
     private final Path root;
     private final FileCaches caches;
     private final FileCaches.Use run;
+    private volatile boolean isFull;
 
     FileCachesTest(@TempDir Path folder) throws Exception {
         this.folder = folder;
         root = folder.resolve("caches");
-        caches = new FileCaches(root);
+        caches = new FileCaches(root, this::requireSpace);
         run = caches.newUse();
         deploy("blue");
+    }
+
+    private void requireSpace(Path directory, long bytes) throws IOException {
+        if (isFull) {
+            throw new IOException("no room for " + bytes + " bytes in " + directory);
+        }
     }
 
     private void deploy(String release) throws Exception {
@@ -30,7 +38,7 @@ final class FileCachesTest {
     }
 
     private Optional<Path> prepare(FileCaches.Use use) throws Exception {
-        return use.prepare("php", folder.resolve("current").toString()).await(30, SECONDS);
+        return use.prepare("php", folder.resolve("current").toRealPath()).await(30, SECONDS);
     }
 
     private Path filledCache() throws Exception {
@@ -85,7 +93,7 @@ final class FileCachesTest {
         Path source = Files.createFile(folder.resolve("blue/index.php"));
         Files.createSymbolicLink(left.resolve("link"), folder.resolve("blue"));
 
-        FileCaches.Use restarted = new FileCaches(root).newUse();
+        FileCaches.Use restarted = new FileCaches(root, this::requireSpace).newUse();
         assertThat(prepare(restarted).orElseThrow()).isEmptyDirectory();
         restarted.close().await(30, SECONDS);
 
@@ -97,7 +105,7 @@ final class FileCachesTest {
     void nodeWithoutARunDeletesNothing() throws Exception {
         Path cache = filledCache();
 
-        new FileCaches(root).close().await(30, SECONDS);
+        new FileCaches(root, this::requireSpace).close().await(30, SECONDS);
 
         assertThat(cache).isNotEmptyDirectory();
     }
@@ -122,5 +130,17 @@ final class FileCachesTest {
         Files.delete(root);
         assertThat(caches.obstacle()).isEmpty();
         assertThat(prepare(run)).isPresent();
+    }
+
+    @Test
+    void cacheIsNotUsedWhileItsDiskIsNearlyFull() throws Exception {
+        Path cache = filledCache();
+
+        isFull = true;
+        assertThat(prepare(run)).isEmpty();
+        assertThat(caches.obstacle().orElseThrow()).startsWith("no room");
+
+        isFull = false;
+        assertThat(prepare(run)).contains(cache);
     }
 }
