@@ -2,7 +2,9 @@ package io.github.indexercoordinator.node;
 
 import static io.github.indexercoordinator.testing.Eventually.answer;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.github.indexercoordinator.Main;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.NotifySettings;
 import io.github.indexercoordinator.config.NotifySettings.MailTls;
@@ -31,7 +33,9 @@ import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.NetServerOptions;
 import io.vertx.core.net.NetSocket;
 import io.vertx.core.net.PemKeyCertOptions;
+import java.io.BufferedReader;
 import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -214,6 +218,38 @@ final class HostNamesIT {
         } finally {
             System.setProperties(before);
         }
+    }
+
+    @Test
+    void webhookReachesANameWithOnlyAnIpv6Address() throws Exception {
+        assumeTrue(NetworkInterface.getByInetAddress(InetAddress.getByName("::1")) != null, "needs IPv6");
+        Path hosts = Files.writeString(folder.resolve("hosts"), "::1 " + HOST + "\n");
+        Path file = Files.writeString(folder.resolve("c.yaml"), """
+                redis: { topology: none }
+                jobs: { feed: {} }
+                notify: { targets: [{ webhook: "http://%s:%d/hook" }] }
+                """.formatted(HOST, port));
+        Promise<String> header = Promise.promise();
+        answer(vertx.createHttpServer()
+                .requestHandler(request ->
+                        request.response().end().map(request.getHeader("Host")).onComplete(header))
+                .listen(port, "::1"));
+        // The node's resolver ignores IPv6 on a host that has it only on loopback. A command uses the JVM's resolver.
+        ProcessBuilder command = new ProcessBuilder(
+                System.getProperty("java.home") + "/bin/java",
+                "-Djdk.net.hosts.file=" + hosts,
+                "-cp",
+                System.getProperty("java.class.path"),
+                Main.class.getName(),
+                "notify",
+                "test",
+                "--config=" + file);
+        command.environment().clear();
+
+        try (BufferedReader output = command.redirectErrorStream(true).start().inputReader()) {
+            assertThat(output.lines()).anyMatch(line -> line.endsWith(": ok"));
+        }
+        assertThat(answer(header.future())).isEqualTo(HOST + ":" + port);
     }
 
     private SelfSigned trustedIdentity() throws Exception {

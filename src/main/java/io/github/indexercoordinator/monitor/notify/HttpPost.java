@@ -81,10 +81,15 @@ record HttpPost(Vertx vertx, Proxies proxies, UnaryOperator<String> mask) {
         }
         return ResolvedHost.lookUp(vertx, request.getHost(), Channel.LOOKUP_TIMEOUT)
                 .map(host -> host.at(request.getPort())
-                        // Given a name, the client would look it up again. TLS still uses the host of the URL.
-                        .map(server -> SocketAddress.inetSocketAddress(server.port(), server.hostAddress()))
+                        .map(HttpPost::withoutName)
                         .map(request::setServer)
                         .orElse(request));
+    }
+
+    /** Given a name, the client would look it up again. TLS still uses the host of the URL. */
+    private static SocketAddress withoutName(SocketAddress server) {
+        String ip = server.hostAddress();
+        return SocketAddress.inetSocketAddress(server.port(), ip.contains(":") ? "[" + ip + "]" : ip);
     }
 
     private static Throwable nameProxy(Throwable cause, RequestOptions options) {
