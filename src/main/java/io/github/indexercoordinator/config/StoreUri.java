@@ -18,6 +18,17 @@ record StoreUri(String scheme, String expected) {
     private static final String DATABASE_PATH = "/([\\p{L}\\w.~!$&'()*+,;=:@-]|%\\p{XDigit}{2}){1,64}";
     private static final String SOCKET_PATH = "/([\\w./~+=,:-]|%\\p{XDigit}{2}){1,107}";
 
+    /**
+     * A complete address with an option such as {@code ?password=a@b}, where {@code b} would be taken for the host.
+     * A port or a database after the {@code @} indicates a real host.
+     */
+    private static final String PASSWORD_OPTION = "(?i)rediss?://([^@/?]*@)?([\\w.-]+|\\[[^]]+])(:[0-9]+)?(/[0-9]*)?"
+            + "\\?(.*&)?(password|pass|auth)(\\[\\w*])?=.*@[\\w.-]+";
+
+    private static final String UNSUPPORTED_OPTIONS =
+            "has options after ?, which are not supported; remove them, and use rediss:// with redis.tls"
+                    + " for TLS, redis.password for a password, and a path such as /0 for the database";
+
     static ValueType<List<String>> redis() {
         ValueType<List<String>> list = Types.list(StoreUri::withoutCredentials);
         return new ValueType<>(list.form(), given -> redis(list.read(given)), list.shown());
@@ -53,13 +64,12 @@ record StoreUri(String scheme, String expected) {
             checkRedisSocket(entry, text);
             return text;
         }
+        if (text.strip().matches(PASSWORD_OPTION)) {
+            throw new UnfitException(entry + UNSUPPORTED_OPTIONS);
+        }
         ServerUri uri = REDIS.read(entry, text);
         if (uri.path().contains("?")) {
-            throw invalidPath(
-                    uri,
-                    entry
-                            + "has options after ?, which are not supported; remove them, and use rediss:// with redis.tls"
-                            + " for TLS, redis.password for a password, and a path such as /0 for the database");
+            throw invalidPath(uri, entry + UNSUPPORTED_OPTIONS);
         }
         if (!uri.path().matches("/?|/[0-9]{1,5}")) {
             throw invalidPath(uri, entry + "must end with the number of a database, such as /0");

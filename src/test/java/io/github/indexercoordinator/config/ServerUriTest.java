@@ -76,6 +76,33 @@ class ServerUriTest {
                 .hasMessageNotContaining("hunter2");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "cache:6379/0?password=a@hunter2",
+                "cache?db=1&auth=a@b@hunter2",
+                "[::1]:6379/?auth[pass]=a@hunter2",
+                "u@cache:6379?password=a@hunter2"
+            })
+    void endOfAPasswordOptionIsNotTakenForTheHost(String address) {
+        assertThatThrownBy(() -> read("redis://" + address))
+                .hasMessageContainingAll("options after ?", "redis.password")
+                .hasMessageNotContaining("hunter2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "u:12/3?x=y@cache",
+                "u:a?password=b@cache",
+                ":1?password=b@cache",
+                "u:1/0?password=b@cache:6379",
+                "u:1/0?password=b@cache/0"
+            })
+    void passwordThatResemblesOptionsIsAccepted(String address) throws Exception {
+        assertThat(ServerUri.parse(read("redis://" + address)).host()).isEqualTo("cache");
+    }
+
     private static String read(String text) throws UnfitException {
         return StoreUri.redis()
                 .read(new Given.Items(Place.variable("TEST"), List.of(text)))
