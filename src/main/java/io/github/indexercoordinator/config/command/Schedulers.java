@@ -13,7 +13,7 @@ public final class Schedulers {
             new Task(".*", "(schedule[rs]?|cron(s|jobs?|-manager)?):(run|work)|\\w+:crons:run|run:scheduler"),
             new Task("yii(\\.php)?|craft", "(schedule[rs]?|cron)/(run|listen)"),
             new Task("spark", "tasks:run"),
-            new Task("console", "ts:run"),
+            new Task("console", "ts:run|oro:cron|(scheduler|cron):start"),
             new Task("grav|airflow", "scheduler"),
             new Task("celery", "beat"));
     private static final Pattern SCRIPT = Pattern.compile("jobby(\\.php)?|scheduler\\.php|scheduler_cron\\.sh");

@@ -17,7 +17,7 @@ record ScriptCommand(List<String> prefix, List<String> words) {
     static final Pattern ASSIGNMENT = Pattern.compile("(?s)\\w+=.*");
 
     private static final Pattern KEYWORD =
-            Pattern.compile("if|elif|while|until|then|else|do|!|time|builtin|export|local|readonly|declare");
+            Pattern.compile("if|elif|while|until|then|else|do|!|time|builtin|command|export|local|readonly|declare");
     private static final Pattern WRAPPER = Pattern.compile(
             "(.*/)?(nice|ionice|timeout|time|env|exec|nohup|setsid|stdbuf|sudo|su|runuser|flock|chronic|cronic"
                     + "|run-one|solo|lockrun|setlock|taskset|chrt|nocache|systemd-cat|cronitor|runitor|busybox|xargs)");
@@ -52,6 +52,7 @@ record ScriptCommand(List<String> prefix, List<String> words) {
     /** The user who imports a crontab may lack the right to execute its scripts. */
     private static boolean isProgram(String word, ScriptFiles files) {
         return ShellLine.isShell(word)
+                || word.equals("wait")
                 || files.program(word)
                         .filter(file -> file.canExecute() || word.endsWith(".sh"))
                         .isPresent();

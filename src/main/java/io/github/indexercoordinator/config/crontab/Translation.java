@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** What becomes of one crontab entry: a job, a prefixed line, or a line that stays as it is. */
 final class Translation {
@@ -38,6 +39,7 @@ final class Translation {
     private static final Pattern TIME_FIELD =
             Pattern.compile("(?i)" + TIME_VALUE + "(?:[,/#-]" + TIME_VALUE + "){0,30}\\h++[^-]");
 
+    private static final Pattern SUBSTITUTION = Pattern.compile("\\$\\([^)]*\\)|`[^`]*`");
     private static final Duration FREQUENT = Duration.ofMinutes(5);
 
     enum Kind {
@@ -148,14 +150,22 @@ final class Translation {
                     "An & moves its work to the background, where a job would kill it. Put quotes around a URL with &,"
                             + " write >FILE 2>&1 for &>FILE, or add wait, and import it again");
         }
-        return Step.of(command.expandedLine()).stream()
-                .flatMap(step -> unfitAsJob(step).stream())
-                .findFirst();
+        return unfitAsJob(command.expandedLine());
     }
 
     /** Also looks inside quotes, which may hold the command for {@code ssh}. */
-    private static Optional<String> unfitAsJob(Step step) {
-        return CommandWarnings.unfitAsJob(List.of(String.join(" ", step.words()).split("[\\s'\";&|()]+")));
+    private static Optional<String> unfitAsJob(String line) {
+        Stream<String> steps = Step.of(line).stream()
+                .map(step ->
+                        SUBSTITUTION.matcher(String.join(" ", step.words())).replaceAll(""));
+        Stream<String> substituted = SUBSTITUTION
+                .matcher(line)
+                .results()
+                .flatMap(found -> Stream.of(found.group().split("[;&|(`]")));
+        return Stream.concat(steps, substituted)
+                .map(text -> List.of(text.strip().split("[\\s'\";&|()]+")))
+                .flatMap(words -> CommandWarnings.unfitAsJob(words).stream())
+                .findFirst();
     }
 
     private Optional<String> reasonInScripts(CronHost host) {

@@ -37,6 +37,9 @@ final class ImportedScriptsTest {
         cd /srv/grav;php bin/grav scheduler
         php bin/console ts:run
         php bin/console edgar:crons:run
+        php bin/console oro:cron --env=prod
+        php bin/console scheduler:start
+        php bin/console cron:start
         bin/cake schedule run
         node ace scheduler:run
         celery -A shop beat
@@ -63,6 +66,8 @@ final class ImportedScriptsTest {
         cp jobby.php /srv/backup
         grep -c schedule:run app.log
         bin/grav scheduler --jobs
+        test -n "$(pgrep -f schedule:run)" || alert
+        bin/console oro:cron:imap-sync
         php cron.php
         vendor/bin/typo3 scheduler:run
         python manage.py runcrons
@@ -119,6 +124,8 @@ final class ImportedScriptsTest {
         case $1 in a) b ;& c) d ;;& esac
         a & b &⏎wait
         a & wait "$!"
+        a & time wait
+        a & command wait
         for a in b c; do work & done⏎for p in $pids; do if ! wait $p; then exit 1; fi; done
         ( case $1 in a) b & ;; c) d & ;; esac; wait )
         finish() { wait; }⏎work &⏎finish
@@ -210,6 +217,17 @@ final class ImportedScriptsTest {
         assertThat(imported(times + " ./start"))
                 .contains(stays ? "NOT IMPORTED" : WAITS)
                 .doesNotContain(stays ? WAITS : "NOT IMPORTED", "hunter2");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '¦', quoteCharacter = '´', textBlock = """
+        output=$(php artisan schedule:run) || echo "$output"
+        output=$(cd /srv/app && php artisan queue:work)
+        echo "$(date) $(php artisan schedule:run)" >> log
+        logger `php spark tasks:run`
+        """)
+    void schedulerOrWorkerInACommandSubstitutionIsNotImported(String command) throws Exception {
+        assertThat(imported("*/10 * * * * " + command)).contains("NOT IMPORTED");
     }
 
     @Test
