@@ -4,7 +4,7 @@ import io.github.indexercoordinator.config.host.UntrustedFile;
 import java.time.Duration;
 
 /**
- * Limits on input from local users, Redis clients, commands and Magento's files. docs/internals/design.md has the same
+ * Limits on input from local users, Redis clients, commands and Magento's files. docs/reference/limits.md has the same
  * table, and says what happens beyond each limit. A test compares the two, and checks that each limit has a test.
  */
 public final class Limits {

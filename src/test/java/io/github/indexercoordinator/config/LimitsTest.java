@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class LimitsTest {
-    private static final Path DOCUMENTED = Path.of("docs/internals/design.md");
+    private static final Path DOCUMENTED = Path.of("docs/reference/limits.md");
     private static final Path TESTS = Path.of("src", "test", "java");
     private static final Pattern ROW = Pattern.compile("\\| [^|]+ \\| ([^|]+) \\| [^|]+ \\| `([A-Z_]+)` \\|");
 

@@ -2,6 +2,7 @@ package io.github.indexercoordinator.project;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.indexercoordinator.testing.MarkdownPage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,9 +19,8 @@ final class PhpLayersTest {
 
     @Test
     void folderUsesOnlyTheFoldersBelowIt() throws IOException {
-        String page = Files.readString(Path.of("docs/internals/design.md"));
-        int start = page.indexOf("### The PHP package");
-        List<String> layers = find(TABLE_ROW, page.substring(start, page.indexOf("\n#", start)));
+        MarkdownPage page = MarkdownPage.read(Path.of("docs/internals/magento.md"));
+        List<String> layers = find(TABLE_ROW, page.section("The PHP package").text());
 
         assertThat(list(SOURCES))
                 .filteredOn(Files::isDirectory)

@@ -26,7 +26,7 @@ enum Verdict {
     CRON_DISABLED;
 
     /**
-     * The table in docs/reference/magento.md.
+     * The table in docs/reference/magento-faults.md.
      *
      * @param built false if Magento's states show that something was not built
      */
