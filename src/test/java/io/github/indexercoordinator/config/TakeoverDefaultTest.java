@@ -69,8 +69,8 @@ final class TakeoverDefaultTest {
     @Test
     void isOnWithTheGuidesOpcacheOptions() throws Exception {
         List<String> examples = MarkdownPage.read(Path.of("docs/magento.md")).codeBlocks("yaml");
-        assertThat(examples.get(1)).contains("-dopcache");
-        assertThat(enabled(examples.get(1))).containsExactly("index_cron");
+        assertThat(examples.get(0)).contains("opcache: true");
+        assertThat(enabled(examples.get(0))).containsExactly("index_cron", "price");
     }
 
     @ParameterizedTest
@@ -80,6 +80,7 @@ final class TakeoverDefaultTest {
                 "defaults: { command: [/usr/bin/php8.3, -d, memory_limit=4G, -f, /shop/bin/magento, 'indexer:reindex', '{indexer}'] }",
                 "jobs: { price: { command: [./bin/magento, 'indexer:reindex', -v, price], env: { TZ: UTC } } }",
                 "jobs: { index_cron: { command: [/opt/php/bin/php, -c, /etc/shop.ini, update-views.php] } }",
+                "jobs: { index_cron: { command: [php, -dopcache.enable_cli=1, -dopcache.file_cache=/cache, update-views.php] } }",
                 "mysql: { required: false }"
             })
     void staysOnWithAnotherPhpOrItsOptions(String yaml) {
