@@ -50,7 +50,7 @@ public final class VirtualMonitor {
         this.interval = interval;
         String name = live.current().node();
         monitor = poller(live, fleet.operations(), records, fleet.time(), fleet.wallClock());
-        notifier = new RecordingNotifier(records, name, fleet.wallClock(), message -> {
+        notifier = new RecordingNotifier(records, live, fleet.wallClock(), message -> {
             lastMail = message.mail();
             target.accept(
                     message.resolution().map(Resolution::label).orElse("opened") + " " + label(message.problem()));

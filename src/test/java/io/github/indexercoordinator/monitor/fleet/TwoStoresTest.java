@@ -297,7 +297,7 @@ final class TwoStoresTest {
             monitor = VirtualMonitor.poller(live, locks, records, time, wallClock);
             notifier = new RecordingNotifier(
                     records,
-                    name,
+                    live,
                     wallClock,
                     message -> (message.resolved() ? resolved : opened).add(message.problem()));
             running.add(this);

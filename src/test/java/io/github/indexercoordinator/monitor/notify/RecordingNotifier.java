@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.monitor.notify;
 
+import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.config.NotifySettings;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.rules.HealthReport;
@@ -12,11 +13,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** A node's real notifier for one target, which accepts every message and passes its problems to a recorder. */
+/** A node's real notifier and routing for one target, which passes the problems of each message to a recorder. */
 public final class RecordingNotifier {
     static final MessageText TEXT = new MessageText("web1", "", Map.of(), new NextStep("", Path.of("/c.yaml")));
 
     private final TargetNotifier notifier;
+    private final LiveConfiguration live;
 
     /** One problem of a delivered message. */
     public record Message(Problem problem, Optional<Resolution> resolution, String mail) {
@@ -25,7 +27,9 @@ public final class RecordingNotifier {
         }
     }
 
-    public RecordingNotifier(SharedRecords records, String node, InstantSource clock, Consumer<Message> recorder) {
+    public RecordingNotifier(
+            SharedRecords records, LiveConfiguration live, InstantSource clock, Consumer<Message> recorder) {
+        this.live = live;
         Channel channel = new Channel("recorder", "recorder", 1, notification -> {
             notification
                     .items()
@@ -33,11 +37,15 @@ public final class RecordingNotifier {
                             new Message(item.problem(), item.resolution(), TEXT.forMail(notification))));
             return Future.succeededFuture(Optional.empty());
         });
-        notifier = new TargetNotifier(channel, records, Future::succeededFuture, node, clock);
+        notifier = new TargetNotifier(
+                channel, records, Future::succeededFuture, live.current().node(), clock);
     }
 
     public void update(HealthReport report) {
-        notifier.update(report, problem -> true, NotifySettings.DEFAULT.remind());
+        notifier.update(
+                report,
+                new Routing(NotifySettings.Filter.ALL, live.current()),
+                live.current().notifications().remind());
     }
 
     public Future<?> close() {

@@ -96,8 +96,8 @@ final class Node {
                 host.wallClock(),
                 Duration.ofSeconds(15));
         monitor = monitor(polls, ledgers, records);
-        notifier = new RecordingNotifier(
-                records, host.name, host.wallClock(), message -> history.problems.sent(host, message));
+        notifier =
+                new RecordingNotifier(records, live, host.wallClock(), message -> history.problems.sent(host, message));
     }
 
     private RunResources resources() {
