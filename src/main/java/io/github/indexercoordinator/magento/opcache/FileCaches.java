@@ -9,12 +9,14 @@ import io.github.indexercoordinator.monitor.history.disk.DiskHistory;
 import io.github.indexercoordinator.monitor.history.disk.FreeSpace;
 import io.vertx.core.Future;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,6 +35,9 @@ import org.slf4j.LoggerFactory;
 public final class FileCaches {
     private static final Logger LOG = LoggerFactory.getLogger(FileCaches.class);
     private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+    /** The first PHP process writes most of a cache, and must leave room for the node's own files. */
+    private static final long NEW_CACHE_BYTES = 100_000_000;
 
     /** PHP executes the cached files, which include the passwords of env.php. */
     private static final Set<PosixFilePermission> PRIVATE = PosixFilePermissions.fromString("rwx------");
@@ -67,7 +72,10 @@ public final class FileCaches {
     public Optional<String> obstacle() {
         try {
             return FileAccess.to(root).call(() -> {
-                checkLocation();
+                boolean hasCache = Files.isReadable(root)
+                        && Files.isDirectory(root)
+                        && !children(root).isEmpty();
+                checkLocation(hasCache ? 0 : NEW_CACHE_BYTES);
                 return Optional.<String>empty();
             });
         } catch (IOException e) {
@@ -75,7 +83,7 @@ public final class FileCaches {
         }
     }
 
-    private void checkLocation() throws IOException {
+    private void checkLocation(long bytes) throws IOException {
         Path nearest = root;
         while (!Files.exists(nearest, NOFOLLOW_LINKS) && nearest.getParent() != null) {
             nearest = nearest.getParent();
@@ -86,7 +94,11 @@ public final class FileCaches {
         if (Files.isSymbolicLink(root)) {
             throw new IOException(root + " is a symbolic link");
         }
-        freeSpace.require(nearest, 0);
+        try {
+            freeSpace.require(nearest, bytes);
+        } catch (IOException full) {
+            throw new IOException("the disk of %s is nearly full".formatted(nearest), full);
+        }
     }
 
     Use newUse() {
@@ -111,10 +123,8 @@ public final class FileCaches {
                     .otherwise(cause -> {
                         if (!hasWarned.getAndSet(true)) {
                             LOG.warn(
-                                    "magento.opcache has no effect, because {} cannot be prepared ({}); check its owner"
-                                            + " and free space",
-                                    root,
-                                    cause.toString());
+                                    "magento.opcache has no effect, because {}; check the owner and free space",
+                                    describe(cause));
                         }
                         return Optional.empty();
                     });
@@ -165,7 +175,7 @@ public final class FileCaches {
             discardCurrent();
             cache = null;
         }
-        checkLocation();
+        checkLocation(cache == null ? NEW_CACHE_BYTES : 0);
         if (cache == null) {
             cache = new Cache(createDirectory(), release, ConcurrentHashMap.newKeySet());
             current = cache;
@@ -177,7 +187,7 @@ public final class FileCaches {
     private Path createDirectory() throws IOException {
         Files.createDirectories(root, PosixFilePermissions.asFileAttribute(PRIVATE));
         if (!isOurs(root) || !isOurs(root.resolve("..").toRealPath())) {
-            throw new IOException("it or its parent belongs to a different user");
+            throw new IOException(root + " or its parent belongs to a different user");
         }
         Files.setPosixFilePermissions(root, PRIVATE);
         return Files.createTempDirectory(root, "", PosixFilePermissions.asFileAttribute(PRIVATE));
@@ -238,9 +248,17 @@ public final class FileCaches {
                         FileAccess.to("the cleanup of " + root).start(work))
                 .<Void>mapEmpty()
                 .recover(cause -> {
-                    LOG.warn("cannot delete an old file cache in {} ({})", root, cause.toString());
+                    LOG.warn("an old file cache stays until the node restarts, because {}", describe(cause));
                     return Future.succeededFuture();
                 });
+    }
+
+    private static String describe(Throwable cause) {
+        if (cause instanceof FileSystemException failure) {
+            return "%s cannot be written (%s)"
+                    .formatted(failure.getFile(), Objects.requireNonNullElse(failure.getReason(), "no access"));
+        }
+        return String.valueOf(cause.getMessage());
     }
 
     private static void deleteTree(Path path) throws IOException {

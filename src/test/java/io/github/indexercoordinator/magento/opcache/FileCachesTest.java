@@ -16,7 +16,7 @@ final class FileCachesTest {
     private final Path root;
     private final FileCaches caches;
     private final FileCaches.Use run;
-    private volatile boolean isFull;
+    private volatile long spareBytes = Long.MAX_VALUE;
 
     FileCachesTest(@TempDir Path folder) throws Exception {
         this.folder = folder;
@@ -27,7 +27,7 @@ final class FileCachesTest {
     }
 
     private void requireSpace(Path directory, long bytes) throws IOException {
-        if (isFull) {
+        if (bytes > spareBytes) {
             throw new IOException("no room for " + bytes + " bytes in " + directory);
         }
     }
@@ -133,14 +133,22 @@ final class FileCachesTest {
     }
 
     @Test
+    void cacheIsNotStartedWithoutRoomForIt() throws Exception {
+        spareBytes = 70_000_000;
+
+        assertThat(prepare(run)).isEmpty();
+        assertThat(caches.obstacle().orElseThrow()).endsWith("is nearly full");
+    }
+
+    @Test
     void cacheIsNotUsedWhileItsDiskIsNearlyFull() throws Exception {
         Path cache = filledCache();
 
-        isFull = true;
+        spareBytes = -1;
         assertThat(prepare(run)).isEmpty();
-        assertThat(caches.obstacle().orElseThrow()).startsWith("no room");
+        assertThat(caches.obstacle().orElseThrow()).endsWith("is nearly full");
 
-        isFull = false;
+        spareBytes = 0;
         assertThat(prepare(run)).contains(cache);
     }
 }
