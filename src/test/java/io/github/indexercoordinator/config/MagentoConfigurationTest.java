@@ -271,6 +271,14 @@ final class MagentoConfigurationTest {
     }
 
     @Test
+    void faultNamesTheCommandThatOverridesIndexCron() {
+        assertThat(load().faultsOf("""
+                magento: { root: shop, indexCron: true, opcache: true }
+                jobs: { index_cron: { command: "php update-views.php" } }
+                """)).singleElement().asString().contains("the command of index_cron", "as a list");
+    }
+
+    @Test
     void costSettingsSayWhatTheyNeed() {
         assertThat(load().faultsOf("magento: { root: shop, opcache: true }"))
                 .containsExactly("c.yaml:1: magento.opcache: requires magento.indexCron: true");
