@@ -211,8 +211,7 @@ final class Slices
     }
 
     /**
-     * A small slice has only the changes that arrived during the large one before it. To a large slice, every view
-     * contributes its newest changes, and its oldest, so that its version advances.
+     * A small slice has only the changes that arrived during the large one before it.
      *
      * @return array<string, list<int>>
      */
@@ -220,35 +219,89 @@ final class Slices
     {
         $takesPart = fn (ViewQueue $queue): bool => $this->isSliced($queue) && $queue->log->exists();
         $queues = array_filter($this->queues, $takesPart);
-        $own = $products = [];
-        foreach (array_intersect_key($queues, $this->state->heads) as $id => $queue) {
-            $own[$id] = $queue->log->newest(max($queue->reloadVersion(), $this->state->heads[$id]), self::MAX_NEW);
-        }
-        $new = max([0, ...array_map('count', [...array_values($own), ...array_values($this->earlier)])]);
-        $isSmall = $own && $new > 0 && $new <= SliceSize::SMALL;
-        if (!$isSmall) {
-            $this->size = $this->state->size->beginLargeSlice($this->state->plan, $this->state->slices);
-        }
+        $arrived = $this->arrivedDuringLargeSlice($queues);
         $this->state->heads = [];
+        if ($this->fitsSmallSlice($arrived)) {
+            return $this->shareProducts($queues, $arrived);
+        }
+        return $this->shareProducts($queues, $this->beginLargeSlice($queues, $arrived));
+    }
+
+    /**
+     * @param array<string, ViewQueue> $queues
+     * @return array<string, list<int>> by view, the new entities; empty unless the previous slice was large
+     */
+    private function arrivedDuringLargeSlice(array $queues): array
+    {
+        $arrived = [];
+        foreach (array_intersect_key($queues, $this->state->heads) as $id => $queue) {
+            $arrived[$id] = $queue->log->newest(max($queue->reloadVersion(), $this->state->heads[$id]), self::MAX_NEW);
+        }
+        return $arrived;
+    }
+
+    /** @param array<string, list<int>> $arrived */
+    private function fitsSmallSlice(array $arrived): bool
+    {
+        if (!$arrived) {
+            return false;
+        }
+        $most = max(array_map('count', [...array_values($arrived), ...array_values($this->earlier)]));
+        return $most > 0 && $most <= SliceSize::SMALL;
+    }
+
+    /**
+     * Every view contributes its newest changes, and its oldest, so that its version advances.
+     *
+     * @param array<string, ViewQueue> $queues
+     * @param array<string, list<int>> $arrived
+     * @return array<string, list<int>> by view, the entities that it contributes
+     */
+    private function beginLargeSlice(array $queues, array $arrived): array
+    {
+        $this->size = $this->state->size->beginLargeSlice($this->state->plan, $this->state->slices);
+        $contributed = [];
         foreach ($queues as $id => $queue) {
-            if (!$isSmall) {
-                $this->progress->add($id, count($own[$id] ?? []));
-                $this->state->heads[$id] = $queue->log->head();
-                $version = $queue->reloadVersion();
-                $newest = $queue->log->newest($version, intdiv($this->size, 2));
-                $own[$id] = [...$newest, ...$queue->log->oldest($version, $this->size - count($newest))];
-            }
-            $entities = [...$own[$id] ??= [], ...$this->earlier[$id] ?? []];
+            $this->progress->add($id, count($arrived[$id] ?? []));
+            $this->state->heads[$id] = $queue->log->head();
+            $version = $queue->reloadVersion();
+            $newest = $queue->log->newest($version, intdiv($this->size, 2));
+            $contributed[$id] = [...$newest, ...$queue->log->oldest($version, $this->size - count($newest))];
+        }
+        return $contributed;
+    }
+
+    /**
+     * @param array<string, ViewQueue> $queues
+     * @param array<string, list<int>> $contributed
+     * @return array<string, list<int>> by view, its own entities and those of all products in the slice
+     */
+    private function shareProducts(array $queues, array $contributed): array
+    {
+        $products = [];
+        foreach (array_keys($queues) as $id) {
+            $entities = [...$contributed[$id] ?? [], ...$this->earlier[$id] ?? []];
             $products = [...$products, ...$this->products->of($id, $entities)];
         }
-        // Indexing a product causes changes of its parents and children in the later views.
+        $products = $this->withRelatives($products);
+        $chosen = [];
+        foreach (array_keys($queues) as $id) {
+            $chosen[$id] = Ids::distinct([...$contributed[$id] ?? [], ...$this->products->entitiesIn($id, $products)]);
+        }
+        return $chosen;
+    }
+
+    /**
+     * Indexing a product causes changes of its parents and children in the later views.
+     *
+     * @param list<int> $products
+     * @return list<int>
+     */
+    private function withRelatives(array $products): array
+    {
         $products = $this->products->withParents(Ids::distinct($products));
         $maxChildren = self::CHILDREN * $this->state->size->current();
         $children = array_slice($this->products->children($products), 0, $maxChildren);
-        $products = Ids::distinct([...$products, ...$children]);
-        foreach ($own as $id => $entities) {
-            $own[$id] = Ids::distinct([...$entities, ...$this->products->entitiesIn($id, $products)]);
-        }
-        return $own;
+        return Ids::distinct([...$products, ...$children]);
     }
 }

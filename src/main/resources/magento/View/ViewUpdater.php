@@ -14,6 +14,7 @@ use IndexerCoordinator\Cron\Purge\PurgeJournal;
 use IndexerCoordinator\Cron\Search\CategoryNames;
 use IndexerCoordinator\Cron\Search\SearchRebuilds;
 use IndexerCoordinator\Cron\Search\SearchWrites;
+use IndexerCoordinator\Cron\Search\UnchangedListings;
 use IndexerCoordinator\Cron\Shop\Hooks;
 use IndexerCoordinator\Cron\Shop\PassReport;
 use IndexerCoordinator\Cron\Shop\Shop;
@@ -128,22 +129,12 @@ final class ViewUpdater
         $started = microtime(true);
         echo "$queue->id: updating\n";
         $this->report->beginUpdate($queue->id);
-        // Other views can write to the search index too.
-        $search = SearchWrites::checkedClient($this->shop);
-        if ($search !== null && $queue->id === Views::SEARCH) {
-            Hooks::attempt('batched category names', fn () => CategoryNames::install($this->shop));
-        }
-        if ($queue->id === Views::RULES) {
-            Hooks::attempt('postponed rule groups', fn () => RuleGroupRefill::install($this->shop));
-        }
+        $search = $this->installHooks($queue);
         $this->dependencies->beforeUpdate($queue, $from);
         $update = $this->failures->describe($queue, $from, $slice?->entities);
         $walk = ChangelogWalk::$current = new ChangelogWalk($queue->log, $from, $slice);
         $this->journal->begin($update);
-        $comparison = null;
-        if ($this->comparesDocuments($queue)) {
-            $comparison = $search?->beginComparison();
-        }
+        $comparison = $this->beginComparison($queue, $search);
         try {
             // Only rows that are committed before Magento reads the changelog are certain to be indexed.
             $rows = $slice->rows ?? $queue->log->versions($from);
@@ -154,9 +145,7 @@ final class ViewUpdater
                 $this->dependencies->indexed($queue, $indexed);
             }
             // Only now, because a rebuild may have started during the update.
-            if ($comparison !== null && (new SearchRebuilds($this->shop->database))->mayHaveWrittenPendingChanges()) {
-                $comparison = null;
-            }
+            $comparison = $this->unlessRebuilt($comparison);
         } catch (Throwable $error) {
             // Magento's own reset is lost if it ran inside a transaction that the view left open.
             $this->shop->resetView($queue->id);
@@ -168,17 +157,10 @@ final class ViewUpdater
         }
         $this->journal->complete($comparison);
         if ($indexed === null) {
-            $this->report->markSkipped($queue->id);
-            $pending = self::count($this->slices->progress->remaining($queue), 'change');
-            echo "$queue->id: skipped by Magento (suspended or locked), $pending pending\n";
+            $this->reportSkipped($queue);
             return false;
         }
-        $queue->record->ignoresWalker = !$walk->wasUsed() && ChangelogWalk::serves($this->shop, $queue->id);
-        $queue->record->stamp = RebuildCheckpoint::viewStamp($this->shop->database, $queue->id);
-        $this->report->markUpdated($queue->id);
-        $this->failures->afterSuccess($queue, $indexed);
-        $seconds = microtime(true) - $started;
-        printf("%s: %s indexed in %.1f s\n", $queue->id, self::count(count($indexed), 'change'), $seconds);
+        $this->recordSuccess($queue, $walk, $indexed, $started);
         if ($walk->hasIndexedSlice()) {
             $queue->acknowledgeSlice($slice, $to);
         } else {
@@ -187,6 +169,54 @@ final class ViewUpdater
         }
         $this->slices->indexed($queue, $indexed, $walk->hasIndexedSlice());
         return true;
+    }
+
+    /** Returns the search client, if its writes can be checked. Any view can write to the search index. */
+    private function installHooks(ViewQueue $queue): ?SearchWrites
+    {
+        $search = SearchWrites::checkedClient($this->shop);
+        if ($search !== null && $queue->id === Views::SEARCH) {
+            Hooks::attempt('batched category names', fn () => CategoryNames::install($this->shop));
+        }
+        if ($queue->id === Views::RULES) {
+            Hooks::attempt('postponed rule groups', fn () => RuleGroupRefill::install($this->shop));
+        }
+        return $search;
+    }
+
+    private function beginComparison(ViewQueue $queue, ?SearchWrites $search): ?UnchangedListings
+    {
+        if (!$this->comparesDocuments($queue)) {
+            return null;
+        }
+        return $search?->beginComparison();
+    }
+
+    /** Documents that a rebuild has already written only look unchanged. */
+    private function unlessRebuilt(?UnchangedListings $comparison): ?UnchangedListings
+    {
+        if ($comparison === null || (new SearchRebuilds($this->shop->database))->mayHaveWrittenPendingChanges()) {
+            return null;
+        }
+        return $comparison;
+    }
+
+    private function reportSkipped(ViewQueue $queue): void
+    {
+        $this->report->markSkipped($queue->id);
+        $pending = self::count($this->slices->progress->remaining($queue), 'change');
+        echo "$queue->id: skipped by Magento (suspended or locked), $pending pending\n";
+    }
+
+    /** @param list<int> $indexed */
+    private function recordSuccess(ViewQueue $queue, ChangelogWalk $walk, array $indexed, float $started): void
+    {
+        $queue->record->ignoresWalker = !$walk->wasUsed() && ChangelogWalk::serves($this->shop, $queue->id);
+        $queue->record->stamp = RebuildCheckpoint::viewStamp($this->shop->database, $queue->id);
+        $this->report->markUpdated($queue->id);
+        $this->failures->afterSuccess($queue, $indexed);
+        $seconds = microtime(true) - $started;
+        printf("%s: %s indexed in %.1f s\n", $queue->id, self::count(count($indexed), 'change'), $seconds);
     }
 
     /** Returns the version that the update has stored. */
