@@ -1,12 +1,15 @@
 package io.github.indexercoordinator.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.indexercoordinator.cli.client.ExitCode;
 import io.vertx.core.json.JsonObject;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,6 +33,24 @@ final class PauseIT extends OneRedis {
         assertEquals("stock: resumed\n", done("resume --all"));
         assertEquals("No job needed to be resumed.\n", done("resume --all"));
         assertEquals("price: was not paused\n", done("resume price"));
+    }
+
+    @Test
+    void allReachesTheJobsOfEveryBatch() throws Exception {
+        List<String> jobs =
+                IntStream.rangeClosed(1, 20).mapToObj(i -> "job" + i).toList();
+        site.close();
+        site = new OperationsSite(directory, String.join(": {}, ", jobs) + ": {}");
+
+        assertThat(done("pause --all").lines())
+                .containsExactlyElementsOf(
+                        jobs.stream().map(job -> job + ": paused for 1 h").toList());
+        for (String job : jobs) {
+            assertThat(site.probe.ledger(job).fieldNames()).as(job).contains("pausedUntil");
+        }
+        assertThat(done("resume --all").lines())
+                .containsExactlyElementsOf(
+                        jobs.stream().map(job -> job + ": resumed").toList());
     }
 
     @Test

@@ -204,6 +204,20 @@ final class UnchangedListingsIT extends PhpScriptFixture {
     }
 
     @Test
+    void changeThatARebuildHasWrittenIsPurgedEvenIfItWaitsForALaterRun() throws Exception {
+        run(0, PhpScript.UPDATE_VIEWS, KEEP);
+        store(5, document("cap", 3));
+        shop.change(SEARCH, 5);
+        sql("UPDATE m2_indexer_state SET updated = '2031-01-01' WHERE indexer_id = '%s'".formatted(SEARCH));
+        sql("UPDATE m2_mview_state SET status = 'suspended' WHERE view_id = '%s'".formatted(SEARCH));
+        assertThat(purgedByRun()).isEmpty();
+
+        sql("UPDATE m2_mview_state SET status = 'idle'");
+
+        assertThat(purgedByRun()).containsExactly("cat_c_3");
+    }
+
+    @Test
     void secondFailureWhileTheFirstIsRecordedLosesNoPurge() throws Exception {
         save(5, document("cap", 3));
         shop.change(GRID, 1);
