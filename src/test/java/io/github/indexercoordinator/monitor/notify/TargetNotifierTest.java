@@ -1,32 +1,17 @@
 package io.github.indexercoordinator.monitor.notify;
 
-import static io.github.indexercoordinator.testing.Eventually.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.indexercoordinator.config.NotifySettings;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
-import io.github.indexercoordinator.monitor.fleet.Silence;
-import io.github.indexercoordinator.monitor.fleet.Silences;
-import io.github.indexercoordinator.monitor.fleet.members.Succession;
-import io.github.indexercoordinator.monitor.rules.HealthReport;
 import io.github.indexercoordinator.monitor.rules.Resolution;
-import io.github.indexercoordinator.store.records.SharedRecords;
-import io.github.indexercoordinator.testing.ForgetfulRecordStore;
-import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,22 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-final class TargetNotifierTest {
-    private Instant now = Instant.parse("2027-01-04T03:00:00Z");
-    private final ForgetfulRecordStore store = new ForgetfulRecordStore(() -> now.toEpochMilli() * 1000);
-    private final SharedRecords records = new SharedRecords(List.of(store), 1);
-    private final List<Notification> received = new ArrayList<>();
-    private final List<TargetNotifier> nodes = new ArrayList<>(List.of(node("web1"), node("web2"), node("web3")));
-    private final List<String> senders = new ArrayList<>();
-    private final List<Instant> attempts = new ArrayList<>();
-    private final Set<String> brokenRelays = new HashSet<>();
-    private final Map<Instant, Runnable> timeouts = new HashMap<>();
-    private Predicate<Problem> wanted = problem -> true;
-    private Duration remind = NotifySettings.DEFAULT.remind();
-    private Resolution resolution = Resolution.RECOVERED;
-    private Optional<Duration> refusal = Optional.empty();
-    private Optional<String> rejected = Optional.empty();
-
+final class TargetNotifierTest extends NotifierFixture {
     @Test
     void recoveryMailSaysHowLongTheStoreWasDown() {
         pass(
@@ -141,11 +111,34 @@ final class TargetNotifierTest {
     }
 
     @Test
-    void failuresBelowTheThresholdAndQuietProblemsAreNotSent() {
-        wanted = problem -> problem.failures() >= 3;
+    void failuresBelowTheThresholdAndQuietProblemsAreNotSent() throws Exception {
+        requireThreeFailures();
         pass(60, failing("feed", 2), failing("mail", 3).withQuiet(true));
         assertThat(received).isEmpty();
         pass(60, failing("feed", 3));
+        assertThat(messages()).containsExactly("opened feed");
+    }
+
+    @Test
+    void jobThatIsFirstSeenAboveItsThresholdIsSentAndRepeatedAfterFurtherFailures() throws Exception {
+        requireThreeFailures();
+        remind = Duration.ofMinutes(1);
+        pass(10, failing("feed", 4));
+        pass(60, failing("feed", 5));
+        assertThat(messages()).containsExactly("opened feed", "reminder feed");
+    }
+
+    @Test
+    void alertIsSentOnceAlthoughItsIncidentCannotBeStored() {
+        store.refuseWrites("notify-abc"::equals);
+        pass(60, failing("feed", 1));
+        assertThat(messages()).containsExactly("opened feed");
+    }
+
+    @Test
+    void alertIsSentAlthoughTheSilencesCannotBeRead() {
+        store.refuseReads(kind -> !kind.startsWith("notify-"));
+        pass(10, failing("feed", 1));
         assertThat(messages()).containsExactly("opened feed");
     }
 
@@ -432,101 +425,5 @@ final class TargetNotifierTest {
 
         assertThat(messages()).containsExactly("opened web1", "opened web1");
         assertThat(received.get(1).problems().get(0).summary()).contains("pager: HTTP status 500", "rejected left");
-    }
-
-    private TargetNotifier node(String name) {
-        return node(name, /* readByPeople= */ false);
-    }
-
-    private TargetNotifier node(String name, boolean readByPeople) {
-        return new TargetNotifier(
-                new Channel("abc", "hook", readByPeople, 5, message -> receive(name, message), Optional.empty()),
-                records,
-                Future::succeededFuture,
-                name,
-                () -> now);
-    }
-
-    private List<String> faults() {
-        return nodes.stream()
-                .flatMap(node -> node.problems().stream())
-                .map(problem -> problem.subject() + ": " + problem.summary())
-                .distinct()
-                .toList();
-    }
-
-    private void storeSilence(String subject) {
-        answer(new Silences(records).set(subject, new Silences.Order(Duration.ofMinutes(1), "ops", ""), now));
-    }
-
-    private Problem silenced(String job) {
-        return failing(job, 1).withSilence(new Silence(now.plusSeconds(3600), "ops", ""));
-    }
-
-    private Future<Optional<String>> receive(String sender, Notification message) {
-        attempts.add(now);
-        if (brokenRelays.contains(sender)) {
-            Promise<Optional<String>> result = Promise.promise();
-            timeouts.put(now.plus(Channel.TIMEOUT), () -> result.fail("no response"));
-            return result.future();
-        }
-        if (refusal.isPresent()) {
-            return Future.failedFuture(new DeliveryException("refused", refusal.get()));
-        }
-        received.add(message);
-        senders.add(sender);
-        return Future.succeededFuture(rejected);
-    }
-
-    private void pass(int seconds, Problem... problems) {
-        pass(seconds, report(List.of(problems), Set.of(), /* quorumLost= */ false));
-    }
-
-    private HealthReport afterEvent(Problem event, Problem... problems) {
-        return new HealthReport(
-                now,
-                List.of(problems),
-                Set.of(),
-                Set.of(),
-                false,
-                false,
-                List.of(event),
-                ended -> resolution,
-                ended -> Optional.empty(),
-                Succession.NONE);
-    }
-
-    private HealthReport report(List<Problem> problems, Set<String> unknownKinds, boolean quorumLost) {
-        return new HealthReport(
-                now,
-                problems,
-                unknownKinds,
-                Set.of(),
-                quorumLost,
-                /* heartbeatSkipped= */ false,
-                List.of(),
-                ended -> resolution,
-                ended -> Optional.empty(),
-                Succession.NONE);
-    }
-
-    private void pass(int seconds, HealthReport report) {
-        for (int i = 0; i < seconds; i++) {
-            Optional.ofNullable(timeouts.remove(now)).ifPresent(Runnable::run);
-            nodes.forEach(node -> node.update(report, wanted, remind));
-            now = now.plusSeconds(1);
-        }
-    }
-
-    private List<String> messages() {
-        return received.stream()
-                .map(message -> message.status().label() + " "
-                        + message.problems().get(0).subject())
-                .toList();
-    }
-
-    private static Problem failing(String job, int times) {
-        return Problem.critical(ProblemKind.FAILING, job, job + " failed.", "Read the log.")
-                .withFailures(times);
     }
 }
