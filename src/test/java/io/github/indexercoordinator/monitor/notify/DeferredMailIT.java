@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.monitor.notify;
 
 import static io.github.indexercoordinator.testing.Eventually.answer;
+import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.config.NotifySettings;
@@ -9,18 +10,18 @@ import io.github.indexercoordinator.monitor.notify.MailTransport.Mail;
 import io.github.indexercoordinator.testing.SelfSigned;
 import io.github.indexercoordinator.testing.SmtpServer;
 import io.github.indexercoordinator.testing.SmtpServer.Mode;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
-import java.time.Instant;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("gate")
-final class DeferredMailIT {
+final class DeferredMailIT extends NotifierFixture {
     private final Vertx vertx = Vertx.vertx();
-    private Instant now = Instant.EPOCH;
 
     @AfterEach
     void close() {
@@ -32,18 +33,7 @@ final class DeferredMailIT {
         try (SmtpServer server = new SmtpServer("localhost", Mode.PLAIN, SelfSigned.of("localhost", folder))) {
             server.replyTo("grey@example.test", "450 greylisted");
             server.replyTo("left@example.test", "550 unknown user");
-            NotifySettings.Target target = Fleet.configuration("web1", """
-                            notify:
-                              targets:
-                                - mail:
-                                    uri: smtp://localhost:%d
-                                    from: cron@example.test
-                                    to: [ops@example.test, grey@example.test, left@example.test]
-                            """.formatted(server.port()))
-                    .notifications()
-                    .targets()
-                    .get(0);
-            MailDelivery delivery = new MailDelivery(new MailTransport(vertx, (NotifySettings.Mail) target), () -> now);
+            MailDelivery delivery = deliveryThrough(server);
 
             assertThat(answer(delivery.send(new Mail("opened", "a"))))
                     .get()
@@ -67,5 +57,43 @@ final class DeferredMailIT {
                             "grey@example.test opened",
                             "grey@example.test resolved");
         }
+    }
+
+    @Test
+    void notifierRetriesADeferredMailWithoutAFurtherAlert(@TempDir Path folder) throws Exception {
+        try (SmtpServer server = new SmtpServer("localhost", Mode.PLAIN, SelfSigned.of("localhost", folder))) {
+            server.replyTo("grey@example.test", "450 greylisted");
+            MailDelivery delivery = deliveryThrough(server);
+            answer(delivery.send(new Mail("opened", "a")));
+            Channel channel = new Channel(
+                    "mail",
+                    "mail",
+                    /* readByPeople= */ true,
+                    1,
+                    message -> receive("web1", message),
+                    Optional.of(delivery));
+            nodes.add(new TargetNotifier(channel, records, Future::succeededFuture, "web1", () -> now));
+            server.replyTo("grey@example.test", "250 ok");
+            now = now.plusSeconds(60);
+
+            pass(1);
+
+            eventually("the mail arrives", () -> server.deliveries().contains("grey@example.test opened"));
+        }
+    }
+
+    private MailDelivery deliveryThrough(SmtpServer server) throws Exception {
+        NotifySettings.Target target = Fleet.configuration("web1", """
+                            notify:
+                              targets:
+                                - mail:
+                                    uri: smtp://localhost:%d
+                                    from: cron@example.test
+                                    to: [ops@example.test, grey@example.test, left@example.test]
+                            """.formatted(server.port()))
+                .notifications()
+                .targets()
+                .get(0);
+        return new MailDelivery(new MailTransport(vertx, (NotifySettings.Mail) target), () -> now);
     }
 }
