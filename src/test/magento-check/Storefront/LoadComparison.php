@@ -16,13 +16,13 @@ final class LoadComparison
 {
     /** Visits a second. The built-in cache loses all pages with each category, and PHP renders one at a time. */
     private const VISITS = [PageCache::VARNISH => 10, PageCache::BUILT_IN => 4];
-    /** Seconds for which the visits continue after the feed, and render the pages of its last purge. */
-    private const TAIL = 60;
+    /** Minutes of the feed before the count starts. A quiet shop with a full cache reacts differently. */
+    private const WARM_UP = 2;
     /** All sides start at this second of a minute, so that a scheduled run closely follows the end of the feed. */
     private const START_SECOND = 57;
 
+    /** Including the warm-up. */
     private int $minutes;
-    private int $seconds;
     private bool $passed = true;
 
     public function __construct(
@@ -31,8 +31,7 @@ final class LoadComparison
         private string $cacheType,
         private PurgeLog $purges
     ) {
-        $this->minutes = Options::number('MINUTES', 3);
-        $this->seconds = 60 * $this->minutes + self::TAIL;
+        $this->minutes = self::WARM_UP + Options::number('MINUTES', 4);
     }
 
     /**
@@ -46,7 +45,7 @@ final class LoadComparison
         $this->cache->reset($this->cacheType);
         foreach (range(1, $rounds->count) as $round) {
             mt_srand(Options::number('SEED', 1) + $round - 1);
-            $visitors = new Visitors($this->shop, $this->seconds * self::VISITS[$this->cacheType]);
+            $visitors = new Visitors($this->shop, 60 * $this->minutes * self::VISITS[$this->cacheType]);
             $feed = new LoadFeed($this->shop, $load, $this->minutes, $visitors->products());
             foreach (Rounds::order(array_keys($sides), $round) as $name) {
                 echo gmdate('H:i:s'), " $load, $this->cacheType, round $round, $name: ";
@@ -57,7 +56,8 @@ final class LoadComparison
                 echo implode(', ', array_map($text, array_keys($figures))), "\n";
             }
         }
-        $rounds->printSummary("$load, $this->cacheType, $this->seconds s (bound: no stale page under the nodes)");
+        $counted = $this->minutes - self::WARM_UP;
+        $rounds->printSummary("$load, $this->cacheType, $counted min (bound: no stale page under the nodes)");
         return $this->passed;
     }
 
@@ -66,15 +66,18 @@ final class LoadComparison
     {
         $this->shop->call(...$feed->restoringCalls);
         $side->reset();
-        $trial = new LoadTrial($this->cache, $visitors, $feed);
+        $trial = new LoadTrial($this->cache, $visitors, self::VISITS[$this->cacheType], $feed);
         $trial->warm();
         Process::await('the start', fn (): bool => time() % 60 === self::START_SECOND);
+        $trial->play($side, 60 * self::WARM_UP);
         $before = $this->cpuSeconds($side);
-        $seconds = $trial->play($side, $this->seconds);
+        $seconds = $trial->play($side, 60 * ($this->minutes - self::WARM_UP));
         $cpu = [];
         foreach ($this->cpuSeconds($side) as $part => $after) {
             $cpu["CPU s of $part"] = $after - $before[$part];
         }
+        // The scheduled run that takes the last changes must not come early.
+        $trial->finishFeed(60 - self::START_SECOND);
         $side->settle(fn () => null);
         $side->stop();
         $stale = $this->cache->staleAmong($visitors->pagesOf($feed->changed));

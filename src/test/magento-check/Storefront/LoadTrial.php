@@ -8,9 +8,12 @@ use IndexerCoordinator\Check\Process;
 use IndexerCoordinator\Check\TestShop;
 use RuntimeException;
 
-/** Plays the visits and the changes of a load in real time, on one side. */
+/** Plays the visits and the changes of a load in real time, on one side. Its counts cover the last period. */
 final class LoadTrial
 {
+    /** Seconds after the load by which its last change must be saved. */
+    private const MAX_LAG = 15;
+
     public int $renders = 0;
     /** @var array<int, float> by product, when its new price was saved */
     public array $repricedAt = [];
@@ -22,9 +25,15 @@ final class LoadTrial
     /** @var list<array{second: float, calls: list<list<mixed>>, repriced: list<int>}> the first may be in progress */
     private array $requests;
     private ?Process $request = null;
+    private ?float $startedAt = null;
+    private int $playedSeconds = 0;
 
-    public function __construct(private PageCache $cache, private Visitors $visitors, LoadFeed $feed)
-    {
+    public function __construct(
+        private PageCache $cache,
+        private Visitors $visitors,
+        private int $visitsPerSecond,
+        LoadFeed $feed
+    ) {
         $this->requests = $feed->requests;
     }
 
@@ -34,15 +43,21 @@ final class LoadTrial
         $this->digests = array_map($this->cache->digest(...), $this->visitors->pages());
     }
 
-    /** Returns the seconds that it has taken, which exceed the given ones if the shop could not keep up. */
+    /** Plays the next period. Returns the seconds that it has taken, which are more if the shop could not keep up. */
     public function play(Indexing $side, int $seconds): float
     {
-        $started = microtime(true);
-        foreach ($this->visitors->visits as $number => $page) {
+        $this->renders = 0;
+        $this->repricedAt = [];
+        $this->feedSeconds = 0.0;
+        $this->startedAt ??= microtime(true);
+        $from = $this->playedSeconds;
+        $this->playedSeconds += $seconds;
+        foreach (range($from * $this->visitsPerSecond, $this->playedSeconds * $this->visitsPerSecond - 1) as $number) {
+            $page = $this->visitors->visits[$number];
             do {
                 $side->startIfDue();
-                $this->advanceFeed(microtime(true) - $started);
-                $wait = $started + $number * $seconds / count($this->visitors->visits) - microtime(true);
+                $this->advanceFeed($this->elapsed());
+                $wait = $number / $this->visitsPerSecond - $this->elapsed();
                 usleep((int) (1e6 * max(0, min($wait, 0.05))));
             } while ($wait > 0.05);
             $digest = $this->cache->digest($page);
@@ -51,10 +66,24 @@ final class LoadTrial
                 $this->renders++;
             }
         }
-        if ($this->requests) {
-            throw new RuntimeException('The shop is too slow for the changes of this load.');
+        return $this->elapsed() - $from;
+    }
+
+    /** Saves the remaining changes, and returns no sooner than this long after the last period. */
+    public function finishFeed(int $seconds): void
+    {
+        while ($this->requests || $this->elapsed() < $this->playedSeconds + $seconds) {
+            $this->advanceFeed($this->elapsed());
+            if ($this->requests && $this->elapsed() > $this->playedSeconds + self::MAX_LAG) {
+                throw new RuntimeException('The shop is too slow for the changes of this load.');
+            }
+            usleep(50000);
         }
-        return microtime(true) - $started;
+    }
+
+    private function elapsed(): float
+    {
+        return microtime(true) - $this->startedAt;
     }
 
     /** Each request has a process of its own, as in the REST API. */
