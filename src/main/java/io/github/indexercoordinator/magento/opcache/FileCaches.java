@@ -227,7 +227,7 @@ public final class FileCaches {
             return Future.succeededFuture();
         }
         return cleanUp(() -> {
-            for (Path directory : obsolete) {
+            for (Path directory : List.copyOf(obsolete)) {
                 if (!isInUse(directory) && obsolete.remove(directory)) {
                     deleteTree(directory);
                 }
