@@ -222,7 +222,7 @@ final class HostNamesIT {
 
     @Test
     void webhookReachesANameWithOnlyAnIpv6Address() throws Exception {
-        assumeTrue(NetworkInterface.getByInetAddress(InetAddress.getByName("::1")) != null, "needs IPv6");
+        assumeTrue(NetworkInterface.getByInetAddress(InetAddress.getAllByName("::1")[0]) != null, "needs IPv6");
         Path hosts = Files.writeString(folder.resolve("hosts"), "::1 " + HOST + "\n");
         Path file = Files.writeString(folder.resolve("c.yaml"), """
                 redis: { topology: none }
