@@ -25,18 +25,23 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two nodes with {@code indexCron} are replaced one at a time, and keep their configuration. */
 @Tag("slow")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 final class MagentoUpgradeIT {
-    private static final Release LAST_RELEASE = Release.V0_7;
+    private static final Release LAST_RELEASE = Release.V0_8;
+    private static final Release BEFORE_HELD_PURGES = Release.V0_7;
     private static final String CRON = "index_cron";
     private static final String PRICE = "catalog_product_price";
     private static final String STOCK = "cataloginventory_stock";
     private static final String SEARCH = "catalogsearch_fulltext";
     private static final String GRID = "customer_grid";
     private static final String AFTER_PRICES = "after-" + PRICE;
+    private static final String PRICE_REBUILD = "rebuild-" + PRICE;
     /** More than the first slice takes. */
     private static final int PRODUCTS = 1200;
 
@@ -95,14 +100,16 @@ final class MagentoUpgradeIT {
         web2.stop();
     }
 
-    @Test
-    void upgradeDuringABacklogLosesNoChange() throws Exception {
-        replaceNodesDuringABacklog(LAST_RELEASE.jar(), Release.CURRENT_JAR);
+    @ParameterizedTest
+    @EnumSource(names = {"V0_7", "V0_8"})
+    void upgradeDuringABacklogLosesNoChange(Release release) throws Exception {
+        replaceNodesDuringABacklog(release.jar(), Release.CURRENT_JAR);
     }
 
-    @Test
-    void rollbackDuringABacklogLosesNoChange() throws Exception {
-        replaceNodesDuringABacklog(Release.CURRENT_JAR, LAST_RELEASE.jar());
+    @ParameterizedTest
+    @EnumSource(names = {"V0_7", "V0_8"})
+    void rollbackDuringABacklogLosesNoChange(Release release) throws Exception {
+        replaceNodesDuringABacklog(Release.CURRENT_JAR, release.jar());
     }
 
     /** Each restart interrupts a slice whose prices are written, but not yet passed on to search or purged. */
@@ -114,19 +121,19 @@ final class MagentoUpgradeIT {
         shop.database().tell("INSERT INTO m2_%s_cl (entity_id) SELECT seq FROM seq_1_to_%d".formatted(PRICE, PRODUCTS));
         shop.set("fault-" + AFTER_PRICES, "hold");
         web1.trigger(CRON, "backlog");
-        awaitPriceUpdates(1);
+        awaitHolds(AFTER_PRICES, 1);
         shop.set("release", "once");
-        awaitPriceUpdates(2);
+        awaitHolds(AFTER_PRICES, 2);
         assertThat(shop.trace()).as("the first slice is complete").contains("PURGE");
 
-        JarNode first = indexingNode();
+        JarNode first = nodeRunning(CRON);
         first.start(to);
-        awaitPriceUpdates(3);
-        JarNode second = indexingNode();
+        awaitHolds(AFTER_PRICES, 3);
+        JarNode second = nodeRunning(CRON);
         assertThat(second).isNotSameAs(first);
         second.start(to);
-        awaitPriceUpdates(4);
-        assertThat(indexingNode()).isSameAs(first);
+        awaitHolds(AFTER_PRICES, 4);
+        assertThat(nodeRunning(CRON)).isSameAs(first);
         shop.set("fault-" + AFTER_PRICES, "");
         shop.set("release", "now");
         first.awaitDone(CRON, "backlog");
@@ -138,14 +145,14 @@ final class MagentoUpgradeIT {
         assertFleetIsSettled();
     }
 
-    private void awaitPriceUpdates(int count) throws Exception {
+    private void awaitHolds(String point, int count) throws Exception {
         pollSlowly(
-                "price update " + count + " is written",
-                () -> Collections.frequency(shop.trace(), "hold " + AFTER_PRICES) >= count);
+                "process " + count + " reaches " + point,
+                () -> Collections.frequency(shop.trace(), "hold " + point) >= count);
     }
 
-    private JarNode indexingNode() throws Exception {
-        JsonObject job = web1.get("/api/indexers/" + CRON);
+    private JarNode nodeRunning(String name) throws Exception {
+        JsonObject job = web1.get("/api/indexers/" + name);
         return switch (job.getString("holder", "")) {
             case "web1" -> web1;
             case "web2" -> web2;
@@ -154,9 +161,69 @@ final class MagentoUpgradeIT {
     }
 
     @Test
+    void upgradeDuringARebuildCompletesIt() throws Exception {
+        replaceNodesDuringARebuild(LAST_RELEASE.jar(), Release.CURRENT_JAR);
+    }
+
+    @Test
+    void rollbackDuringARebuildCompletesIt() throws Exception {
+        replaceNodesDuringARebuild(Release.CURRENT_JAR, LAST_RELEASE.jar());
+    }
+
+    /** Each restart interrupts the rebuild while its index is marked as working and its view is suspended. */
+    private void replaceNodesDuringARebuild(Path from, Path to) throws Exception {
+        shop.set("fault-" + PRICE_REBUILD, "hold");
+        shop.setStatus(PRICE, "invalid");
+        startNodes(from);
+        awaitHolds(PRICE_REBUILD, 1);
+
+        JarNode first = nodeRunning(PRICE);
+        first.start(to);
+        awaitHolds(PRICE_REBUILD, 2);
+        JarNode second = nodeRunning(PRICE);
+        assertThat(second).isNotSameAs(first);
+        second.start(to);
+        awaitHolds(PRICE_REBUILD, 3);
+        changePrice(2, 35);
+        shop.set("fault-" + PRICE_REBUILD, "");
+        shop.set("release", "now");
+        pollSlowly("the rebuild is purged", () -> shop.trace().contains("purge all_" + PRICE));
+        pollSlowly(
+                "all indexes are valid",
+                () -> shop.database()
+                        .ask("SELECT 1 FROM m2_indexer_state WHERE status <> 'valid'")
+                        .isEmpty());
+        runIndexCron(web1);
+
+        assertIndexedAndThenPurged(shop.trace(), 2);
+        assertFleetIsSettled();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void heldPurgesAreCompletedByTheOtherVersion(boolean rollback) throws Exception {
+        shop.addPages();
+        Map<String, Object> before = shop.cachedPages();
+        startNodes(rollback ? Release.CURRENT_JAR : LAST_RELEASE.jar());
+        shop.set("search", "down");
+        sellOut(1);
+        changePrice(2, 35);
+        runIndexCron(web1);
+
+        startNodes(rollback ? LAST_RELEASE.jar() : Release.CURRENT_JAR);
+        runIndexCron(web1);
+        assertThat(shop.cachedPages()).as("the purges are still held").isEqualTo(before);
+        shop.set("search", "");
+        runIndexCron(web2);
+
+        assertThat(shop.cachedPages()).isEqualTo(shop.uncachedPages()).containsEntry("product", "2:35");
+        assertFleetIsSettled();
+    }
+
+    @Test
     void upgradeDuringASearchOutageRepairsTheListingsThatWereCachedEmpty() throws Exception {
         shop.addPages();
-        startNodes(LAST_RELEASE.jar());
+        startNodes(BEFORE_HELD_PURGES.jar());
         shop.set("search", "down");
         sellOut(1);
         changePrice(2, 35);
@@ -200,12 +267,12 @@ final class MagentoUpgradeIT {
         changePrice(3, 31);
         runIndexCron(web2);
         web2.command("reindex", GRID);
-        web1.start(LAST_RELEASE.jar());
+        web1.start(BEFORE_HELD_PURGES.jar());
         web2.stop();
         assertThat(shop.cachedPages()).as("the purges are held").isEqualTo(before);
         shop.set("time", "");
         runIndexCron(web1);
-        web2.start(LAST_RELEASE.jar());
+        web2.start(BEFORE_HELD_PURGES.jar());
         assertThat(shop.cachedPages())
                 .as("the held tags are purged during the outage")
                 .isEqualTo(Map.of("category", "", "search", "", "product", "2:35"));

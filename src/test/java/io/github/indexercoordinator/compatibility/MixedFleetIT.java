@@ -102,7 +102,7 @@ final class MixedFleetIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"V0_5, BOTH", "V0_5, MYSQL", "V0_6, BOTH", "V0_7, BOTH"})
+    @CsvSource({"V0_5, BOTH", "V0_5, MYSQL", "V0_6, BOTH", "V0_7, BOTH", "V0_8, BOTH"})
     void failuresAddUpAcrossReleasesAndSurviveTheWayBack(Release release, Setup setup) throws Exception {
         String settings = stores.yaml(setup) + """
                 lock: { minInterval: 0s }

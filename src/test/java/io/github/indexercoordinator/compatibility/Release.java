@@ -16,7 +16,8 @@ enum Release {
     V0_4("aca70610"),
     V0_5("fe605821"),
     V0_6("29ed665c"),
-    V0_7("540bae4c");
+    V0_7("540bae4c"),
+    V0_8("a90a12a2");
 
     static final Path CURRENT_JAR = Path.of("target/indexer-coordinator.jar").toAbsolutePath();
 

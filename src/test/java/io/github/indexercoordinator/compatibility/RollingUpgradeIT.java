@@ -63,12 +63,15 @@ final class RollingUpgradeIT {
     final class LastRelease {
         @Test
         void isUpgradedAndRolledBackWithBothStores() throws Exception {
-            aBusyFleetIsUpgradedAndRolledBackNodeByNode(Release.V0_7, Setup.BOTH);
+            aBusyFleetIsUpgradedAndRolledBackNodeByNode(Release.V0_8, Setup.BOTH);
         }
     }
 
     @ParameterizedTest
     @CsvSource(textBlock = """
+            V0_8, REDIS
+            V0_8, MYSQL
+            V0_7, BOTH
             V0_7, REDIS
             V0_7, MYSQL
             V0_6, BOTH

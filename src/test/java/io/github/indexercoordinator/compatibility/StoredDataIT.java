@@ -61,7 +61,10 @@ final class StoredDataIT {
         "V0_6,BOTH",
         "V0_7,REDIS",
         "V0_7,MYSQL",
-        "V0_7,BOTH"
+        "V0_7,BOTH",
+        "V0_8,REDIS",
+        "V0_8,MYSQL",
+        "V0_8,BOTH"
     })
     void everyStateIsRead(Release release, Setup setup) throws Exception {
         StoredData.restore(release, stores, setup);

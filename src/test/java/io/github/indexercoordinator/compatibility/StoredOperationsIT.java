@@ -32,7 +32,9 @@ final class StoredOperationsIT {
         "V0_6, REDIS",
         "V0_6, MYSQL",
         "V0_7, REDIS",
-        "V0_7, MYSQL"
+        "V0_7, MYSQL",
+        "V0_8, REDIS",
+        "V0_8, MYSQL"
     })
     void deploymentsSilencesAndRunsOnDiskSurviveTheUpgrade(Release release, Setup setup, @TempDir Path folder)
             throws Exception {

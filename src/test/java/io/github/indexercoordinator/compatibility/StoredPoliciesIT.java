@@ -21,6 +21,7 @@ final class StoredPoliciesIT {
     @ParameterizedTest
     @CsvSource({
         "V0_7, BOTH",
+        "V0_8, BOTH",
         "V0_6, BOTH",
         "V0_5, BOTH",
         "V0_4, BOTH",
