@@ -8,14 +8,10 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.VertxInternal;
-import io.vertx.core.internal.VertxWrapper;
 import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetClient;
-import io.vertx.core.net.NetClientOptions;
 import io.vertx.mysqlclient.MySQLException;
 import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.Set;
@@ -56,21 +52,14 @@ final class MysqlHandshake {
 
     /** For the client's connection factory, which offers no other access to a socket before the login has succeeded. */
     Vertx observing(Vertx vertx) {
-        return new VertxWrapper((VertxInternal) vertx) {
-            @Override
-            public NetClient createNetClient(NetClientOptions options) {
-                return observing(super.createNetClient(options));
-            }
-        };
+        return new InterceptingVertx(vertx, this::observingCallsTo);
     }
 
-    private NetClient observing(NetClient client) {
-        InvocationHandler calls = (proxy, method, arguments) -> {
+    private InvocationHandler observingCallsTo(NetClient client) {
+        return (proxy, method, arguments) -> {
             Object result = method.invoke(client, arguments);
             return method.getName().equals("connect") ? ((Future<?>) result).map(this::observe) : result;
         };
-        return (NetClient)
-                Proxy.newProxyInstance(NetClient.class.getClassLoader(), new Class<?>[] {NetClient.class}, calls);
     }
 
     private Object observe(Object socket) {

@@ -4,15 +4,10 @@ import io.netty.resolver.dns.DnsNameResolverTimeoutException;
 import io.netty.util.NetUtil;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.VertxInternal;
-import io.vertx.core.internal.VertxWrapper;
-import io.vertx.core.internal.net.NetClientInternal;
 import io.vertx.core.net.ConnectOptions;
 import io.vertx.core.net.NetClient;
-import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.SocketAddress;
 import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -82,20 +77,12 @@ public final class ResolvedHost {
 
     /** A Vert.x whose TCP clients connect to this address, for client libraries that accept only a name. */
     public Vertx pinnedIn(Vertx vertx) {
-        if (address.isEmpty()) {
-            return vertx;
-        }
-        return new VertxWrapper((VertxInternal) vertx) {
-            @Override
-            public NetClient createNetClient(NetClientOptions options) {
-                return pinned(super.createNetClient(options));
-            }
-        };
+        return address.isEmpty() ? vertx : new InterceptingVertx(vertx, this::pinned);
     }
 
     /** Each library, and each of its versions, uses a different overload of {@code connect}. */
-    private NetClient pinned(NetClient client) {
-        InvocationHandler calls = (proxy, method, arguments) -> {
+    private InvocationHandler pinned(NetClient client) {
+        return (proxy, method, arguments) -> {
             if (method.getName().startsWith("connect")) {
                 if (arguments[0] instanceof Integer port) {
                     return client.connect(at(port).orElseThrow());
@@ -109,7 +96,5 @@ public final class ResolvedHost {
             }
             return method.invoke(client, arguments);
         };
-        return (NetClient) Proxy.newProxyInstance(
-                NetClient.class.getClassLoader(), new Class<?>[] {NetClientInternal.class}, calls);
     }
 }
