@@ -9,7 +9,7 @@ use RuntimeException;
 /** Two nodes with indexCron and watch, and their Redis. */
 final class Nodes
 {
-    private const RECOMMENDED = ['watchSpacing' => '15s', 'opcache' => true];
+    private const RECOMMENDED = ['watchSpacing' => '15s', 'opcache' => true, 'monitorCron' => true];
 
     /** The choices of the variable SETTINGS. */
     public const SETTINGS = [

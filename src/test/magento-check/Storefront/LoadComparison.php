@@ -71,7 +71,7 @@ final class LoadComparison
         Process::await('the start', fn (): bool => time() % 60 === self::START_SECOND);
         $trial->play($side, 60 * self::WARM_UP);
         $before = $this->cpuSeconds($side);
-        $seconds = $trial->play($side, 60 * ($this->minutes - self::WARM_UP));
+        $trial->play($side, 60 * ($this->minutes - self::WARM_UP));
         $cpu = [];
         foreach ($this->cpuSeconds($side) as $part => $after) {
             $cpu["CPU s of $part"] = $after - $before[$part];
@@ -84,7 +84,7 @@ final class LoadComparison
         return ['renders' => $trial->renders, 'CPU s in total' => array_sum($cpu)] + $cpu + $this->delays($trial) + [
             'stale pages' => count($stale),
             'CPU s of the feed (not in total)' => $trial->feedSeconds,
-            'seconds' => $seconds,
+            'missed visits' => $trial->missedVisits,
         ];
     }
 

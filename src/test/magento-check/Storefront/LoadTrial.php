@@ -15,6 +15,8 @@ final class LoadTrial
     private const MAX_LAG = 15;
 
     public int $renders = 0;
+    /** The visits that were still waiting at the end. Many of them mean that the load is too high for this machine. */
+    public int $missedVisits = 0;
     /** @var array<int, float> by product, when its new price was saved */
     public array $repricedAt = [];
     /** The CPU time of the API requests, which is the same work on every side. */
@@ -43,16 +45,21 @@ final class LoadTrial
         $this->digests = array_map($this->cache->digest(...), $this->visitors->pages());
     }
 
-    /** Plays the next period. Returns the seconds that it has taken, which are more if the shop could not keep up. */
-    public function play(Indexing $side, int $seconds): float
+    /** Plays the next period. It always ends on time, so that all sides count the same number of scheduled runs. */
+    public function play(Indexing $side, int $seconds): void
     {
         $this->renders = 0;
+        $this->missedVisits = 0;
         $this->repricedAt = [];
         $this->feedSeconds = 0.0;
         $this->startedAt ??= microtime(true);
         $from = $this->playedSeconds;
         $this->playedSeconds += $seconds;
         foreach (range($from * $this->visitsPerSecond, $this->playedSeconds * $this->visitsPerSecond - 1) as $number) {
+            if ($this->elapsed() > $this->playedSeconds) {
+                $this->missedVisits++;
+                continue;
+            }
             $page = $this->visitors->visits[$number];
             do {
                 $side->startIfDue();
@@ -66,7 +73,6 @@ final class LoadTrial
                 $this->renders++;
             }
         }
-        return $this->elapsed() - $from;
     }
 
     /** Saves the remaining changes, and returns no sooner than this long after the last period. */
