@@ -11,6 +11,7 @@ import io.github.indexercoordinator.testing.SelfSigned;
 import io.github.indexercoordinator.testing.SmtpServer;
 import io.github.indexercoordinator.testing.SmtpServer.Mode;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -82,8 +83,73 @@ final class DeferredMailIT extends NotifierFixture {
         }
     }
 
+    @Test
+    void mailThatIsDeferredTwiceStillArrives(@TempDir Path folder) throws Exception {
+        try (SmtpServer server = new SmtpServer("localhost", Mode.PLAIN, SelfSigned.of("localhost", folder))) {
+            server.replyTo("grey@example.test", "450 greylisted");
+            MailDelivery delivery = deliveryThrough(server);
+            answer(delivery.send(new Mail("opened", "a")));
+            now = now.plusSeconds(60);
+            answer(delivery.retry());
+            assertThat(delivery.isRetryDue()).isFalse();
+
+            server.replyTo("grey@example.test", "250 ok");
+            now = now.plusSeconds(60);
+            answer(delivery.retry());
+
+            assertThat(server.deliveries()).containsOnlyOnce("grey@example.test opened");
+        }
+    }
+
+    @Test
+    void mailIsSentAlthoughEveryRecipientHasWaitingMails(@TempDir Path folder) throws Exception {
+        try (SmtpServer server = new SmtpServer("localhost", Mode.PLAIN, SelfSigned.of("localhost", folder))) {
+            // Only overlapping mails can defer everyone. The clock is read just before a deferral is recorded.
+            Promise<Void> clockRead = Promise.promise();
+            MailDelivery delivery = new MailDelivery(new MailTransport(vertx, targetAt(server)), () -> {
+                if (!clockRead.future().isComplete()) {
+                    clockRead.complete();
+                }
+                return now;
+            });
+            Future<Optional<String>> overlapping = clockRead.future().compose(read -> {
+                server.replyTo("grey@example.test", "250 ok");
+                server.replyTo("ops@example.test", "450 greylisted");
+                return delivery.send(new Mail("second", "b"));
+            });
+            server.replyTo("grey@example.test", "450 greylisted");
+            server.replyTo("left@example.test", "450 greylisted");
+            answer(delivery.send(new Mail("first", "a")));
+            answer(overlapping);
+            assertThat(delivery.deferred()).get().asString().contains("ops@", "grey@", "left@");
+
+            answer(delivery.send(new Mail("third", "c")));
+
+            assertThat(server.deliveries()).contains("grey@example.test third");
+        }
+    }
+
+    @Test
+    void mailChannelExposesItsWaitingMailsForRetries(@TempDir Path folder) throws Exception {
+        try (SmtpServer server = new SmtpServer("localhost", Mode.PLAIN, SelfSigned.of("localhost", folder))) {
+            server.replyTo("grey@example.test", "450 greylisted");
+            Channel channel = Channel.to(targetAt(server), vertx, () -> RecordingNotifier.TEXT, reply -> reply);
+
+            answer(channel.send(Notification.opened(failing("feed", 1))));
+
+            assertThat(channel.mail().flatMap(MailDelivery::deferred))
+                    .get()
+                    .asString()
+                    .contains("grey@example.test");
+        }
+    }
+
     private MailDelivery deliveryThrough(SmtpServer server) throws Exception {
-        NotifySettings.Target target = Fleet.configuration("web1", """
+        return new MailDelivery(new MailTransport(vertx, targetAt(server)), () -> now);
+    }
+
+    private static NotifySettings.Mail targetAt(SmtpServer server) throws Exception {
+        return (NotifySettings.Mail) Fleet.configuration("web1", """
                             notify:
                               targets:
                                 - mail:
@@ -94,6 +160,5 @@ final class DeferredMailIT extends NotifierFixture {
                 .notifications()
                 .targets()
                 .get(0);
-        return new MailDelivery(new MailTransport(vertx, (NotifySettings.Mail) target), () -> now);
     }
 }

@@ -5,12 +5,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.testing.ObservedFleet;
 import io.github.indexercoordinator.testing.VirtualFleet;
+import io.vertx.core.json.JsonObject;
 import java.net.InetAddress;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class DatabaseMismatchRuleTest {
+    @Test
+    void onlyTheNodeWithADifferentDatabaseIsReported() throws Exception {
+        SnapshotBuilder fleet = new SnapshotBuilder("");
+        fleet.databases.putAll(Map.of("web1", "production", "web2", "production", "web3", "staging"));
+        fleet.databases
+                .keySet()
+                .forEach(node -> fleet.node(node, Duration.ZERO, fleet.configuration, new JsonObject()));
+
+        assertThat(fleet.problems()).isEqualTo("database-mismatch web3");
+        assertThat(fleet.report().problems()).noneMatch(Problem::quiet);
+    }
+
     @Test
     void movedStoreRecoversIfItIsUp(@TempDir Path folder) throws Exception {
         VirtualFleet fleet = new VirtualFleet(folder);

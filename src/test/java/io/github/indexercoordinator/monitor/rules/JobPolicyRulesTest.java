@@ -8,6 +8,7 @@ import io.github.indexercoordinator.lock.AtMostOnce;
 import io.github.indexercoordinator.lock.Decision;
 import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.Ledger;
+import io.github.indexercoordinator.lock.LedgerField;
 import io.github.indexercoordinator.lock.LockObservation;
 import io.github.indexercoordinator.lock.Pause;
 import io.github.indexercoordinator.monitor.fleet.JsonFields;
@@ -24,7 +25,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class JobPolicyRulesTest {
     @Test
@@ -54,6 +58,16 @@ final class JobPolicyRulesTest {
                 .extracting(Problem::summary)
                 .asString()
                 .startsWith("price has an unknown result on web1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, ''", "2, ping-failed price", "3, ping-failed price"})
+    void pingIsAProblemFromItsSecondFailure(int times, String expected) throws Exception {
+        LedgerField<JsonObject> stored = new LedgerField<>("ping", json -> json, json -> json);
+        SnapshotBuilder fleet = new SnapshotBuilder("ping: 'https://monitor.test/price'");
+        fleet.ledgerChange = ledger -> ledger.with(stored, 1, JsonObject.of("times", times, "since", 1));
+
+        assertThat(fleet.problems()).isEqualTo(expected);
     }
 
     @Test
@@ -128,6 +142,18 @@ final class JobPolicyRulesTest {
                     .map(Problem::key)
                     .containsExactly(new Problem.Key("old-node", "web1"));
         }
+    }
+
+    @Test
+    void oldNodesWithOneNameAreReported() throws Exception {
+        List<Membership.Sighting> twins = Stream.of("host1", "host2")
+                .map(host -> new Member("web1", "0.1.0", host, "", "", SnapshotBuilder.NOW, Optional.empty()))
+                .map(node -> new Membership.Sighting(node, true))
+                .toList();
+
+        assertThat(problems("", nodes -> Membership.of(twins, SnapshotBuilder.NOW, true)))
+                .map(Problem::key)
+                .contains(new Problem.Key("duplicate-node", "web1"));
     }
 
     private static List<Problem> problems(String jobSettings, UnaryOperator<Membership> change) throws Exception {

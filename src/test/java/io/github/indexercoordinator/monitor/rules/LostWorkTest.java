@@ -3,11 +3,18 @@ package io.github.indexercoordinator.monitor.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.event.RunOutcome;
+import io.github.indexercoordinator.indexer.UnexpectedOutput;
+import io.github.indexercoordinator.lock.KilledChildren;
+import io.github.indexercoordinator.lock.Ledger;
+import io.github.indexercoordinator.lock.RestoredLedger;
+import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.testing.ObservedFleet;
 import io.github.indexercoordinator.testing.VirtualFleet;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,6 +48,48 @@ final class LostWorkTest {
         }
 
         assertThat(shop.messages()).containsExactly("opened interrupted a", "opened interrupted a");
+    }
+
+    @Test
+    void killedChildrenAreReportedAlthoughTheNextRunIsClean() throws Exception {
+        assertEventOutlastsProblem(
+                "killed-children",
+                ledger -> KilledChildren.record(ledger, ledger.last()),
+                ledger -> KilledChildren.clear(ledger, ledger.last()));
+    }
+
+    @Test
+    void unexpectedOutputIsReportedAlthoughTheNextRunIsSilent() throws Exception {
+        assertEventOutlastsProblem(
+                "unexpected-output",
+                ledger -> UnexpectedOutput.update(ledger, ledger.last(), Optional.of("3 rows skipped")),
+                ledger -> UnexpectedOutput.update(ledger, ledger.last(), Optional.empty()));
+    }
+
+    private static void assertEventOutlastsProblem(String kind, UnaryOperator<Ledger> open, UnaryOperator<Ledger> clear)
+            throws Exception {
+        SnapshotBuilder snapshot = new SnapshotBuilder("warnOnOutput: true");
+        snapshot.ran("web1", "cli", "succeeded", Duration.ofMinutes(2));
+        snapshot.ledgerChange = open;
+        assertThat(snapshot.problems()).isEqualTo(kind + " price");
+
+        Ledger opened = snapshot.build().jobs().get(0).lock().ledger();
+        snapshot.ran("web1", "cli", "succeeded", Duration.ofMinutes(1));
+        snapshot.ledgerChange = ledger -> clear.apply(ledger.merge(opened));
+        assertThat(snapshot.problems()).isEmpty();
+        assertThat(snapshot.report().occurrences()).map(Problem::kind).containsExactly(kind);
+    }
+
+    @Test
+    void pendingRunOfACopiedDatabaseIsReported() throws Exception {
+        ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: {}, copy: {} }");
+        fleet.trigger("web1", "a", "t1");
+        String restored = RestoredLedger.neutralize(fleet.store().ledger("a"), "production");
+
+        fleet.store().remembers("copy", new JsonObject(restored));
+        fleet.advanceSeconds(60);
+
+        assertThat(shop.messages()).containsExactly("opened restored-run copy");
     }
 
     @Test

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A pause drops triggers, but hides nothing. */
@@ -41,6 +42,17 @@ final class PausedJobTest {
         fleet.exit(0, 0);
         fleet.advanceSeconds(60);
         assertThat(shop.messages()).containsExactly("opened missed-run a", "recovered missed-run a");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"24, 1, ''", "25, 1, long-pause price", "26, -1, ''"})
+    void pauseIsAProblemAfterADayUntilItEnds(int hoursAgo, int hoursLeft, String expected) throws Exception {
+        long since = SnapshotBuilder.NOW.minus(Duration.ofHours(hoursAgo)).toEpochMilli();
+        long until = SnapshotBuilder.NOW.plus(Duration.ofHours(hoursLeft)).toEpochMilli();
+        SnapshotBuilder snapshot = new SnapshotBuilder("");
+        snapshot.pause = new Pause(1, until * 1000, "ops", "import", since);
+
+        assertThat(snapshot.problems()).isEqualTo(expected);
     }
 
     @Test

@@ -45,6 +45,9 @@ final class SnapshotBuilder {
     final Configuration configuration;
     final Map<String, Instant> stopped = new HashMap<>();
     final Map<String, Silence> silences = new HashMap<>();
+    /** The identity of each node's MySQL database. Set it before adding the node. The observer is web1. */
+    final Map<String, String> databases = new HashMap<>();
+
     Pause pause = Pause.NONE;
     Optional<Expectation> expectation = Optional.empty();
     Optional<String> storeError = Optional.empty();
@@ -83,7 +86,7 @@ final class SnapshotBuilder {
                 "0.2.0",
                 "host",
                 loaded.hash(),
-                "",
+                databases.getOrDefault(name, ""),
                 NOW.minus(heartbeatAge),
                 Optional.of(NodeReport.fromJson(new JsonFields(report))));
         nodes.put(name, new Membership.Sighting(member, heartbeatAge.compareTo(Membership.GONE_AFTER) < 0));
@@ -154,7 +157,7 @@ final class SnapshotBuilder {
         return new FleetSnapshot(
                 NOW,
                 configuration,
-                "",
+                databases.getOrDefault("web1", ""),
                 Stream.concat(
                                 Stream.of(new StoreStatus("redis", false, Optional.empty(), storeError)),
                                 otherStores.stream())
