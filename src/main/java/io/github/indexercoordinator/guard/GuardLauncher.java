@@ -3,8 +3,10 @@ package io.github.indexercoordinator.guard;
 import io.github.indexercoordinator.config.host.CallerLocale;
 import io.github.indexercoordinator.config.host.DaemonThreads;
 import io.github.indexercoordinator.config.host.FileAccess;
+import io.github.indexercoordinator.config.host.FileContent;
 import io.github.indexercoordinator.config.host.JarText;
 import io.github.indexercoordinator.config.host.NodeVariables;
+import io.github.indexercoordinator.config.host.ThisUser;
 import io.github.indexercoordinator.guard.GuardedCommand.Streams;
 import io.github.indexercoordinator.time.BootClock;
 import java.io.IOException;
@@ -289,12 +291,9 @@ public final class GuardLauncher implements CommandLauncher {
         String program = command.command().get(0);
         String searchPath = command.environment().getOrDefault("PATH", GuardTools.searchPath());
         try {
-            if (!FileAccess.to(directory).call(() -> Files.isDirectory(directory))) {
-                throw new CommandStartException("the working directory " + directory
-                        + (FileAccess.to(directory).call(() -> Files.exists(directory))
-                                ? " is not a directory"
-                                : " does not exist")
-                        + "; create it, or correct \"directory\"");
+            Optional<String> fault = FileAccess.to(directory).call(() -> whyUnusable(directory));
+            if (fault.isPresent()) {
+                throw new CommandStartException(fault.get());
             }
             // Reads the file too, because a hung mount can still answer from its cache of attributes.
             var unused = ProgramFiles.accessTo(program, searchPath, directory)
@@ -303,5 +302,18 @@ public final class GuardLauncher implements CommandLauncher {
         } catch (FileAccess.NoResponseException hung) {
             throw new CommandStartException(String.valueOf(hung.getMessage()), hung);
         }
+    }
+
+    private static Optional<String> whyUnusable(Path directory) {
+        if (FileContent.cannotEnter(directory)) {
+            return Optional.of(ThisUser.nameOrUid() + " cannot enter the working directory " + directory
+                    + "; check its permissions and those of its parents");
+        }
+        if (Files.isDirectory(directory)) {
+            return Optional.empty();
+        }
+        return Optional.of("the working directory " + directory
+                + (Files.exists(directory) ? " is not a directory" : " does not exist")
+                + "; create it, or correct \"directory\"");
     }
 }

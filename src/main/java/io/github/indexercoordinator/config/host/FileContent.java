@@ -59,6 +59,11 @@ public final class FileContent {
         }
     }
 
+    /** Whether this user lacks the permission to enter the directory or one of its parents. */
+    public static boolean cannotEnter(Path directory) {
+        return isDenied(directory.resolve("."));
+    }
+
     /** The whole file. Blocks for at most {@link FileAccess#LIMIT}. */
     public static byte[] read(Path file) throws Unreadable {
         try {

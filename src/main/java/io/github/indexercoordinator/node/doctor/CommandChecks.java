@@ -133,9 +133,8 @@ public record CommandChecks(String searchPath, String user, boolean asNodeUser, 
         }
         Path directory = Path.of(start.directory());
         try {
-            if (!asNodeUser
-                    && FileAccess.to(directory).call(() -> FileContent.isDenied(directory.resolve(start.program())))) {
-                return unchecked(directory.resolve(start.program()), indexers);
+            if (FileAccess.to(directory).call(() -> FileContent.cannotEnter(directory))) {
+                return denied(directory, indexers);
             }
             if (FileAccess.to(directory).call(() -> Files.isDirectory(directory))) {
                 return ProgramFiles.accessTo(start.program(), start.searchPath(), directory)
@@ -151,6 +150,10 @@ public record CommandChecks(String searchPath, String user, boolean asNodeUser, 
     }
 
     private Finding program(Start start, String indexers) {
+        Path named = Path.of(start.directory()).resolve(start.program());
+        if (start.program().contains("/") && FileContent.isDenied(named)) {
+            return denied(named, indexers);
+        }
         return ProgramFiles.find(start.program(), start.searchPath(), Path.of(start.directory()))
                 .map(file -> startable(file, start, indexers))
                 .orElseGet(() -> Finding.problem(
@@ -192,9 +195,20 @@ public record CommandChecks(String searchPath, String user, boolean asNodeUser, 
                 .orElseGet(() -> Finding.ok("command", file + " is executable; used by " + indexers));
     }
 
-    private Finding unchecked(Path program, String indexers) {
+    private Finding denied(Path path, String indexers) {
+        if (!asNodeUser) {
+            return unchecked(path, indexers);
+        }
+        return Finding.problem(
+                "command",
+                user + " cannot access " + path + " of " + indexers,
+                "check its permissions and those of its parents"
+                        + (userIsAssumed ? ", or run doctor as the node's user" : ""));
+    }
+
+    private Finding unchecked(Path path, String indexers) {
         return Finding.warning(
-                "command", "this user cannot check " + program + " of " + indexers, "run doctor as " + user);
+                "command", "this user cannot check " + path + " of " + indexers, "run doctor as " + user);
     }
 
     private static boolean isExecutableByOwner(Path file) {
