@@ -101,7 +101,7 @@ record DeliveryFaults(Map<Kind, Fault> byKind) {
     private static Problem problem(Kind kind, Fault fault, String target, Instant now) {
         String failed =
                 "Node " + fault.node + " could not deliver a notification (" + target + ": " + fault.error + ").";
-        String test = "On " + fault.node + ", run: indexer-coordinator notify test";
+        String test = "On " + fault.node + ", run as the node's user: indexer-coordinator notify test";
         Problem problem =
                 switch (kind) {
                     case FAILING ->

@@ -269,6 +269,7 @@ final class TargetNotifierTest extends NotifierFixture {
         refusal = Optional.of(Duration.ZERO);
         pass(30, failing("feed", 1));
         assertThat(nodes.get(0).problems()).singleElement().matches(Problem::quiet);
+        assertThat(nodes.get(0).problems().get(0).remedy()).contains("as the node's user", "notify test");
         pass(30, failing("feed", 1));
         assertThat(nodes)
                 .allSatisfy(node -> assertThat(node.problems())
