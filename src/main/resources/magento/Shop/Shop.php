@@ -209,9 +209,12 @@ final class Shop
     {
         $messages = [];
         for ($cause = $error; $cause !== null; $cause = $cause->getPrevious()) {
-            $messages[] = $cause->getMessage();
+            // Magento's database errors already quote their cause.
+            if (!str_contains(implode(': ', $messages), $cause->getMessage())) {
+                $messages[] = $cause->getMessage();
+            }
         }
-        return implode(': ', array_unique($messages));
+        return implode(': ', $messages);
     }
 
     /** The classes, messages and traces of an error and its causes, for matching. */

@@ -103,6 +103,15 @@ final class PhpPackageIT {
     }
 
     @Test
+    void causeThatTheErrorQuotesIsNotRepeated() throws Exception {
+        assertThat(run("""
+                <?php
+                $query = new Exception('no such table, query was: SELECT 1', 0, new Exception('no such table'));
+                echo IndexerCoordinator\\Cron\\Shop\\Shop::describe(new Exception('cannot index', 0, $query));
+                """, List.of())).isEqualTo("cannot index: no such table, query was: SELECT 1");
+    }
+
+    @Test
     void errorNamesItsFileAndLine() throws Exception {
         List<String> lines = Files.readAllLines(SOURCES.resolve("Catalog/Ids.php"));
         int line = lines.indexOf("    public static function distinct(array $ids): array") + 1;
