@@ -55,7 +55,7 @@
     <!-- Keep all Prometheus artifacts at one version. -->
     <prometheus.version>1.10.0</prometheus.version>
     <quartz.version>2.5.2</quartz.version>
-    <reactor.version>3.8.5</reactor.version>
+    <reactor.version>3.9.1</reactor.version>
     <redisson.version>4.8.0</redisson.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml.version>2.7</snakeyaml.version>
