@@ -159,6 +159,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/Job"
         - { name: by, in: query, schema: { type: string }, description: "The operator's name. A proxy's login wins." }
+        - { name: for, in: query, schema: { type: string }, description: A duration such as 8h. A length in the body wins. }
       requestBody:
         content:
           application/json: { schema: { $ref: "#/components/schemas/PauseRequest" } }
@@ -169,7 +170,7 @@ paths:
             application/json: { schema: { $ref: "#/components/schemas/PauseResult" } }
         "400":
           $ref: "#/components/responses/Error"
-          description: The body is invalid.
+          description: The body or the length is invalid, or the only length has a wrong name, such as duration or until.
         "401":
           $ref: "#/components/responses/Error"
           description: The token is missing or wrong.
@@ -476,6 +477,12 @@ paths:
           $ref: "#/components/responses/Error"
           description: An event loop has ended, or the scheduler has not completed a tick for a minute.
         default: { $ref: "#/components/responses/Error" }
+    head:
+      operationId: checkLiveWithoutBody
+      summary: The same check without a response body
+      responses:
+        "200": { description: OK }
+        "503": { description: The node is not live. }
 
   /health/ready:
     get:
@@ -490,6 +497,12 @@ paths:
           $ref: "#/components/responses/Error"
           description: The node is not ready.
         default: { $ref: "#/components/responses/Error" }
+    head:
+      operationId: checkReadyWithoutBody
+      summary: The same check without a response body
+      responses:
+        "200": { description: OK }
+        "503": { description: The node is not ready. }
 
   /metrics:
     get:

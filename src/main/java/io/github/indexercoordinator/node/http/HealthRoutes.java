@@ -1,18 +1,40 @@
 package io.github.indexercoordinator.node.http;
 
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
 
 /** Probes: live says that the process needs no restart, ready that the node can do its work. */
 public record HealthRoutes(Readiness readiness) implements HttpRoutes {
+    private static final Pattern PATHS = Pattern.compile("/health/(live|ready)/?");
+
+    /**
+     * Load balancers such as HAProxy send no {@code Host}. Browsers always do, so this allows no DNS rebinding. Call it
+     * before the router, which rejects HTTP/1.1 without that header.
+     */
+    static void supplyMissingHost(HttpServerRequest request) {
+        String host = Objects.requireNonNullElse(request.getHeader(HttpHeaders.HOST), "");
+        if (host.isEmpty() && PATHS.matcher(String.valueOf(request.path())).matches()) {
+            request.headers().set(HttpHeaders.HOST, "localhost");
+        }
+    }
+
     @Override
     public void mount(Router router) {
         // A store that is down is no reason to restart the process, so it affects only readiness.
-        router.get("/health/live").handler(request -> respond(request, "live", readiness.whyNotLive()));
-        router.get("/health/ready").handler(request -> respond(request, "ready", readiness.whyNotReady()));
+        router.get("/health/live")
+                .method(HttpMethod.HEAD)
+                .handler(request -> respond(request, "live", readiness.whyNotLive()));
+        router.get("/health/ready")
+                .method(HttpMethod.HEAD)
+                .handler(request -> respond(request, "ready", readiness.whyNotReady()));
     }
 
     private static void respond(RoutingContext request, String status, List<String> reasons) {

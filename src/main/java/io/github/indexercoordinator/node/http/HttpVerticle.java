@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -66,9 +67,13 @@ public final class HttpVerticle extends VerticleBase {
         keys.poll();
         TokenRule tokenRule = new TokenRule(settings, token, keys);
         SlowClients slowClients = new SlowClients(vertx, patience, tokenRule::loadKeys);
+        Router router = router(slowClients, tokenRule);
         return vertx.createHttpServer(options())
                 .connectionHandler(slowClients::connected)
-                .requestHandler(router(slowClients, tokenRule))
+                .requestHandler(request -> {
+                    HealthRoutes.supplyMissingHost(request);
+                    router.handle(request);
+                })
                 .listen(settings.port(), settings.host())
                 .onSuccess(this::listening)
                 .recover(failure -> Future.failedFuture(cannotListen(failure)));
@@ -97,6 +102,7 @@ public final class HttpVerticle extends VerticleBase {
         Router router = Router.router(vertx);
         slowClients.mount(router);
         router.route().handler(HttpVerticle::addSecurityHeaders);
+        router.route().handler(HttpVerticle::ignoreFormType);
         router.route().handler(this::checkOrigin);
         new ProxyLogin(publicUrl, tokenRule).mount(router);
         // The token rule precedes the host check, so that a command which uses a different name receives its challenge.
@@ -133,6 +139,16 @@ public final class HttpVerticle extends VerticleBase {
         headers.set("Content-Security-Policy", "default-src 'none'; frame-ancestors 'none'");
         headers.set("Cross-Origin-Resource-Policy", "same-origin");
         headers.set("Referrer-Policy", "no-referrer");
+        request.next();
+    }
+
+    /** {@code curl -d} labels JSON as a form, and decoding it as one fails on a {@code %}. No route takes a form. */
+    private static void ignoreFormType(RoutingContext request) {
+        MultiMap headers = request.request().headers();
+        @Nullable String type = headers.get(HttpHeaders.CONTENT_TYPE);
+        if (type != null && type.toLowerCase(Locale.ROOT).startsWith("application/x-www-form-urlencoded")) {
+            headers.remove(HttpHeaders.CONTENT_TYPE);
+        }
         request.next();
     }
 

@@ -1,9 +1,7 @@
 package io.github.indexercoordinator.node.http;
 
-import io.github.indexercoordinator.config.Durations;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.Limits;
-import io.github.indexercoordinator.config.yaml.UnfitException;
 import io.github.indexercoordinator.lock.DroppedTrigger;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.Pause;
@@ -15,10 +13,10 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.BodyHandler;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -69,15 +67,11 @@ public record PauseRoutes(
                 request,
                 "The body must be empty or a JSON object such as {\"for\": \"1h\", \"reason\": \"deploy\"}.",
                 body -> new PauseRequest(
-                        new Pause.Order(length(body), by, body.getString("reason", "")),
+                        new Pause.Order(
+                                PauseLength.of(request, body),
+                                by,
+                                Objects.requireNonNullElse(body.getString("reason"), "")),
                         Boolean.TRUE.equals(body.getBoolean("keepLonger"))));
-    }
-
-    private static Duration length(JsonObject order) throws UnfitException {
-        if (order.getValue("forMs") != null) {
-            return Duration.ofMillis(order.getLong("forMs"));
-        }
-        return order.getValue("for") == null ? Pause.DEFAULT_LENGTH : Durations.read(order.getString("for"));
     }
 
     private void answer(

@@ -109,11 +109,34 @@ class AccessTest {
                         .formatted(path, authorization));
     }
 
-    @Test
-    void aRequestWithoutHostIsBad() throws Exception {
-        String request = "GET /health/live HTTP/1.1\r\nConnection: close\r\n\r\n";
+    @ParameterizedTest
+    @CsvSource({
+        "/health/live, 200",
+        "/health/ready?from=lb, 200",
+        "/api/indexers, 400",
+        "/metrics, 400",
+        "/, 400",
+        "/health/live/../../api/indexers, 400"
+    })
+    void onlyHealthChecksNeedNoHost(String path, int status) throws Exception {
+        RawHttp http = new TestNode(vertx).start();
 
-        assertEquals(400, new TestNode(vertx).start().exchange(request).status());
+        for (String version : List.of("1.0", "1.1")) {
+            String request = "GET %s HTTP/%s\r\nConnection: close\r\n\r\n".formatted(path, version);
+            assertThat(http.exchange(request).status()).as(version).isEqualTo(status);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/health/live, 200", "/health/ready, 503"})
+    void headGivesTheHealthWithoutABody(String path, int status) throws Exception {
+        TestNode node = new TestNode(vertx);
+        node.missing = List.of("no lock store responds");
+
+        RawHttp.Answer answer = node.start().exchange("HEAD " + path + " HTTP/1.0\r\n\r\n");
+
+        assertThat(answer.status()).isEqualTo(status);
+        assertThat(answer.body()).isEmpty();
     }
 
     @ParameterizedTest

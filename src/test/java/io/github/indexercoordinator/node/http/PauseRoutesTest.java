@@ -14,6 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @ExtendWith(VertxExtension.class)
@@ -60,6 +61,64 @@ class PauseRoutesTest {
 
         assertEquals(400, answer.status(), answer.text());
         assertEquals(Duration.ZERO, left());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        ?for=8h     | ''                                       | 8
+        ?for=8h     | {"for": null, "duration": "2h"}          | 8
+        ?for=8h     | {"for": "2h"}                            | 2
+        ?for=never  | {"forMs": 7200000}                       | 2
+        ?until=noon | {"for": "2h", "duration": "8h"}          | 2
+        ?force=1    | {"ticket": "8h", "format": 1, "send": 1} | 1
+        ''          | {"time": "2026-11-30T16:05:00Z"}         | 1
+        ''          | {"reason": null, "until": null}          | 1
+        """)
+    void lengthComesFromTheBodyOrElseTheQuery(String query, String body, int hours) throws IOException {
+        assertThat(http.send("PUT", "/api/pauses/stock" + query, body, TOKEN).status())
+                .isEqualTo(200);
+        assertThat(left()).hasHours(hours);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        ''           | {"duration": "8h"}        | duration
+        ''           | {"until": "tomorrow"}     | until
+        ''           | {"For": "8h"}             | For
+        ''           | {"duration_seconds": 900} | duration_seconds
+        ''           | {"expiresAt": 1}          | expiresAt
+        ''           | {"hours": 8}              | hours
+        ''           | {"time": "8h"}            | time
+        ?duration=8h | ''                        | duration
+        ?forMs=9000  | ''                        | forMs
+        ?for=8       | ''                        | for
+        ?for=        | ''                        | for
+        """)
+    void unusableLengthDoesNotBecomeTheDefault(String query, String body, String field) throws IOException {
+        RawHttp.Answer answer = http.send("PUT", "/api/pauses/stock" + query, body, TOKEN);
+
+        assertThat(answer.status()).isEqualTo(400);
+        assertThat(new JsonObject(answer.body()).getString("detail")).startsWith('"' + field + '"');
+        assertThat(left()).isZero();
+    }
+
+    @Test
+    void lengthInAFormIsRefused() throws IOException {
+        String form = "--b\r\nContent-Disposition: form-data; name=\"for\"\r\n\r\n8h\r\n--b--\r\n";
+        String type = "Content-Type: multipart/form-data; boundary=b";
+
+        assertThat(http.send("PUT", "/api/pauses/stock", form, TOKEN, type).status())
+                .isEqualTo(400);
+    }
+
+    @Test
+    void jsonWithTheDefaultTypeOfCurlIsAccepted() throws IOException {
+        String body = "{\"for\": \"8h\", \"reason\": \"disk 100% full\"}";
+        String type = "Content-Type: application/x-www-form-urlencoded";
+
+        assertThat(http.send("PUT", "/api/pauses/stock", body, TOKEN, type).body())
+                .contains("disk 100% full");
+        assertThat(left()).hasHours(8);
     }
 
     @Test

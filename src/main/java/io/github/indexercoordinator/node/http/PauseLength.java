@@ -1,0 +1,62 @@
+package io.github.indexercoordinator.node.http;
+
+import io.github.indexercoordinator.config.Durations;
+import io.github.indexercoordinator.config.yaml.UnfitException;
+import io.github.indexercoordinator.event.PrintableText;
+import io.github.indexercoordinator.lock.Pause;
+import io.vertx.core.json.JsonObject;
+import io.vertx.ext.web.RoutingContext;
+import io.vertx.ext.web.handler.HttpException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/** Reads the length of a pause. A misnamed length is refused, because the default could end the pause early. */
+final class PauseLength {
+    private static final String UNIT = "(ms|millis|(milli)?seconds|secs?|minutes|mins?|hours|hrs|days|weeks)";
+
+    /** Other unknown fields are ignored, so that clients of later versions keep working. */
+    private static final Pattern LENGTH_NAME = Pattern.compile("(?i)(paused?)?("
+            + "(for|duration|length|period|ttl|timeout|until|till|deadline|ends?|expir(es?|y|ation)"
+            + "|resume(at|in|after))(at|in|after|time|date)?" + UNIT + "?|(time)?" + UNIT + ")");
+
+    private static final Pattern DURATION = Pattern.compile("\\d+ ?[smhdw]\\w*");
+
+    private PauseLength() {}
+
+    /** The body wins over the query. */
+    static Duration of(RoutingContext request, JsonObject body) throws UnfitException {
+        if (body.getValue("forMs") != null) {
+            return Duration.ofMillis(body.getLong("forMs"));
+        }
+        if (body.getValue("for") != null) {
+            return Durations.read(body.getString("for"));
+        }
+        List<String> inQuery = request.queryParam("for");
+        if (!inQuery.isEmpty()) {
+            return Durations.read(inQuery.get(0));
+        }
+        body.forEach(PauseLength::refuseLength);
+        request.queryParams().entries().forEach(PauseLength::refuseLength);
+        request.request().formAttributes().entries().forEach(PauseLength::refuseLength);
+        return Pause.DEFAULT_LENGTH;
+    }
+
+    private static void refuseLength(Map.Entry<String, ?> field) {
+        Object value = field.getValue();
+        if (value != null && meansLength(field.getKey(), value.toString())) {
+            throw new HttpException(
+                    400,
+                    "\"%s\" does not set the pause's length. Send the JSON body {\"for\": \"8h\"}, or add ?for=8h."
+                            .formatted(PrintableText.excerpt(field.getKey())));
+        }
+    }
+
+    private static boolean meansLength(String name, String value) {
+        if (name.equalsIgnoreCase("time")) {
+            return DURATION.matcher(value).matches(); // It could also be the time of the request.
+        }
+        return LENGTH_NAME.matcher(name.replaceAll("[-_ ]", "")).matches();
+    }
+}
