@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 
 /** Reads {@code notify.targets}. Errors never quote a URL, because these URLs are credentials. */
@@ -62,6 +63,17 @@ final class NotifyTargets {
                 .forEach(glob -> values.warn(
                         Schema.NOTIFY_TARGETS.path(),
                         "jobs: " + Types.quote(glob) + " matches no job; correct or remove it"));
+    }
+
+    /** A warning instead of an error, so that the jobs and the other targets keep working. */
+    static void warnOfMailOptions(Values values) {
+        for (NotifySettings.Target target : values.get(Schema.NOTIFY_TARGETS)) {
+            if (target instanceof NotifySettings.Mail mail) {
+                String name = "mail to " + String.join(", ", mail.to());
+                MailUriOption.in(mail.uri().value())
+                        .ifPresent(option -> values.warn(Schema.NOTIFY_TARGETS.path(), name + ": " + option.refusal()));
+            }
+        }
     }
 
     private static List<NotifySettings.Target> read(Given given) throws UnfitException {
@@ -147,12 +159,17 @@ final class NotifyTargets {
 
     private static Secret smtpUri(Given given) throws UnfitException {
         String expected = "must be like smtp://user:password@host:587, or smtps:// for TLS";
+        String text = Types.text().read(given);
+        Optional<MailUriOption> option = MailUriOption.in(text);
+        if (option.isPresent()) {
+            expected += "; options after ? are not supported";
+        }
         try {
-            ServerUri uri = ServerUri.parse(Types.text().read(given));
+            ServerUri uri = ServerUri.parse(text);
             if (!uri.scheme().matches("smtps?") || !uri.path().matches("/?")) {
                 throw new UnfitException(expected + (uri.path().contains("@") ? "; " + ServerUri.ESCAPE_HINT : ""));
             }
-            return new Secret(uri.encoded());
+            return option.map(MailUriOption::withoutValue).orElseGet(() -> new Secret(uri.encoded()));
         } catch (IllegalArgumentException e) {
             throw new UnfitException(expected + "; " + e.getMessage());
         }

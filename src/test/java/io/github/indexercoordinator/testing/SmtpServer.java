@@ -18,6 +18,7 @@ import javax.net.ssl.SSLSocket;
 public final class SmtpServer implements AutoCloseable {
     private final List<String> commands = new CopyOnWriteArrayList<>();
     private final Map<String, String> recipientReplies = new ConcurrentHashMap<>();
+    private final List<String> content = new CopyOnWriteArrayList<>();
     private final List<String> deliveries = new CopyOnWriteArrayList<>();
     private final Mode mode;
     private final SSLContext context;
@@ -50,6 +51,11 @@ public final class SmtpServer implements AutoCloseable {
         recipientReplies.put(address, reply);
     }
 
+    /** The header and body lines of all mails. */
+    public List<String> content() {
+        return List.copyOf(content);
+    }
+
     /** The address and the subject of each mail, for each recipient that was accepted. */
     public List<String> deliveries() {
         return List.copyOf(deliveries);
@@ -79,6 +85,7 @@ public final class SmtpServer implements AutoCloseable {
             if (line.equals("DATA")) {
                 List<String> mail =
                         input.lines().takeWhile(text -> !text.equals(".")).toList();
+                content.addAll(mail);
                 mail.stream()
                         .filter(text -> text.startsWith("Subject: "))
                         .forEach(subject ->

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.monitor.notify;
 
+import io.github.indexercoordinator.config.MailUriOption;
 import io.github.indexercoordinator.config.NotifySettings;
 import io.github.indexercoordinator.config.NotifySettings.MailTls;
 import io.github.indexercoordinator.config.ServerUri;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +34,10 @@ record MailTransport(Vertx vertx, NotifySettings.Mail target) {
 
     /** Keeps the follow-up for refused recipients from prolonging a delivery much. */
     private static final Duration FOLLOW_UP_TIMEOUT = Duration.ofSeconds(5);
+
+    /** Atoms and quoted strings (RFC 5322, 3.2.5), or encoded words (RFC 2047). */
+    private static final Pattern VALID_NAME =
+            Pattern.compile("(?:=\\?\\S+\\?=|[^()\\[\\]:;@\\\\,.\"]|\"(?:[^\"\\\\]|\\\\.)*+\")*+");
 
     /** A subject and a text. */
     record Mail(String subject, String text) {}
@@ -49,6 +55,10 @@ record MailTransport(Vertx vertx, NotifySettings.Mail target) {
 
     /** Succeeds if the server accepts at least one recipient. The result has the others. */
     Future<List<Refusal>> send(Mail mail, List<String> recipients) {
+        Optional<MailUriOption> option = MailUriOption.in(target.uri().value());
+        if (option.isPresent()) {
+            return Future.failedFuture(option.get().refusal());
+        }
         return deliver(message(mail, recipients))
                 .timeout(Channel.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .recover(cause -> Future.failedFuture(MailErrors.explain(target, cause)))
@@ -79,11 +89,24 @@ record MailTransport(Vertx vertx, NotifySettings.Mail target) {
 
     private MailMessage message(Mail mail, List<String> recipients) {
         return new MailMessage()
-                .setFrom(target.from())
+                .setFrom(withQuotedName(target.from()))
                 .setTo(recipients)
                 .setSubject(mail.subject())
                 .setText(mail.text())
                 .addHeader("Auto-Submitted", "auto-generated");
+    }
+
+    /**
+     * The client copies a sender with an ASCII name unchanged, so {@code Shop, Inc. <cron@example.com>} would be two
+     * addresses. It writes all other names, and those of recipients, as comments.
+     */
+    private static String withQuotedName(String mailbox) {
+        EmailAddress address = new EmailAddress(mailbox);
+        String name = address.getName().strip();
+        if (!name.matches("\\p{ASCII}*") || VALID_NAME.matcher(name).matches()) {
+            return mailbox;
+        }
+        return '"' + name.replace("\\", "\\\\").replace("\"", "\\\"") + "\" <" + address.getEmail() + ">";
     }
 
     /** The first attempt allows no rejected recipient, because only then does the client report the server's reason. */

@@ -127,6 +127,45 @@ final class MailTransportIT {
         }
     }
 
+    @Test
+    void uriWithAnOptionContactsNoServer() throws Exception {
+        try (SmtpServer server = plainServer()) {
+            String uri = "smtp://u:p@localhost:%1$d?from=cron@localhost:%1$d".formatted(server.port());
+            Configuration loaded = Fleet.configuration(
+                    "web1", "notify: { targets: [mail: { uri: '" + uri + "', from: a@h, to: b@h }] }");
+            NotifySettings.Target target = loaded.notifications().targets().get(0);
+
+            assertThat(answer(TestDelivery.send(vertx, target, loaded)).error().orElse(""))
+                    .contains("the option ?from=", "%3F");
+            assertThat(server.transcript()).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        Shop, Inc. <a@h>     | "Shop, Inc." <a@h>
+        cron@web1: [a] <a@h> | "cron@web1: [a]" <a@h>
+        "A", B <a@h>         | "\\"A\\", B" <a@h>
+        "Shop, Inc." <a@h>   | "Shop, Inc." <a@h>
+        Shop <a@h>           | Shop <a@h>
+        Café, Inc <a@h>      | a@h (=?UTF-8?Q?Caf=C3=A9,_Inc?=)
+        a@h                  | a@h
+        """)
+    void nameAndAddressAreOneMailbox(String from, String header) throws Exception {
+        try (SmtpServer server = plainServer()) {
+            var target = new NotifySettings.Mail(
+                    new Secret("smtp://localhost:" + server.port()), from, List.of("Doe, Jo <b@h>"));
+
+            assertThat(answer(TestDelivery.send(vertx, target, configuration)).error())
+                    .isEmpty();
+            assertThat(server.content()).contains("From: " + header, "To: b@h (Doe, Jo)");
+        }
+    }
+
+    private static SmtpServer plainServer() throws Exception {
+        return new SmtpServer("localhost", Mode.PLAIN, Objects.requireNonNull(CERTIFICATES.get("localhost")));
+    }
+
     private String error(String uri, MailTls tls, String ca, String helo) {
         var target = new NotifySettings.Mail(new Secret(uri), "a@example.com", List.of("b@example.com"), tls, ca, helo);
         return answer(TestDelivery.send(vertx, target, configuration)).error().orElse("");
