@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.config;
 
 import io.github.indexercoordinator.config.command.CommandWarnings;
+import io.github.indexercoordinator.config.command.CurlCalls;
 import io.github.indexercoordinator.config.command.Shell;
 import io.github.indexercoordinator.config.command.ShellLine;
 import java.time.Duration;
@@ -119,6 +120,7 @@ record JobWarnings(Values values, Substitution substitution, String node) {
                 .map(Durations::show);
         CommandWarnings checks = new CommandWarnings(job.policy().successCodes(), defaultChildWait, Types::quote);
         checks.of(job.command()).forEach(warning -> values.warn(path, warning));
+        CurlCalls.warning(job.command()).ifPresent(warning -> values.warn(path, warning));
         if (shell == Shell.BASH || !values.has(values.origin(job.id(), Schema.SHELL))) {
             String caveat = job.policy().successCodes().contains(1)
                     ? ". A failure with exit code 1 stays hidden until you remove 1 from successCodes"

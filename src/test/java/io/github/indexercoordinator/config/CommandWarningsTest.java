@@ -25,6 +25,7 @@ final class CommandWarningsTest {
         [bin/magento, "cron:run", --group=default, --bootstrap=standaloneProcessStarted=1] => leave its line
         [bin/magento, "queue:consumers:start", export, --max-messages=100]   => systemd service
         [nice, bash, -lc, 'php artisan queue:work']                          => systemd service
+        [curl, -s, "https://shop.test/cron"]                                 => write curl -fsSL
         [php, artisan, horizon]                                              => systemd service
         [bin/console, "messenger:consume", async]                            => systemd service
         [sh, -c, 'job 2>&1 | grep -v "a | b" >> var/log']                    => successCodes: [0, 1]

@@ -134,7 +134,7 @@ final class ShellWarningsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '¦', quoteCharacter = '´', textBlock = """
         curl -sf http://h/cron.php?task=mail&store=2 ¦ ´´                        ¦ command: 'curl -sf "http://h/cron.php?task=mail&store=2"'
-        curl -d a=1&b=2&c=3 h ¦ ´´                                               ¦ a=1\\&b=2\\&c=3
+        curl -fd a=1&b=2&c=3 h ¦ ´´                                              ¦ a=1\\&b=2\\&c=3
         www-data php cron.php ¦ ´´                                               ¦ command: 'php cron.php'
         alice cd /srv && work ¦ ´´                                               ¦ user column
         work 'a               ¦ ´´                                               ¦ unclosed quote

@@ -29,6 +29,10 @@ public record CommandWarnings(
     private static final Pattern CONSUMER =
             Pattern.compile("queue:(consumers:start|work|listen)|messenger:consume|rabbitmq:consumer|horizon");
     private static final Pattern ENDS_BY_ITSELF = Pattern.compile("--(once|stop-when-empty|max-time|time-limit)(=.*)?");
+    private static final Pattern WORKER =
+            Pattern.compile("(?i)(?<![a-z])(consumer?s?|work(ers?)?|queues?|scheduled-task|runJobs)(?![a-z]|\\S*/)");
+    private static final Pattern TIME_LIMIT = Pattern.compile(
+            " --(time-?limit|max-?(run-?|execution-)?time)[= ](?!0+\\b)|messenger:consume (.* )?-t ?[1-9]");
 
     private static final Pattern QUIET = Pattern.compile("-[a-zA-Z]*q[a-zA-Z]*|--quiet|--silent");
     private static final Pattern OPERATOR = Pattern.compile("&&?|\\|\\|?|<|[0-9&]?>>?(&[0-9]|\\s*[\\w./-]+)?");
@@ -118,6 +122,15 @@ public record CommandWarnings(
                 .or(() -> consumer(words, firstStep));
     }
 
+    /** Whether a simple command starts a queue worker that exits after a time limit. */
+    public static boolean isTimedWorker(List<String> words) {
+        String text = String.join(" ", words);
+        // curl has an option --max-time too.
+        return !text.matches("(?is).*\\bcurl\\b.*")
+                && WORKER.matcher(text).find()
+                && TIME_LIMIT.matcher(text).find();
+    }
+
     /** The {@code shell} setting does not change a list. */
     private static String useBash(List<String> command) {
         boolean mayBeLine = Shell.SH.command(command.get(command.size() - 1)).equals(command);
@@ -132,7 +145,7 @@ public record CommandWarnings(
 
     private static Optional<String> consumer(List<String> words, String firstStep) {
         return first(words, CONSUMER)
-                .filter(name -> first(words, ENDS_BY_ITSELF).isEmpty())
+                .filter(name -> first(words, ENDS_BY_ITSELF).isEmpty() && !isTimedWorker(words))
                 .filter(name -> !name.equals("horizon") || words.stream().anyMatch(word -> word.endsWith("artisan")))
                 .map(name -> name + " is a queue consumer that keeps running: as a job, it blocks exec --all and is"
                         + " killed at its timeout; " + firstStep + "run it as a systemd service" + GUIDE);

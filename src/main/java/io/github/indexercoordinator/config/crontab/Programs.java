@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.config.crontab;
 
+import io.github.indexercoordinator.config.command.CurlCalls;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -15,8 +16,6 @@ final class Programs {
             Pattern.compile("date|cat|logger|mailx?|sendmail|mutt|shuf|expr|yes|wait|trap|ulimit");
 
     private static final Pattern ALERT = Pattern.compile("(?i)alert|notif|mail|slack|pager");
-    private static final Pattern MONITORING_URL =
-            Pattern.compile("https?://.*(\\b(ping|hc)\\b|healthchecks|heartbeat|cronitor|nosnch|uptime|/api/push/)");
     private static final Pattern LOCK_TOOL =
             Pattern.compile("solo|lockrun|setlock|lckdo|lockf|withlock|with-lock-ex|(dot)?lockfile(-create)?");
 
@@ -36,7 +35,7 @@ final class Programs {
     }
 
     static boolean isMonitoringPing(Step step) {
-        return isClient(step) && step.words().stream().anyMatch(MONITORING_URL.asPredicate());
+        return isClient(step) && step.words().stream().anyMatch(CurlCalls.MONITORING_URL.asPredicate());
     }
 
     static boolean maySendAlert(Step step) {

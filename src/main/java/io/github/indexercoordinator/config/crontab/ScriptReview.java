@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.config.crontab;
 
+import io.github.indexercoordinator.config.command.CommandWarnings;
 import io.github.indexercoordinator.config.command.Schedulers;
 import io.github.indexercoordinator.config.command.ShellLine;
 import io.github.indexercoordinator.config.command.ShellScanner;
@@ -17,8 +18,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Searches a crontab line and the shell scripts that it calls for background work and schedulers. It executes nothing,
- * and assumes that every branch is taken. An instance stands for one shell process.
+ * Searches a crontab line and the shell scripts that it calls for background work, schedulers and workers. It executes
+ * nothing, and assumes that every branch is taken. An instance stands for one shell process.
  */
 final class ScriptReview {
     /** These limits end the review of scripts that include themselves or are very complex. */
@@ -38,6 +39,7 @@ final class ScriptReview {
         private final Set<File> openScripts = new HashSet<>();
         private final Map<File, List<Token>> scripts = new HashMap<>();
         private boolean leavesWork;
+        private boolean startsTimedWorker;
         private Optional<String> scheduler = Optional.empty();
         private int depth;
         private int tokens;
@@ -45,6 +47,10 @@ final class ScriptReview {
         /** Whether processes can remain after the line has ended. */
         boolean leavesWork() {
             return leavesWork;
+        }
+
+        boolean startsTimedWorker() {
+            return startsTimedWorker;
         }
 
         Optional<String> scheduler() {
@@ -120,6 +126,9 @@ final class ScriptReview {
         if (result.scheduler.isEmpty()) {
             result.scheduler = Schedulers.in(command.words().isEmpty() ? words : command.words())
                     .or(() -> openMage(words));
+        }
+        if (command.innerLine().isEmpty()) {
+            result.startsTimedWorker |= CommandWarnings.isTimedWorker(words);
         }
         follow(command);
     }

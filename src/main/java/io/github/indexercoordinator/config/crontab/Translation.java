@@ -3,6 +3,7 @@ package io.github.indexercoordinator.config.crontab;
 import io.github.indexercoordinator.config.EnvFile;
 import io.github.indexercoordinator.config.Timetable;
 import io.github.indexercoordinator.config.command.CommandWarnings;
+import io.github.indexercoordinator.config.command.CurlCalls;
 import io.github.indexercoordinator.config.command.Schedulers;
 import io.github.indexercoordinator.config.command.ShellLine;
 import io.github.indexercoordinator.config.yaml.UnfitException;
@@ -232,6 +233,13 @@ final class Translation {
         }
         scripts.scheduler().ifPresent(scheduler -> notes.add("Warning: " + Schedulers.warning(scheduler) + "."));
         describeDependence();
+        if (scripts.startsTimedWorker()) {
+            describeTimedWorker();
+        }
+        CurlCalls.warning(words(command.expandedLine())).ifPresent(warning -> {
+            hidesFailures = true;
+            notes.add("HIDES FAILURES: " + warning + ".");
+        });
         checks(List.of(0, 1)).hiddenFailure(words(command.line())).ifPresent(warning -> {
             hidesFailures = true;
             notes.add("HIDES FAILURES: "
@@ -240,6 +248,16 @@ final class Translation {
                             : "only its last command decides the result; in the new line, use bash -eo pipefail -c and &&")
                     + ".");
         });
+    }
+
+    private void describeTimedWorker() {
+        if (kind == Kind.JOB) {
+            keys.put("whenBusy", "queue");
+            notes.add("This worker can still be running when it is due again. The next run then waits for it.");
+        } else {
+            notes.add("Warning: a call is skipped while this worker is running."
+                    + " Keep its time limit well below the interval.");
+        }
     }
 
     /** Why no job would do exactly what the line does. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.WhenBusy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.ZoneId;
@@ -306,6 +307,69 @@ final class ImportAdviceTest {
                 .collect(Collectors.joining("\n"));
 
         assertThatThrownBy(() -> imported(crontab)).hasMessageContaining("import each part");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '¦', quoteCharacter = '´', textBlock = """
+        curl -s https://shop.test/cron.php >/dev/null 2>&1            ¦ true
+        cd /srv && sleep 5 && /usr/bin/curl -sL shop.test/cron        ¦ true
+        A=1 timeout 60 curl --fail-early https://shop.test/cron       ¦ true
+        flock -n /tmp/a -c 'curl https://shop.test/cron'              ¦ true
+        bash -c 'curl -sofeed.xml https://shop.test/feed'             ¦ true
+        docker exec app curl localhost/cron                           ¦ true
+        curl -d -f https://shop.test/cron || bin/alert                ¦ true
+        curl https://shop.test/cron && curl -f https://hc.test/a      ¦ true
+        curl -f https://m.test/a/start; curl https://shop.test/cron   ¦ true
+        curl -s https://shop.test/feed | bin/import -f                ¦ true
+        bin/dump && curl -T dump.sql https://backup.test/             ¦ true
+        curl -sSf https://shop.test/cron                              ¦ false
+        curl https://shop.test/cron --fail-with-body                  ¦ false
+        curl --no-fail https://shop.test/cron                         ¦ false
+        curl -K /etc/app/curlrc                                       ¦ false
+        curl -T dump.sql ftp://backup.test/                           ¦ false
+        curl -sI https://shop.test/ | head -1 | grep -q 200           ¦ false
+        bin/work && curl -s -o /dev/null https://m.test/a             ¦ false
+        bin/work || curl -XPOST https://chat.test/hook                ¦ false
+        bin/work 2>&1 | curl --data-binary @- https://m.test/a        ¦ false
+        curl https://m.test/a/start; bin/work; curl https://m.test/a  ¦ false
+        curl -f https://shop.test/cron && curl https://m.test/a       ¦ false
+        bin/fetch --with curl https://shop.test/                      ¦ false
+        """)
+    void curlThatDoesTheWorkShouldFailOnHttpErrors(String line, boolean warns) throws Exception {
+        String yaml = text(imported("@daily " + line));
+
+        assertThat(yaml.contains("HIDES FAILURES: curl")).isEqualTo(warns);
+        assertThat(load(yaml, "").warnings().toString().contains("curl -fsSL")).isEqualTo(warns);
+    }
+
+    @Test
+    void curlInAPrefixedLineCountsAsAHiddenFailure() throws Exception {
+        var lines = Crontab.parse("tab", "@daily root curl https://shop.test/cron", /* hasUserColumn= */ true);
+
+        assertThat(new CrontabImport(lines, DEBIAN).summary().get(0)).contains("prefix: 1.", "hide a failure: 1.");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '¦', quoteCharacter = '´', textBlock = """
+        bin/console messenger:consume async --time-limit=60           ¦ QUEUE
+        bin/console --time-limit=60 messenger:consume async           ¦ QUEUE
+        bin/console messenger:consume -t 60                           ¦ QUEUE
+        bin/console scheduled-task:run --time-limit 60                ¦ QUEUE
+        flock -n /tmp/w php artisan queue:work --max-time=55          ¦ QUEUE
+        bash -lc 'cd /srv && php worker.php --time-limit=60'          ¦ QUEUE
+        ssh app "php artisan queue:work --max-time=60"                ¦ QUEUE
+        php artisan queue:work --stop-when-empty                      ¦ SKIP
+        php artisan queue:work --once && curl --max-time 9 m.test     ¦ SKIP
+        curl -f https://shop.test/queue --max-time 60                 ¦ SKIP
+        /srv/work/report --time-limit=60                              ¦ SKIP
+        """)
+    void workerWithATimeLimitWaitsForItsPreviousRun(String line, WhenBusy expected) throws Exception {
+        Configuration configuration = load(text(imported("* * * * * " + line)), "");
+
+        assertThat(configuration.indexers().values())
+                .extracting(IndexerSettings::whenBusy)
+                .containsExactly(expected);
+        assertThat(configuration.warnings()).isEmpty();
     }
 
     private static CrontabImport imported(String crontab) throws Exception {
