@@ -7,6 +7,7 @@ import io.github.indexercoordinator.cli.client.NodeTarget;
 import io.github.indexercoordinator.cli.client.StoreSession;
 import io.github.indexercoordinator.cli.log.LogSetup;
 import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.DefaultRedis;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.config.host.FileAccess;
@@ -143,6 +144,8 @@ final class DoctorCommand extends Subcommand implements Callable<Integer> {
             findings.add(Finding.warning("configuration", "no jobs are configured", "add them under jobs"));
         }
         configuration.warnings().forEach(warning -> findings.add(Finding.warning("configuration", warning, "")));
+        DefaultRedis.warning(configuration)
+                .ifPresent(warning -> findings.add(Finding.warning("configuration", warning, "")));
         findings.addAll(PermissionChecks.of(configuration));
         return findings;
     }

@@ -28,6 +28,18 @@ class ConfigCommandTest {
     }
 
     @Test
+    void checkWarnsOnlyIfRedisHasNoAddress() throws Exception {
+        Spoken result = run("config check", "redis: { required: true }");
+
+        assertThat(result.exitCode()).isZero();
+        assertThat(result.err()).contains("127.0.0.1:6379", "all servers must share one Redis");
+        assertThat(run("config check", "redis: { uris: 'redis://127.0.0.1:6379' }")
+                        .err())
+                .isEmpty();
+        assertThat(run("config check", "redis: { topology: none }").err()).isEmpty();
+    }
+
+    @Test
     void checkFailsIfANodeWould() throws Exception {
         assertThat(run("config check", "defaults: { env: { A: '${UNSET}' } }").exitCode())
                 .isEqualTo(78);
