@@ -64,7 +64,7 @@ public final class Durations {
     }
 
     /** In the largest unit of which there are at least two, so {@code 60s} and {@code 24h} stay what they were. */
-    static String show(Duration duration) {
+    public static String show(Duration duration) {
         long millis = duration.toMillis();
         if (millis % 1000 != 0) {
             return millis + "ms";

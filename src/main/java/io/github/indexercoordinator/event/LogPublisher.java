@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.event;
 
+import io.github.indexercoordinator.config.Durations;
 import io.github.indexercoordinator.event.CoordinatorEvent.Heartbeat;
 import io.github.indexercoordinator.event.CoordinatorEvent.LockLost;
 import io.github.indexercoordinator.event.CoordinatorEvent.LockRevoked;
@@ -9,6 +10,7 @@ import io.github.indexercoordinator.event.CoordinatorEvent.StoreDown;
 import io.github.indexercoordinator.event.CoordinatorEvent.TriggerRejected;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -32,13 +34,23 @@ public final class LogPublisher implements EventPublisher {
     private final Logger log;
     private final EventJson json;
     private final Function<String, Optional<Throwable>> failures;
+    private final Function<String, Duration> minIntervals;
 
-    /** {@code failures} takes the masked exception of a Java job, by its run's id. */
-    public LogPublisher(EventJson json, Function<String, Optional<Throwable>> failures) {
-        this(json, failures, LoggerFactory.getLogger(LogPublisher.class));
+    /**
+     * @param failures takes the masked exception of a Java job, by its run's id
+     * @param minIntervals by the job's name; zero if that setting drops none of its triggers
+     */
+    public LogPublisher(
+            EventJson json, Function<String, Optional<Throwable>> failures, Function<String, Duration> minIntervals) {
+        this(json, failures, minIntervals, LoggerFactory.getLogger(LogPublisher.class));
     }
 
-    LogPublisher(EventJson json, Function<String, Optional<Throwable>> failures, Logger log) {
+    LogPublisher(
+            EventJson json,
+            Function<String, Optional<Throwable>> failures,
+            Function<String, Duration> minIntervals,
+            Logger log) {
+        this.minIntervals = minIntervals;
         this.json = json;
         this.failures = failures;
         this.log = log;
@@ -57,13 +69,28 @@ public final class LogPublisher implements EventPublisher {
         if (fields.getValue("holderOwner") != null && fields.getValue("holder") == null) {
             fields.put("holder", "foreign");
         }
+        Optional<String> minInterval = droppingInterval(event).map(Durations::show);
+        minInterval.ifPresent(length -> fields.put("minInterval", length));
         for (Map.Entry<String, Object> field : fields) {
             if (field.getValue() != null && !OMITTED_FIELDS.contains(field.getKey())) {
                 line = line.addKeyValue(name(field), PrintableText.escaped(text(field.getValue())));
             }
         }
+        String detail = minInterval
+                .map(length -> " (no trigger id, and within the minInterval of " + length + ")")
+                .orElse("");
         line.setCause(failure.orElse(null))
-                .log(LogLine.mustStandAlone() ? EventSentence.of(event, failure) : event.name());
+                .log(LogLine.mustStandAlone() ? EventSentence.of(event, failure) + detail : event.name());
+    }
+
+    /** The job's {@code minInterval}, if that has dropped the event's trigger. */
+    private Optional<Duration> droppingInterval(CoordinatorEvent event) {
+        if (event instanceof Skipped skip
+                && skip.reason() == SkipReason.DUPLICATE
+                && skip.triggerId().isEmpty()) {
+            return Optional.of(minIntervals.apply(skip.indexerId())).filter(length -> !length.isZero());
+        }
+        return Optional.empty();
     }
 
     private static String text(Object value) {

@@ -3,6 +3,7 @@ package io.github.indexercoordinator.node;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.LiveConfiguration;
+import io.github.indexercoordinator.config.WhenBusy;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.event.EventPublisher;
@@ -88,10 +89,17 @@ final class EventRouter implements EventPublisher {
         var unused = history.recent().subscribe(this::forwardToEmbedder);
     }
 
+    private Duration effectiveMinInterval(String job) {
+        return Optional.ofNullable(live.current().indexers().get(job))
+                .filter(settings -> settings.whenBusy() != WhenBusy.QUEUE)
+                .map(IndexerSettings::minInterval)
+                .orElse(Duration.ZERO);
+    }
+
     private List<EventPublisher> destinations(EventJson json, RedisConnections redis) {
         List<EventPublisher> all = new ArrayList<>();
         all.add((event, publishedByStore) -> subscribers.ledgers().onEvent(event));
-        all.add(new LogPublisher(json, history.outputs()::takeFailure));
+        all.add(new LogPublisher(json, history.outputs()::takeFailure, this::effectiveMinInterval));
         all.add((event, publishedByStore) -> vertx.eventBus().publish("indexer.events", json.write(event)));
         all.add(history.recent());
         history.recorder().ifPresent(all::add);

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,7 +29,11 @@ class LogPublisherTest {
     private final LoggerContext context = new LoggerContext();
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
     private final Logger logger = context.getLogger("events");
-    private final LogPublisher publisher = new LogPublisher(new EventJson("web1"), runId -> Optional.empty(), logger);
+    private final LogPublisher publisher = new LogPublisher(
+            new EventJson("web1"),
+            runId -> Optional.empty(),
+            job -> Duration.ofSeconds(job.equals("price") ? 10 : 0),
+            logger);
 
     @BeforeEach
     void collectLines() {
@@ -158,6 +163,27 @@ class LogPublisherTest {
     @CsvSource({"succeeded, INFO", "interrupted, INFO", "failed, WARN", "timed-out, WARN", "lock-lost, WARN"})
     void aRunThatFailedIsAWarning(String outcome, String level) {
         assertEquals(Level.toLevel(level), log(SampleEvents.released(outcome)).getLevel());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"price, , DUPLICATE, 10s", "price, t-1, DUPLICATE,", "price, , PAUSED,", "queued, , DUPLICATE,"})
+    void minIntervalIsNamedIfItDroppedTheTrigger(
+            String job, @Nullable String id, SkipReason reason, @Nullable String shown) {
+        ILoggingEvent line = log(new CoordinatorEvent.Skipped(
+                job,
+                SampleEvents.AT,
+                Optional.ofNullable(id),
+                "redis",
+                reason,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty()));
+
+        assertThat(fields(line).get("minInterval")).isEqualTo(shown);
+        assertThat(line.getFormattedMessage().contains("minInterval of 10s")).isEqualTo(shown != null);
     }
 
     private ILoggingEvent log(CoordinatorEvent event) {
