@@ -2,6 +2,7 @@ package io.github.indexercoordinator.cli;
 
 import io.github.indexercoordinator.cli.client.CommandFailure;
 import io.github.indexercoordinator.cli.client.ExitCode;
+import io.github.indexercoordinator.cli.log.LoginWarning;
 import io.github.indexercoordinator.cli.log.StandardStream;
 import io.github.indexercoordinator.config.ConfigurationException;
 import io.github.indexercoordinator.config.ConfigurationSource;
@@ -156,6 +157,7 @@ public final class CommandLines {
         }
 
         private static void print(PrintWriter err, String message) {
+            LoginWarning.printed(List.of(message));
             err.println(StandardStream.ERR.asError(message));
         }
 

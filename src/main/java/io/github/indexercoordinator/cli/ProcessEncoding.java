@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.indexercoordinator.cli.client.CommandFailure;
 import io.github.indexercoordinator.cli.client.ExitCode;
+import io.github.indexercoordinator.cli.log.LoginWarning;
 import io.github.indexercoordinator.cli.log.StandardStream;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
@@ -31,7 +32,9 @@ public final class ProcessEncoding {
                     require(variable.getKey(), variable.getValue());
                 }
             }
-            return commandLine.get().setOut(out).setErr(err).execute(NativeText.exactArguments(arguments));
+            int exitCode = commandLine.get().setOut(out).setErr(err).execute(NativeText.exactArguments(arguments));
+            LoginWarning.unreported().ifPresent(refusal -> err.println("warning: " + refusal));
+            return exitCode;
         } catch (CommandFailure | IOException e) {
             err.println(StandardStream.ERR.asError(String.valueOf(e.getMessage())));
             return ExitCode.CONFIGURATION.value();

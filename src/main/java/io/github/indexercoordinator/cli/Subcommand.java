@@ -4,10 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import io.github.indexercoordinator.cli.client.CommandFailure;
 import io.github.indexercoordinator.cli.client.NodeTarget;
+import io.github.indexercoordinator.cli.log.LoginWarning;
 import io.github.indexercoordinator.cli.text.CommandOutput;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.monitor.status.Terminal;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -41,19 +43,21 @@ abstract class Subcommand implements CommandOutput {
 
     @Override
     public final void print(Collection<String> lines) {
+        LoginWarning.printed(lines);
         lines.forEach(commandLine().getOut()::println);
         commandLine().getOut().flush();
     }
 
     @Override
     public final void say(String text) {
-        commandLine().getOut().println(Terminal.text(text));
-        commandLine().getOut().flush();
+        print(List.of(Terminal.text(text)));
     }
 
     @Override
     public final void note(@Nullable String text) {
-        commandLine().getErr().println(Terminal.text(text));
+        String line = Terminal.text(text);
+        LoginWarning.printed(List.of(line));
+        commandLine().getErr().println(line);
         commandLine().getErr().flush();
     }
 

@@ -290,6 +290,11 @@ final class Node implements StoreHealth.Listener {
     }
 
     @Override
+    public void loginRefusedDuringOutage(String error) {
+        LOG.error("{}", error);
+    }
+
+    @Override
     public void down(String store, String error) {
         constructed.future().onSuccess(ready -> {
             history.losses().ofStore(store).ifPresent(LossReporter::observeDown);

@@ -5,6 +5,7 @@ import io.github.indexercoordinator.lock.LockStores.Member;
 import io.github.indexercoordinator.store.link.LinkAdvice;
 import io.github.indexercoordinator.store.link.LinkFailure;
 import io.github.indexercoordinator.store.link.LinkListener;
+import io.github.indexercoordinator.store.link.RefusedLogin;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Instant;
@@ -49,6 +50,9 @@ public final class StoreHealth {
 
         /** A store has gone down, or the first attempt to connect has failed. */
         default void down(String store, String error) {}
+
+        /** MySQL was down for a different reason, and now refuses the login. */
+        default void loginRefusedDuringOutage(String error) {}
     }
 
     public StoreHealth(InstantSource wallClock, Listener listener) {
@@ -110,6 +114,10 @@ public final class StoreHealth {
         // The link logs a linkage error, which is no outage of the store.
         if ((before == null || before.isUp()) && !cause.isLinkageError()) {
             listener.down(store, error);
+        } else if (before != null
+                && RefusedLogin.isReportedIn(error)
+                && !RefusedLogin.isReportedIn(before.error().orElse(""))) {
+            listener.loginRefusedDuringOutage(error);
         }
     }
 

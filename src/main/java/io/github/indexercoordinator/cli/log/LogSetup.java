@@ -51,6 +51,7 @@ public final class LogSetup {
         context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.WARN);
         // A command says by itself that a store does not respond, and does not try for ever.
         context.getLogger(CONNECTIONS).setLevel(Level.ERROR);
+        LoginWarning.collectFrom(context);
         INTERFACE_PROBES.forEach(name -> context.getLogger(name).setLevel(Level.ERROR));
         context.getLogger(OPENING).setLevel(Level.OFF);
         context.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(console);

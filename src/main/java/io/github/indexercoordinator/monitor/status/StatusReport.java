@@ -5,6 +5,7 @@ import io.github.indexercoordinator.monitor.fleet.JsonFields;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.rules.OutputAdvice;
+import io.github.indexercoordinator.store.link.RefusedLogin;
 import io.github.indexercoordinator.store.memory.MemoryLockStore;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -126,7 +127,20 @@ public final class StatusReport {
                 .anyMatch(store -> store.text("store").equals(MemoryLockStore.NAME) && store.flag("up"));
         return partial()
                 .filter(reason ->
-                        !onlyNode || !fields.list("missing", String.class).isEmpty());
+                        !onlyNode || !fields.list("missing", String.class).isEmpty())
+                .map(this::withoutRepeatedLogin);
+    }
+
+    /** Removes a refused login that one of the problems quotes too. */
+    private String withoutRepeatedLogin(String reason) {
+        return fields.objects("stores").stream()
+                .map(store -> store.text("error"))
+                .filter(RefusedLogin::isReportedIn)
+                .filter(error -> problems().stream()
+                        .anyMatch(problem -> problem.summary().contains(error)))
+                .findFirst()
+                .map(error -> reason.replace(error, "MySQL"))
+                .orElse(reason);
     }
 
     /** Why jobs could not be read although the stores are up. A store outage is reported as a problem instead. */

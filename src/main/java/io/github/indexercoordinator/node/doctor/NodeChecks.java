@@ -8,6 +8,7 @@ import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.monitor.fleet.snapshot.StoreStatus;
 import io.github.indexercoordinator.monitor.rules.HealthRules;
 import io.github.indexercoordinator.monitor.rules.OutputAdvice;
+import io.github.indexercoordinator.store.link.RefusedLogin;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -55,6 +56,16 @@ public final class NodeChecks {
                         "upgrade the older one: only adjacent minor versions are tested together");
     }
 
+    /** The store checks have already quoted this error. */
+    private static String withoutRefusedLogin(String text, FleetSnapshot fleet) {
+        return fleet.stores().stream()
+                .flatMap(store -> store.error().stream())
+                .filter(RefusedLogin::isReportedIn)
+                .findFirst()
+                .map(error -> text.replace(": " + error, ""))
+                .orElse(text);
+    }
+
     /** The exit code describes the installation, so a failing job or a node that has yet to start only warns. */
     private static Finding finding(Problem problem, FleetSnapshot fleet) {
         String what = problem.summary() + " [" + problem.kind() + (problem.isSilenced() ? ", silenced]" : "]");
@@ -64,7 +75,7 @@ public final class NodeChecks {
         }
         if (fleet.stores().stream().anyMatch(store -> store.name().equals(problem.subject()))) {
             // The store checks grade the cause and give the advice.
-            return Finding.warning("stores", what, "");
+            return Finding.warning("stores", withoutRefusedLogin(what, fleet), "");
         }
         if (problem.is(ProblemKind.NODE_GONE) || problem.is(ProblemKind.TOO_FEW_NODES)) {
             return new Finding(Finding.Grade.NODE_DOWN, NODES, what, problem.remedy());

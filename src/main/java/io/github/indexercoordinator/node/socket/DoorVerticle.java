@@ -203,9 +203,10 @@ public final class DoorVerticle extends VerticleBase {
         return clients.isEmpty() ? stored : Future.join(stored, allDisconnected.future());
     }
 
+    /** Skips a store that is down, because the node has already reported the cause. */
     private void sweep() {
-        stores.locks()
-                .members()
+        stores.locks().members().stream()
+                .filter(member -> stores.health().error(member.name()).isEmpty())
                 .forEach(member -> member.store()
                         .deleteExpiredApplicationLocks()
                         .onFailure(cause -> LOG.warn(

@@ -373,7 +373,9 @@ final class Link<S extends Link.Session> {
     }
 
     private void log(LinkFailure cause) {
-        if (cause.kind() == Kind.FAULT) {
+        if (RefusedLogin.isReportedIn(String.valueOf(cause.getMessage()))) {
+            RefusedLogin.log(cause);
+        } else if (cause.kind() == Kind.FAULT) {
             LOG.error(
                     "{} ({}); {}",
                     cause.getMessage(),

@@ -36,7 +36,7 @@ public enum LinkAdvice {
             case "MISCONF" -> "free space on its disk; Redis then accepts writes again";
             case "OOM" -> "free memory, or raise maxmemory (on a managed service, choose a larger instance)";
             case "NOREPLICAS" -> "restore its replicas, or lower min-replicas-to-write";
-            case "1045", "1698", "1130" ->
+            case "1045", "1698", "1130", "1524", RefusedLogin.UNSUPPORTED_METHOD ->
                 "MySQL refuses the login: check the user and password, and that the account may connect from this host";
             case "1129" ->
                 "this host has exceeded max_connect_errors: check its TLS settings and the network, then run mysqladmin flush-hosts on the server";

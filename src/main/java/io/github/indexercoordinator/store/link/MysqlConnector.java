@@ -163,15 +163,16 @@ final class MysqlConnector implements LoginGate.Client {
 
     private LinkFailure loginFailure(Throwable cause) {
         LinkFailure failure = MysqlErrors.of(cause);
+        Optional<LinkFailure> refused = RefusedLogin.of(failure, address);
+        if (refused.isPresent()) {
+            return refused.get();
+        }
         String reason = String.valueOf(failure.getMessage());
         if (cause instanceof ClosedConnectionException
                 || cause instanceof IndexOutOfBoundsException
                 || reason.startsWith("minimumReadableBytes")) {
             reason =
                     "the server refused the connection; it may have reached max_connections, be shutting down, or not allow this host";
-        } else if (failure.code().equals(ACCESS_DENIED) && !address.encrypted()) {
-            reason += " (if the password is correct and the account uses caching_sha2_password, enable TLS on the"
-                    + " server and use mysqls://, or log in once with the mysql client)";
         }
         LinkFailure.Kind kind =
                 failure.kind() == LinkFailure.Kind.FAULT ? LinkFailure.Kind.FAULT : LinkFailure.Kind.NOT_SENT;

@@ -103,6 +103,26 @@ final class MysqlHandshakeIT {
         assertThat(LinkAdvice.MYSQL.on(failure)).contains("max_connect_errors", "flush-hosts");
     }
 
+    /** The server picks one of three authentication methods for each unknown name, and each fails differently. */
+    @Test
+    @Tag("slow")
+    void unknownUserOfMysql84IsNamed() throws Exception {
+        try (MariadbProcess server = MariadbProcess.mysql84().start()) {
+            for (int i = 0; i < 20; i++) {
+                String user = "typo" + i;
+                MysqlConnector connector = connector(server.uri("shop").replace("test@", user + ":secret@"));
+
+                assertThatThrownBy(() -> answer(open(connector)))
+                        .hasMessageContainingAll("the user or password is wrong", user)
+                        .isInstanceOfSatisfying(LinkFailure.class, failure -> {
+                            assertThat(failure.isPermanent()).isTrue();
+                            assertThat(LinkAdvice.MYSQL.on(failure)).contains("check the user and password");
+                        });
+                gate.leave(connector);
+            }
+        }
+    }
+
     private MysqlConnector connector(String uri) {
         return new MysqlConnector(vertx, address(uri), Duration.ofSeconds(2), gate);
     }
