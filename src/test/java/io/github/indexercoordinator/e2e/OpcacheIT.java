@@ -2,6 +2,7 @@ package io.github.indexercoordinator.e2e;
 
 import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
@@ -128,6 +129,23 @@ final class OpcacheIT {
         assertThat(cache).doesNotExist();
         start("php");
         assertThat(indexOneChange().version()).isEqualTo("same time");
+    }
+
+    @Test
+    void cachedCodeSeesInstalledAndRemovedExtensions() throws Exception {
+        String required = "zend_extension=opcache\nextension=mysqlnd\nextension=pdo\nextension=pdo_mysql\n";
+        Path ini = Files.writeString(shop.root().resolve("only.ini"), required);
+        String probe = "exit(!extension_loaded('calendar') && dl('calendar') ? 0 : 1);";
+        assumeTrue(new ProcessBuilder("php", "-n", "-r", probe).start().waitFor() == 0, "needs shared PHP extensions");
+        writeCode("' . (extension_loaded('calendar') ? jdtounix(2440589) : 'missing') . '", 1000);
+        start("php, -n, -c, only.ini");
+        assertThat(Path.of(indexOneChange().cache())).isDirectoryRecursivelyContaining("glob:**/version.php.bin");
+
+        Files.writeString(ini, required + "extension=calendar\n");
+        assertThat(indexOneChange().version()).isEqualTo("86400");
+
+        Files.writeString(ini, required);
+        assertThat(indexOneChange().version()).isEqualTo("missing");
     }
 
     @Test

@@ -78,6 +78,8 @@ public final class PhpOptions {
                         "-dopcache.enable_cli=1",
                         "-dopcache.file_cache=" + escaped,
                         "-dopcache.file_cache_only=1",
+                        // The optimizer compiles extension_loaded() into a constant, which outlives the extension.
+                        "-dopcache.optimization_level=0",
                         "-dopcache.validate_timestamps=1",
                         "-dopcache.file_cache_consistency_checks=1",
                         "-dopcache.file_update_protection=2",
