@@ -5,6 +5,7 @@ import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.NodeProfile;
 import io.github.indexercoordinator.event.TriggerOrigin;
 import io.github.indexercoordinator.lock.LockStatus;
+import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.magento.install.ShopDatabase;
 import io.github.indexercoordinator.magento.plan.ShopJobs;
 import io.github.indexercoordinator.time.RepeatingTimer;
@@ -32,6 +33,10 @@ public final class ChangelogWatch extends VerticleBase {
     private static final Logger LOG = LoggerFactory.getLogger(ChangelogWatch.class);
     /** Applies after an error or a refused trigger, and while the watch is off, since a reload may turn it on. */
     private static final Duration SLOW_POLL = Duration.ofSeconds(3);
+
+    private static final long MINUTE_MILLIS = 60_000;
+    /** The scheduled run has usually taken its lock by this time in each minute. */
+    private static final long SCHEDULED_START_MILLIS = 2_000;
 
     private final Supplier<ShopJobs> jobs;
     private final ShopDatabase database;
@@ -110,9 +115,12 @@ public final class ChangelogWatch extends VerticleBase {
 
     private Future<Duration> triggerIfDue(Map<String, Long> pending, LockStatus lock, Duration interval) {
         Duration spacing = jobs.get().configuration().magentoWatchSpacing();
-        Duration delay = pacing.delay(pending, lock, spacing).orElse(interval);
+        Optional<Duration> untilDue = pacing.delay(pending, lock, spacing);
+        Duration delay = untilDue.orElse(interval);
         if (!delay.isZero()) {
-            return Future.succeededFuture(Collections.min(List.of(delay, interval)));
+            Duration usual = Collections.min(List.of(delay, interval));
+            Duration unpolled = Collections.min(List.of(timeWithoutPolls(lock, spacing), untilDue.orElse(spacing)));
+            return Future.succeededFuture(Collections.max(List.of(usual, unpolled)));
         }
         // Every node derives the same id, so the fleet gets one run after each previous run.
         String id = "changelog-" + lock.ledger().fence();
@@ -120,5 +128,21 @@ public final class ChangelogWatch extends VerticleBase {
         lastTrigger = id;
         return triggers.apply(Trigger.from(TriggerOrigin.CHANGELOG, lock.name(), id))
                 .map(next);
+    }
+
+    /** The rest of the spacing. Further changes cannot end it early, but the scheduled run does. */
+    static Duration timeWithoutPolls(LockStatus lock, Duration spacing) {
+        RunInfo last = lock.ledger().last().info();
+        if (lock.holder().isPresent() || last.origin() != TriggerOrigin.CHANGELOG) {
+            return Duration.ZERO;
+        }
+        long now = lock.clockMicros() / 1000;
+        long elapsed = now - last.startedAtMillis();
+        // A start in the future is by the clock of a second store, and does not show when the spacing ends.
+        if (elapsed < 0 || elapsed >= spacing.toMillis()) {
+            return Duration.ZERO;
+        }
+        long untilScheduledRun = MINUTE_MILLIS - Math.floorMod(now - SCHEDULED_START_MILLIS, MINUTE_MILLIS);
+        return Duration.ofMillis(Math.min(spacing.toMillis() - elapsed, untilScheduledRun));
     }
 }

@@ -101,6 +101,23 @@ final class WatchPacingTest {
                 .contains(Duration.ofMillis(delay));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "CHANGELOG, 12000, 10000, 11000, 13000",
+        "CHANGELOG, 25000, 10000, 11000, 0",
+        "CHANGELOG, 57000, 55000, 56000, 5000",
+        "CHANGELOG, 60000, 55000, 56000, 2000",
+        "CHANGELOG, 62000, 55000, 56000, 8000",
+        "CHANGELOG, 12000, 10000, 0, 0",
+        "CHANGELOG, 12000, 90000, 11000, 0",
+        "ORDINARY, 12000, 10000, 11000, 0"
+    })
+    void pollsPauseUntilTheSpacingEndsOrTheScheduledRunHasStarted(
+            TriggerOrigin origin, long now, long startedAt, long endedAt, long pause) {
+        assertThat(ChangelogWatch.timeWithoutPolls(status(now, startedAt, endedAt, origin), SPACING))
+                .hasMillis(pause);
+    }
+
     @Test
     void spacingDoesNotShortenTheRest() {
         assertThat(new WatchPacing().delay(Map.of("price", 1L), status(9000, 1000, 9000), SPACING))
