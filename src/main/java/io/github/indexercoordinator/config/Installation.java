@@ -89,6 +89,15 @@ public record Installation(
     }
 
     /**
+     * The database settings that could be evaluated at one moment.
+     *
+     * @param database empty if its address or user is unknown
+     * @param passwordKnown whether the password of {@code database} could be evaluated
+     * @param tablePrefix empty if it is unknown
+     */
+    public record DatabaseReading(Optional<Database> database, boolean passwordKnown, Optional<String> tablePrefix) {}
+
+    /**
      * A Redis database that the installation uses.
      *
      * @param what its purpose, such as {@code sessions}

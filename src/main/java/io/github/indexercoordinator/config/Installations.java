@@ -14,4 +14,17 @@ public interface Installations {
      * @throws InstallationException if it cannot be read
      */
     Installation read(Path root, boolean discover) throws InstallationException;
+
+    /**
+     * Reads only the database settings, without starting Magento. A node calls this about once a minute. Blocks.
+     *
+     * @param root the directory that contains {@code bin/magento}
+     * @return the settings that are known now
+     * @throws InstallationException if they cannot be read
+     */
+    default Installation.DatabaseReading readDatabase(Path root) throws InstallationException {
+        Installation found = read(root, /* discover= */ false);
+        return new Installation.DatabaseReading(
+                found.database(), /* passwordKnown= */ true, found.database().map(known -> found.tablePrefix()));
+    }
 }

@@ -54,6 +54,9 @@ public final class Redactor {
 
     private final Set<String> secrets = ConcurrentHashMap.newKeySet();
     private final Map<String, Pattern> encodings = new ConcurrentHashMap<>();
+    /** Shared with the copies, so that a run in progress masks them too. */
+    private volatile Set<String> laterCredentials = ConcurrentHashMap.newKeySet();
+
     private volatile List<Secret> credentials = List.of();
     private volatile List<Substitution.Reference> references = List.of();
 
@@ -78,6 +81,7 @@ public final class Redactor {
         Redactor copy = new Redactor();
         copy.secrets.addAll(secrets);
         copy.credentials = credentials;
+        copy.laterCredentials = laterCredentials;
         more.forEach(copy::remember);
         return copy;
     }
@@ -87,6 +91,11 @@ public final class Redactor {
         ConfiguredSecrets.of(configuration).forEach(this::remember);
         credentials = ConfiguredSecrets.credentials(configuration);
         references = configuration.settings().references();
+    }
+
+    /** Adds a credential that has appeared without a reload. */
+    void addCredential(Secret credential) {
+        laterCredentials.add(credential.value());
     }
 
     /** Adds the secrets in the arguments of a command that is not configured. */
@@ -169,6 +178,11 @@ public final class Redactor {
         for (Secret credential : credentials) {
             if (credential.present() && !secrets.contains(credential.value())) {
                 remember(credential.value());
+            }
+        }
+        for (String credential : laterCredentials) {
+            if (!secrets.contains(credential)) {
+                remember(credential);
             }
         }
         BitSet hidden = new BitSet();

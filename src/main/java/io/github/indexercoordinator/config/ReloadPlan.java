@@ -2,6 +2,7 @@ package io.github.indexercoordinator.config;
 
 import io.github.indexercoordinator.config.Configuration.LockSettings;
 import io.github.indexercoordinator.config.Configuration.LogSettings;
+import io.github.indexercoordinator.config.Configuration.MagentoSettings;
 import io.github.indexercoordinator.config.EffectiveSettings.Setting;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,7 +14,7 @@ import java.util.Map;
  * The part of a changed configuration that a running node can adopt.
  *
  * @param configuration the loaded configuration, with the active value of every key that needs a restart
- * @param restartRequired the changed keys that need a restart
+ * @param restartRequired the changed keys that need a restart, except for those that {@link EnvPhpFollower} checks
  */
 public record ReloadPlan(Configuration configuration, List<String> restartRequired) {
     private static final List<String> RELOADABLE_SECTIONS = List.of("indexers.", "defaults.", "notify.");
@@ -57,17 +58,22 @@ public record ReloadPlan(Configuration configuration, List<String> restartRequir
         if (tokenChanged && restartRequired.stream().noneMatch(path -> path.startsWith(Schema.HTTP_TOKEN.path()))) {
             restartRequired.add(Schema.HTTP_TOKEN_FILE.path());
         }
-        // Writing the default changes no value, but it stops Magento's jobs from requiring MySQL.
-        if (isRequiredByMagento(active) != isRequiredByMagento(loaded)
-                && restartRequired.stream().noneMatch(path -> path.startsWith("mysql."))) {
-            restartRequired.add(Schema.MYSQL_REQUIRED.path());
-        }
         if (restartRequired.contains(Schema.MAGENTO_ROOT.path())) {
             // The loaded jobs may belong to a different shop than the database this node is connected to.
             return new ReloadPlan(active, restartRequired);
         }
+        restartRequired.removeIf(path ->
+                active.settings().isLeftToEnvPhp(path) && loaded.settings().isLeftToEnvPhp(path));
+        // Writing the default changes no value, but it stops Magento's jobs from requiring MySQL.
+        if (active.mysql().isPresent() == loaded.mysql().isPresent()
+                && isRequiredByMagento(active) != isRequiredByMagento(loaded)
+                && restartRequired.stream().noneMatch(path -> path.startsWith("mysql."))) {
+            restartRequired.add(Schema.MYSQL_REQUIRED.path());
+        }
         checkLeases(loaded, SlowestStore.of(active.redis(), active.mysql()));
-        return new ReloadPlan(merge(active, loaded, loaded.settings().withValues(settings)), restartRequired);
+        EffectiveSettings merged =
+                loaded.settings().withValues(settings, active.settings().importedDatabase());
+        return new ReloadPlan(merge(active, loaded, merged), restartRequired);
     }
 
     private static boolean isRequiredByMagento(Configuration configuration) {
@@ -127,7 +133,7 @@ public record ReloadPlan(Configuration configuration, List<String> restartRequir
                 active.namespace(),
                 active.redis(),
                 active.mysql(),
-                loaded.magento(),
+                loaded.magento().map(shop -> withDatabaseOf(active.magento().orElse(shop), shop)),
                 new LockSettings(
                         active.lock().keyPrefix(), lock.ttl(), lock.heartbeat(), lock.minInterval(), lock.killGrace()),
                 active.triggers(),
@@ -145,5 +151,20 @@ public record ReloadPlan(Configuration configuration, List<String> restartRequir
                 settings,
                 loaded.minNodes(),
                 active.output());
+    }
+
+    private static MagentoSettings withDatabaseOf(MagentoSettings active, MagentoSettings loaded) {
+        return new MagentoSettings(
+                loaded.root(),
+                loaded.discover(),
+                active.tablePrefix(),
+                active.databaseUser(),
+                loaded.reindexes(),
+                loaded.views(),
+                loaded.watch(),
+                loaded.monitorCron(),
+                loaded.ignoreCronJobs(),
+                active.databaseSocket(),
+                loaded.catalogFollowers());
     }
 }

@@ -22,7 +22,7 @@ public final class Secret {
     private volatile String value;
 
     /**
-     * Creates a secret that never changes.
+     * Creates a secret without a file.
      *
      * @param value the password or token
      */
@@ -79,6 +79,11 @@ public final class Secret {
             }
         }
         return value;
+    }
+
+    /** Gives the new value to everything that holds this secret. */
+    void replaceWith(Secret next) {
+        value = next.value;
     }
 
     /** {@return whether the value is not empty} */

@@ -33,6 +33,7 @@ public final class MagentoInstallations implements Installations {
     /** Exceeds the sum of the time limits of the PHP processes that one reading starts. */
     private static final Duration READ_LIMIT = Duration.ofMinutes(2);
 
+    private static final String ENV_PHP = "app/etc/env.php";
     private static final String ACCESS_ADVICE =
             "give this user the same access to Magento's files as a deployment user";
 
@@ -96,20 +97,49 @@ public final class MagentoInstallations implements Installations {
 
     @Override
     public Installation read(Path root, boolean discover) throws InstallationException {
-        Path file = root.resolve("app/etc/env.php");
+        Path file = root.resolve(ENV_PHP);
+        return withinLimit(root, () -> read(root, file, discover));
+    }
+
+    @Override
+    public Installation.DatabaseReading readDatabase(Path root) throws InstallationException {
+        Path file = root.resolve(ENV_PHP);
+        return withinLimit(root, () -> {
+            PhpFiles files = phpFiles();
+            try {
+                PhpArray written = files.plain(file);
+                return envPhp(checked(file, files.evaluateStrictly(file)), new ArrayList<>())
+                        .reading(written);
+            } catch (IOException e) {
+                throw new InstallationException(String.valueOf(e.getMessage()));
+            }
+        });
+    }
+
+    private PhpFiles phpFiles() {
+        return new PhpFiles(php, new BoundedProcess(environment, Limits.PHP_TIME), asRoot);
+    }
+
+    private EnvPhp envPhp(PhpArray settings, List<String> warnings) {
+        return new EnvPhp(settings, asRoot ? magentos(environment) : environment, warnings);
+    }
+
+    private static <T> T withinLimit(Path root, FileAccess.Work<T, InstallationException> work)
+            throws InstallationException {
+        Path file = root.resolve(ENV_PHP);
         try {
             // Most hung mounts are found here, without waiting as long as PHP may take.
             var unused = FileAccess.to(file).call(() -> Files.isReadable(file));
-            return FileAccess.to("Magento in " + root).within(READ_LIMIT).call(() -> read(root, file, discover));
+            return FileAccess.to("Magento in " + root).within(READ_LIMIT).call(work);
         } catch (FileAccess.NoResponseException hung) {
             throw new InstallationException(String.valueOf(hung.getMessage()));
         }
     }
 
     private Installation read(Path root, Path file, boolean discover) throws InstallationException {
-        PhpFiles files = new PhpFiles(php, new BoundedProcess(environment, Limits.PHP_TIME), asRoot);
+        PhpFiles files = phpFiles();
         List<String> warnings = new ArrayList<>();
-        EnvPhp settings = new EnvPhp(settings(file, files), asRoot ? magentos(environment) : environment, warnings);
+        EnvPhp settings = envPhp(settings(file, files), warnings);
         Optional<Installation.Database> database = settings.database();
         if (database.isPresent() && settings.encrypted()) {
             warnings.add("app/etc/env.php has TLS options for the database, which are not imported;"

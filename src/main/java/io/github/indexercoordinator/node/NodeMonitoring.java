@@ -11,7 +11,6 @@ import io.github.indexercoordinator.monitor.fleet.FleetSources;
 import io.github.indexercoordinator.monitor.fleet.LocalProblems;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
-import io.github.indexercoordinator.monitor.fleet.ReloadProblems;
 import io.github.indexercoordinator.monitor.fleet.RemovedJob;
 import io.github.indexercoordinator.monitor.fleet.members.NodeState;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
@@ -78,7 +77,6 @@ final class NodeMonitoring {
         monitor.subscribe(report -> monitor.snapshot().stream()
                 .flatMap(fleet -> fleet.queuedWithoutEvent().stream())
                 .forEach(job -> IndexerVerticle.ledgerChanged(vertx.eventBus(), job)));
-        ReloadProblems.register(localProblems, live);
         foreignMessages =
                 new ForeignMessages(servers.stores().redis().eventNames().tag());
         localProblems.register(ProblemKind.DATABASE_MISMATCH, () -> Optional.of(databaseMismatches(movedStores)));

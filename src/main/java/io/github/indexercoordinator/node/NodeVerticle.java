@@ -2,11 +2,15 @@ package io.github.indexercoordinator.node;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
+import io.github.indexercoordinator.config.EnvPhpFollower;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.config.RedisSettings.Topology;
 import io.github.indexercoordinator.config.Secret;
 import io.github.indexercoordinator.config.host.FileAccess;
+import io.github.indexercoordinator.guard.HandlerHost;
 import io.github.indexercoordinator.indexer.NodePhase;
+import io.github.indexercoordinator.monitor.fleet.EnvPhpProblem;
+import io.github.indexercoordinator.monitor.fleet.ReloadProblems;
 import io.github.indexercoordinator.monitor.fleet.RemovedJob;
 import io.github.indexercoordinator.node.doctor.ZoneChecks;
 import io.github.indexercoordinator.node.http.HttpVerticle;
@@ -45,6 +49,8 @@ public final class NodeVerticle extends VerticleBase {
 
     /** Held from reading the active configuration until its replacement is applied, so that no change is lost. */
     final Object reloadLock = new Object();
+
+    final Optional<EnvPhpFollower> envPhp;
 
     volatile NodeExposure exposure = NodeExposure.HTTP_ONLY;
     volatile boolean logsProblems;
@@ -101,6 +107,7 @@ public final class NodeVerticle extends VerticleBase {
         this.configuration = new LiveConfiguration(configuration);
         this.host = host;
         this.httpToken = httpToken;
+        envPhp = EnvPhpFollower.of(this.configuration, host.wallClock());
     }
 
     /**
@@ -179,6 +186,7 @@ public final class NodeVerticle extends VerticleBase {
                 exposure::publish);
         parts = node;
         stopping = null;
+        registerReloadProblems(node);
         warnAboutMissingStores();
         ((VertxInternal) vertx).addCloseHook(stopBeforeVertxCloses);
         Optional<HttpVerticle> http = exposure.http()
@@ -191,6 +199,7 @@ public final class NodeVerticle extends VerticleBase {
         return deployAll(node.notifiers(), new DeploymentOptions(), reporters)
                 .compose(deployed -> jobs.start())
                 .compose(deployed -> deploy(node.movedStores, new DeploymentOptions(), reporters))
+                .compose(deployed -> deployAll(envPhpWatch(), new DeploymentOptions(), reporters))
                 .compose(deployed -> deploy(node.followUps, new DeploymentOptions(), followUps))
                 .compose(deployed -> deployAll(rediscovery(), new DeploymentOptions(), sources))
                 .compose(deployed -> deployAll(node.triggerSources(), new DeploymentOptions(), sources))
@@ -240,6 +249,20 @@ public final class NodeVerticle extends VerticleBase {
                             + " so they take each other's triggers and events; give each node its own Vertx",
                     name);
         }
+    }
+
+    private void registerReloadProblems(Node node) {
+        boolean embedded = host.launcher() instanceof HandlerHost;
+        EnvPhpProblem problem = new EnvPhpProblem(configuration.current().node(), embedded);
+        ReloadProblems.register(
+                node.fleet.localProblems(),
+                configuration,
+                () -> envPhp.flatMap(EnvPhpFollower::change)
+                        .map(change -> problem.of(change, configuration.reloadStatus())));
+    }
+
+    private List<EnvPhpWatch> envPhpWatch() {
+        return envPhp.stream().map(EnvPhpWatch::new).toList();
     }
 
     private List<Rediscovery> rediscovery() {

@@ -5,6 +5,7 @@ import io.github.indexercoordinator.config.Configuration.MagentoSettings;
 import io.github.indexercoordinator.config.ConfigurationException;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.ConfigurationSource;
+import io.github.indexercoordinator.config.EnvPhpFollower;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.config.ReloadPlan;
@@ -37,6 +38,7 @@ public final class Reloader {
 
     /** Applies the file. If it is invalid, the active configuration stays and the errors are reported. */
     public void reload(ConfigurationSource source) {
+        node.envPhp.ifPresent(EnvPhpFollower::check);
         node.retryMysqlLogin();
         synchronized (node.reloadLock) {
             applyFile(source);
@@ -89,8 +91,13 @@ public final class Reloader {
             return;
         }
         try {
-            Configuration next =
-                    ReloadPlan.of(active, loader.rediscover(active)).configuration();
+            Configuration loaded = loader.rediscover(active);
+            if (active.mysql().isPresent() && loaded.mysql().isEmpty()) {
+                // The defaults of Magento's jobs depend on the database.
+                LOG.info("env.php names no complete database; keeping the current jobs");
+                return;
+            }
+            Configuration next = ReloadPlan.of(active, loaded).configuration();
             if (!next.indexers().equals(active.indexers()) || !next.magento().equals(active.magento())) {
                 apply(next, "Magento's indexers changed");
             }

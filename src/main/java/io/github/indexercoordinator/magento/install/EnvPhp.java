@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.magento.install;
 
 import io.github.indexercoordinator.config.Installation.Database;
+import io.github.indexercoordinator.config.Installation.DatabaseReading;
 import io.github.indexercoordinator.config.Installation.RedisUse;
 import io.github.indexercoordinator.config.Secret;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import java.util.regex.Pattern;
  */
 public final class EnvPhp {
     private static final String CONNECTION = "db/connection/default/";
+    private static final String PREFIX = "db/table_prefix";
     private static final String OVERRIDE = "MAGENTO_DC_";
     private static final Pattern VARIABLE = Pattern.compile("#env\\(\\s*(\\w+)\\s*(?:,\\s*\"([^\"]+)\")?\\)");
     private static final Pattern REDIS = Pattern.compile("redis|valkey", Pattern.CASE_INSENSITIVE);
@@ -47,9 +49,7 @@ public final class EnvPhp {
     }
 
     private static boolean needed(String path) {
-        return path.equals("db/table_prefix")
-                || path.startsWith(CONNECTION)
-                || "db/connection/default/".startsWith(path + "/");
+        return path.equals(PREFIX) || path.startsWith(CONNECTION) || "db/connection/default/".startsWith(path + "/");
     }
 
     private void warnOfSkipped(String path) {
@@ -62,7 +62,7 @@ public final class EnvPhp {
     }
 
     public String tablePrefix() {
-        return text("db/table_prefix").orElse("");
+        return text(PREFIX).orElse("");
     }
 
     /** The database, if all of it is known. */
@@ -84,6 +84,35 @@ public final class EnvPhp {
         }
         Secret password = new Secret(text(CONNECTION + "password").orElse(""));
         return Optional.of(new Database(withPort(server), name.get(), user.get(), password));
+    }
+
+    /**
+     * The database settings, without those whose evaluation may have failed. An expression that reads a missing file or
+     * variable yields an empty value instead of an error.
+     *
+     * @param written the same file, as read without PHP
+     */
+    public DatabaseReading reading(PhpArray written) {
+        Optional<Database> database = database()
+                .filter(found ->
+                        !unknown("port", "unix_socket") && !found.host().startsWith(":"));
+        boolean passwordKnown =
+                database.filter(found -> found.password().present()).isPresent()
+                        || written.text(CONNECTION + "password").equals(Optional.of(""));
+        return new DatabaseReading(database, passwordKnown, knownPrefix(written));
+    }
+
+    private Optional<String> knownPrefix(PhpArray written) {
+        if (!tablePrefix().isEmpty()) {
+            return text(PREFIX);
+        }
+        boolean isExpression = written.skipped().contains(PREFIX)
+                || !written.text(PREFIX).orElse("").isEmpty();
+        if (isExpression) {
+            return Optional.empty();
+        }
+        // An absent key means no prefix only if the rest of the section is intact.
+        return written.text(PREFIX).or(() -> database().map(complete -> ""));
     }
 
     private boolean unknown(String... names) {

@@ -20,19 +20,35 @@ import org.jspecify.annotations.Nullable;
  */
 public record PhpFiles(String php, BoundedProcess process, boolean root) {
     // What the file itself prints must not come before the answer.
-    private static final String SCRIPT = "ob_start(); error_reporting(0);"
+    private static final String SCRIPT = "ob_start();"
+            // A file cache that php.ini enables could return an earlier version of the file.
+            + " function_exists('ini_set') && ini_set('opcache.enable', '0');"
             + " $values = (static function ($file) { return include $file; })($argv[1]);"
             + " ob_end_clean(); echo json_encode($values, JSON_PARTIAL_OUTPUT_ON_ERROR);";
 
+    private static final String IGNORE_WARNINGS = "error_reporting(0);";
+    // The @ operator removes E_WARNING from error_reporting().
+    private static final String EXIT_ON_WARNING = "error_reporting(E_WARNING);"
+            + " set_error_handler(static function ($level) { if ($level & error_reporting()) { exit(1); } });";
+
     /** By PHP, which executes the file; without PHP, and as root, as {@link #plain}. */
     public PhpArray worked(Path file) throws IOException {
-        Optional<PhpArray> worked = root ? Optional.empty() : byPhp(file);
+        return evaluate(file, IGNORE_WARNINGS + SCRIPT);
+    }
+
+    /** Like {@link #worked}, but trusts only literal values after a warning, such as for a missing include. */
+    public PhpArray evaluateStrictly(Path file) throws IOException {
+        return evaluate(file, EXIT_ON_WARNING + SCRIPT);
+    }
+
+    private PhpArray evaluate(Path file, String script) throws IOException {
+        Optional<PhpArray> worked = root ? Optional.empty() : byPhp(file, script);
         return worked.isPresent() ? worked.get() : plain(file);
     }
 
-    private Optional<PhpArray> byPhp(Path file) {
+    private Optional<PhpArray> byPhp(Path file, String script) {
         try {
-            String answer = process.ask(List.of(php, "-r", SCRIPT, "--", file.toString()), file.resolveSibling(""));
+            String answer = process.ask(List.of(php, "-r", script, "--", file.toString()), file.resolveSibling(""));
             Map<String, String> values = new LinkedHashMap<>();
             flatten("", new JsonObject(answer), values);
             return Optional.of(new PhpArray(values, List.of()));

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Reports that a node does not run with the contents of its configuration file. */
@@ -26,11 +27,18 @@ public final class ReloadProblems {
 
     private ReloadProblems() {}
 
-    /** Adds both checks to a node's local problems. */
-    public static void register(LocalProblems problems, LiveConfiguration live) {
+    /**
+     * Adds both checks to a node's local problems.
+     *
+     * @param ofEnvPhp supplies the {@link EnvPhpProblem}, which replaces the quiet problem of the same kind
+     */
+    public static void register(LocalProblems problems, LiveConfiguration live, Supplier<Optional<Problem>> ofEnvPhp) {
         String node = live.current().node();
         problems.register(ProblemKind.RELOAD_FAILED, () -> Optional.of(failed(node, live)));
-        problems.register(ProblemKind.RESTART_REQUIRED, () -> Optional.of(restartRequired(node, live.reloadStatus())));
+        problems.register(
+                ProblemKind.RESTART_REQUIRED,
+                () -> Optional.of(
+                        ofEnvPhp.get().map(List::of).orElseGet(() -> restartRequired(node, live.reloadStatus()))));
     }
 
     /** Quiet, because a server may be set up before the application is deployed to it. */
@@ -67,14 +75,17 @@ public final class ReloadProblems {
         if (status.restartRequired().isEmpty()) {
             return List.of();
         }
-        boolean mayMoveLocks = status.restartRequired().stream().anyMatch(LOCK_LOCATION::contains);
         return List.of(Problem.warning(
                         ProblemKind.RESTART_REQUIRED,
                         node,
                         node + " needs a restart to apply " + String.join(", ", status.restartRequired()),
-                        (mayMoveLocks ? RestartAdvice.STOP_ALL + ". " : "") + RestartAdvice.DRAIN + ". On " + node
-                                + ": " + ServiceAdvice.of("restart"))
+                        (mayMoveLocks(status) ? RestartAdvice.STOP_ALL + ". " : "") + RestartAdvice.DRAIN + ". On "
+                                + node + ": " + ServiceAdvice.of("restart"))
                 .withSince(status.since())
                 .withQuiet(true));
+    }
+
+    static boolean mayMoveLocks(ReloadStatus status) {
+        return status.restartRequired().stream().anyMatch(LOCK_LOCATION::contains);
     }
 }

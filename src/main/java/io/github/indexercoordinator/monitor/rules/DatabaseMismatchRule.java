@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.monitor.rules;
 
+import io.github.indexercoordinator.monitor.fleet.EnvPhpProblem;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.fleet.RestartAdvice;
@@ -54,6 +55,13 @@ public final class DatabaseMismatchRule extends NodeRule {
         boolean changing = nodes.reports().stream()
                 .anyMatch(report ->
                         report.configuredAt().plus(Membership.GONE_AFTER).isAfter(fleet.at()));
+        String remedy = nodes.reports().stream()
+                .flatMap(report -> report.problems().stream())
+                .filter(EnvPhpProblem::isMove)
+                .map(Problem::remedy)
+                .findFirst()
+                .orElse("For separate shops, give each shop a namespace of its own. For one shop, point mysql.uri at"
+                        + " the same server on every node. " + RestartAdvice.STOP_ALL);
         for (Member node : nodes.live()) {
             if (node.usesOtherDatabase(fleet.database())) {
                 findings.report(Problem.critical(
@@ -62,8 +70,7 @@ public final class DatabaseMismatchRule extends NodeRule {
                                 node.name() + " (" + node.host()
                                         + ") uses the same namespace but a different MySQL database,"
                                         + " so two shops may take each other's runs",
-                                "For separate shops, give each shop a namespace of its own. For one shop, point mysql.uri at"
-                                        + " the same server on every node. " + RestartAdvice.STOP_ALL)
+                                remedy)
                         .withQuiet(changing));
             }
         }

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.monitor.rules;
 
 import io.github.indexercoordinator.monitor.fleet.Problem;
+import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.fleet.members.Succession;
 import java.time.Duration;
 import java.time.Instant;
@@ -49,7 +50,12 @@ public record HealthReport(
     /** Whether there is evidence that this problem does not exist now. */
     public boolean isResolved(Problem.Key key) {
         return !isUnknown(key)
-                && problems.stream().noneMatch(problem -> problem.key().equals(key));
+                && problems.stream().noneMatch(problem -> problem.key().equals(key) && !isExpectedRestart(problem));
+    }
+
+    /** It is never notified, and must not keep the notification about a reverted {@code env.php} open. */
+    private static boolean isExpectedRestart(Problem problem) {
+        return problem.is(ProblemKind.RESTART_REQUIRED) && problem.quiet();
     }
 
     /** This report for a reader that knows more about why some problems have ended. */

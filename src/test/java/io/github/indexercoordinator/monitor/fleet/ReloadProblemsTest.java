@@ -2,7 +2,9 @@ package io.github.indexercoordinator.monitor.fleet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.indexercoordinator.config.EnvPhpFollower.Change;
 import io.github.indexercoordinator.config.ReloadStatus;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -21,6 +23,37 @@ final class ReloadProblemsTest {
     @ValueSource(strings = {"namespace", "lock.keyPrefix", "redis.uris", "mysql.uri", "mysql.table", "magento.root"})
     void locksAreNotMovedOneNodeAtATime(String key) {
         assertThat(remedy(key)).containsSubsequence("stop all of its nodes", "systemctl restart");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"host", "dbname", "table_prefix"})
+    void moveInEnvPhpStopsAllNodesBeforeAnyStarts(String key) {
+        Problem problem = new EnvPhpProblem("web1", false).of(change("username", key), ReloadStatus.APPLIED);
+        assertThat(problem.severity()).isEqualTo(Problem.Severity.CRITICAL);
+        assertThat(problem.remedy()).containsSubsequence("stop all nodes first", "systemctl stop", "systemctl start");
+    }
+
+    @Test
+    void newUserAllowsARollingRestartUnlessAReloadMovesTheLocks() {
+        EnvPhpProblem problems = new EnvPhpProblem("web1", false);
+        Problem alone = problems.of(change("username"), ReloadStatus.APPLIED);
+        assertThat(alone.quiet()).isFalse();
+        assertThat(alone.remedy()).contains("systemctl restart").doesNotContain("stop all");
+        ReloadStatus moved = new ReloadStatus(Instant.EPOCH, List.of(), List.of("namespace"));
+        assertThat(problems.of(change("username"), moved).remedy()).contains("stop all nodes first");
+    }
+
+    @Test
+    void embeddedNodeIsStoppedWithItsApplication() {
+        assertThat(new EnvPhpProblem("web1", true)
+                        .of(change("host"), ReloadStatus.APPLIED)
+                        .remedy())
+                .contains("stop the application")
+                .doesNotContain("systemctl");
+    }
+
+    private static Change change(String... keys) {
+        return new Change(Path.of("env.php"), List.of(keys), Instant.EPOCH, false);
     }
 
     private static String remedy(String key) {

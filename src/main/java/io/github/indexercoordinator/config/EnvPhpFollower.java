@@ -1,0 +1,142 @@
+package io.github.indexercoordinator.config;
+
+import io.github.indexercoordinator.config.Installation.Database;
+import io.github.indexercoordinator.config.Installation.DatabaseReading;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares Magento's {@code env.php} with the database settings that a node started with. It adopts a new password,
+ * and only reports other changes: the locks are in the old table, and nodes would switch at different moments.
+ * Thread-safe.
+ */
+public final class EnvPhpFollower {
+    private static final Logger LOG = LoggerFactory.getLogger(EnvPhpFollower.class);
+    private static final String USER = "username";
+
+    private final LiveConfiguration live;
+    private final ImportedDatabase imported;
+    private final InstantSource clock;
+    private List<String> changedConnection = List.of();
+    private boolean prefixChanged;
+    private volatile Optional<Change> change = Optional.empty();
+
+    /**
+     * A difference that only a restart applies.
+     *
+     * @param keys the changed keys of {@code env.php}
+     * @param passwordIsConfigured whether the node's own configuration overrides the file's password
+     */
+    public record Change(Path file, List<String> keys, Instant since, boolean passwordIsConfigured) {
+        /** Whether a restarted node may use different tables than the running ones. */
+        public boolean isMove() {
+            return !keys.equals(List.of(USER));
+        }
+    }
+
+    private EnvPhpFollower(LiveConfiguration live, ImportedDatabase imported, InstantSource clock) {
+        this.live = live;
+        this.imported = imported;
+        this.clock = clock;
+    }
+
+    /** Empty without Magento, or if the configuration turns MySQL off. */
+    public static Optional<EnvPhpFollower> of(LiveConfiguration live, InstantSource clock) {
+        boolean usesMysql = live.current().mysql().isPresent();
+        return live.current()
+                .settings()
+                .importedDatabase()
+                .filter(imported -> usesMysql || imported.supplies(Schema.MYSQL_URI))
+                .map(imported -> new EnvPhpFollower(live, imported, clock));
+    }
+
+    public Path file() {
+        return imported.found().settings();
+    }
+
+    /** The result of the checks so far. Does not block. */
+    public Optional<Change> change() {
+        return change;
+    }
+
+    /** Reads the file. A value that is unknown now counts as unchanged since the last check. Blocks. */
+    public synchronized void check() {
+        DatabaseReading reading;
+        try {
+            reading = imported.reader().readDatabase(imported.root());
+        } catch (InstallationException unreadable) {
+            LOG.debug("keeping the current database settings: {}", unreadable.getMessage());
+            return;
+        }
+        reading.database().ifPresent(this::maskNewPassword);
+        if (imported.supplies(Schema.MYSQL_URI) && reading.database().isPresent()) {
+            Database database = reading.database().get();
+            changedConnection = changedKeys(database);
+            if (changedConnection.isEmpty() && reading.passwordKnown()) {
+                adopt(database.password());
+            }
+        }
+        reading.tablePrefix()
+                .ifPresent(prefix ->
+                        prefixChanged = !prefix.equals(imported.found().tablePrefix()));
+        report();
+    }
+
+    /** Magento's commands use the new password even if the node does not. */
+    private void maskNewPassword(Database database) {
+        Secret original = imported.found().database().map(Database::password).orElse(Secret.NONE);
+        if (!database.password().equals(original)) {
+            live.redactor().addCredential(database.password());
+        }
+    }
+
+    private List<String> changedKeys(Database current) {
+        Database original = imported.found().database().orElseGet(() -> new Database("", "", "", Secret.NONE));
+        List<String> keys = new ArrayList<>();
+        if (!current.host().equals(original.host())) {
+            keys.add("host");
+        }
+        if (!current.name().equals(original.name())) {
+            keys.add("dbname");
+        }
+        if (!current.user().equals(original.user())) {
+            keys.add(USER);
+        }
+        return keys;
+    }
+
+    private void adopt(Secret password) {
+        Secret active = live.current().mysql().orElseThrow().password();
+        if (imported.supplies(Schema.MYSQL_PASSWORD) && !active.equals(password)) {
+            active.replaceWith(password);
+            LOG.info("{} has a new database password; the next login uses it", file());
+        }
+    }
+
+    private void report() {
+        List<String> keys = new ArrayList<>(changedConnection);
+        if (prefixChanged) {
+            keys.add("table_prefix");
+        }
+        if (keys.equals(change.map(Change::keys).orElse(List.of()))) {
+            return;
+        }
+        if (keys.isEmpty()) {
+            change = Optional.empty();
+            LOG.info("{} matches the node's database settings again", file());
+            return;
+        }
+        boolean passwordIsConfigured = !changedConnection.isEmpty() && !imported.supplies(Schema.MYSQL_PASSWORD);
+        change = Optional.of(new Change(file(), List.copyOf(keys), clock.instant(), passwordIsConfigured));
+        LOG.warn(
+                "{} has a new {}; the node keeps its database settings, and reports restart-required",
+                file(),
+                String.join(", ", keys));
+    }
+}
