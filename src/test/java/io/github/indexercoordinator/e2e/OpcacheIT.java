@@ -133,7 +133,8 @@ final class OpcacheIT {
 
     @Test
     void cachedCodeSeesInstalledAndRemovedExtensions() throws Exception {
-        String required = "zend_extension=opcache\nextension=mysqlnd\nextension=pdo\nextension=pdo_mysql\n";
+        String required =
+                "enable_dl=0\nzend_extension=opcache\nextension=mysqlnd\nextension=pdo\nextension=pdo_mysql\n";
         Path ini = Files.writeString(shop.root().resolve("only.ini"), required);
         String probe = "exit(!extension_loaded('calendar') && dl('calendar') ? 0 : 1);";
         assumeTrue(new ProcessBuilder("php", "-n", "-r", probe).start().waitFor() == 0, "needs shared PHP extensions");
