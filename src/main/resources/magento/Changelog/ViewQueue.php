@@ -73,6 +73,16 @@ final class ViewQueue
         $this->countAsRequeued($entities, $this->reloadVersion(), fn () => $this->log->append($entities));
     }
 
+    /**
+     * Exempts the pending changes from whenBehind, because a further rebuild would hold back as many. Their number
+     * applies until the view has caught up, since working them off delays the newer changes too.
+     */
+    public function countAsHeldBack(int $version): void
+    {
+        $this->record->requeued = $this->log->count($version);
+        $this->record->save();
+    }
+
     /** Makes the unprocessed rows up to the view's version pending again, and returns the number of their entities. */
     public function recoverLateRows(int $version): int
     {

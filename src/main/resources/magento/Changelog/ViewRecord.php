@@ -11,7 +11,7 @@ final class ViewRecord
 {
     /** The version of the one processed row that stays in the changelog. */
     public int $processed;
-    /** How many of the pending entities were queued by us, rather than by a change in the shop. */
+    /** How many of the pending entities were queued by us or held back by a rebuild. whenBehind ignores them. */
     public int $requeued = 0;
     /** @var list<array{int, int, int}> the ranges of versions in which we have queued them */
     public array $requeuedRows = [];
@@ -27,6 +27,9 @@ final class ViewRecord
 
     /** For SoldOutProducts: when the stock index was last rebuilt. Version 0.5 drops this field, as it should. */
     public ?string $soldOutSince = null;
+
+    /** For BacklogLimits: the row in indexer_state at the view's last turn. */
+    public ?string $indexerStamp = null;
 
     /** Whether its last update ignored our walker, as the feeds of Magento_DataExporter do. */
     public bool $ignoresWalker = false;
@@ -72,6 +75,7 @@ final class ViewRecord
     {
         return [
             'soldOutSince' => $this->soldOutSince,
+            'indexerStamp' => $this->indexerStamp,
             'ignoresWalker' => $this->ignoresWalker,
             'requeuedRows' => $this->requeued > 0 ? $this->requeuedRows : null,
         ];

@@ -4,6 +4,7 @@ declare(strict_types=1);
 
 namespace IndexerCoordinator\Cron\View;
 
+use IndexerCoordinator\Cron\Changelog\RebuildCheckpoint;
 use IndexerCoordinator\Cron\Changelog\ViewQueue;
 use IndexerCoordinator\Cron\Shop\Shop;
 use IndexerCoordinator\Cron\Slice\RunState;
@@ -17,12 +18,30 @@ final class BacklogLimits
     {
     }
 
+    /** A foreign rebuild holds changes back like ours, but leaves no checkpoint. Call this while the view is idle. */
+    public function noticeForeignRebuild(ViewQueue $queue, int $version): void
+    {
+        $id = $this->limitedIndexersOf($queue)[0] ?? null;
+        if ($id === null) {
+            return;
+        }
+        $record = $queue->record;
+        $stamp = RebuildCheckpoint::indexerStamp($this->shop->database, $id);
+        $hasChanged = $record->indexerStamp !== null && $record->indexerStamp !== $stamp;
+        $record->indexerStamp = $stamp;
+        // Suspending and resuming an indexer does not write its view's row.
+        if ($hasChanged && RebuildCheckpoint::viewStamp($this->shop->database, $queue->id) !== $record->stamp) {
+            $queue->countAsHeldBack($version);
+        }
+        $record->save();
+    }
+
     /** Returns whether a full reindex will process the view's changes. */
     public function deferToFullReindex(ViewQueue $queue, int $version): bool
     {
-        foreach (array_intersect(array_keys($this->limits), $this->shop->indexersOf($queue->id)) as $id) {
+        foreach ($this->limitedIndexersOf($queue) as $id) {
             [$indexer, $limit] = [$this->shop->indexer($id), $this->limits[$id]];
-            // Late and requeued changes can wait for a rebuild that is due anyway, but they never cause one.
+            // Late, requeued and held back changes can wait for a rebuild that is due anyway, but never cause one.
             $allowed = $limit + $queue->record->requeued;
             $isBehind = $indexer->isInvalid()
                 ? $queue->log->exceeds($limit, 0, except: $queue->record->processed)
@@ -36,6 +55,12 @@ final class BacklogLimits
             }
         }
         return false;
+    }
+
+    /** @return list<string> */
+    private function limitedIndexersOf(ViewQueue $queue): array
+    {
+        return array_values(array_intersect(array_keys($this->limits), $this->shop->indexersOf($queue->id)));
     }
 
     private function invalidateWithDependents(string $indexer): void

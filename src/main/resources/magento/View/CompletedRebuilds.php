@@ -38,6 +38,7 @@ final class CompletedRebuilds
                 $this->dependencies->indexed($queue, $rebuilt, except: $current);
                 $this->failures->afterSuccess($queue, $rebuilt);
                 $queue->acknowledge($checkpoints[$id]->rows, $version);
+                $queue->countAsHeldBack($version);
             }
             $checkpoints[$id]->discard();
             unset($completed[$id]);

@@ -80,6 +80,7 @@ final class ViewUpdater
         if (RebuildCheckpoint::find($this->shop->database, $queue->id) !== null) {
             (new CompletedRebuilds($this->shop, $this->views, $this->dependencies, $this->failures))->acknowledge();
         }
+        $this->limits->noticeForeignRebuild($queue, $from);
         $head = $queue->log->head();
         // If the changelog was recreated, the remembered version would name a different row.
         $queue->repeatAfter(min($head, $from));
