@@ -137,14 +137,23 @@ final class Indexing
         }
     }
 
-    /** @param list<string> $ids */
-    public function reindexManually(array $ids): void
+    /** @param list<string> $arguments */
+    public function reindexManually(array $arguments): void
     {
-        $this->clockSkew = 1;
-        foreach ($ids as $id) {
-            if ($this->indexer($id)->getStatus() !== 'working') {
+        $this->clockSkew = 1 + (int) Storage::setting('periodic-reindexes');
+        foreach (array_diff($arguments, ['--reset']) as $id) {
+            if (in_array('--reset', $arguments, true) || $this->indexer($id)->getStatus() !== 'working') {
                 $this->rebuild($id, 'manual');
             }
+        }
+    }
+
+    private static function runPeriodicReindex(): void
+    {
+        $arguments = array_filter(explode(' ', Storage::setting('periodic-reindex')));
+        if ($arguments) {
+            file_put_contents('var/periodic-reindexes', (int) Storage::setting('periodic-reindexes') + 1);
+            proc_close(proc_open([PHP_BINARY, __DIR__ . '/reindex.php', ...$arguments], [], $pipes));
         }
     }
 
@@ -164,6 +173,9 @@ final class Indexing
         try {
             $this->processes->execute();
             $this->storage->fault("$label-$id");
+            if ($label === 'rebuild') {
+                self::runPeriodicReindex();
+            }
             if ($id === self::SEARCH) {
                 $this->search->write(1);
             }

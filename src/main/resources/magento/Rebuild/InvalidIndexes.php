@@ -76,6 +76,7 @@ final class InvalidIndexes
     public function rebuildNext(): Pass|bool
     {
         $this->pending->review();
+        DueRepair::discardObsolete($this->shop, $this->purges);
         $this->outdated->invalidateReady();
         foreach (array_diff($this->group, array_keys($this->results)) as $id) {
             $sources = $this->sourcesOf($id);
@@ -179,7 +180,9 @@ final class InvalidIndexes
         $this->purges->begin($id);
         RebuildCheckpoint::record($this->shop, [$id]);
         $rulePrices = $this->rememberRulePrices($id);
-        $overlaps = new OverlapWatch($this->shop, $id, holdsLocks: $this->locks->areReliable());
+        $repair = DueRepair::find($this->shop, $id);
+        $counts = $repair->counts ?? new RepairCounts([]);
+        $overlaps = new OverlapWatch($this->shop, $id, $counts, holdsLocks: $this->locks->areReliable());
         try {
             $succeeded = $this->runJob($id, $started);
         } catch (Throwable $error) {
@@ -191,6 +194,8 @@ final class InvalidIndexes
         if (!$this->purges->complete($id)) {
             $this->results[self::PURGES] = false;
         }
+        // Only now, because a kill during the purge repeats the rebuild.
+        $repair?->discard();
         if (!$succeeded) {
             return false;
         }
@@ -261,18 +266,29 @@ final class InvalidIndexes
 
     /**
      * An index waits for a source that was invalidated during this run. It waits only once, because the shop may
-     * invalidate that source during each of its rebuilds.
+     * invalidate that source during each of its rebuilds. Repairs are limited, so it waits for all of those.
      *
      * @param array<string> $sources
      */
     private function tryToDefer(string $id, array $sources): bool
     {
-        $invalid = array_filter($sources, fn (string $source): bool => $this->shop->indexer($source)->isInvalid());
-        $defers = $invalid && !$this->shop->database->flag("deferred_$id");
-        $this->shop->database->setFlag("deferred_$id", $defers ? ['since' => time()] : []);
-        if ($defers) {
+        $awaited = $this->sourcesUnderRepair($id);
+        if (!$this->shop->database->flag("deferred_$id")) {
+            array_push($awaited, ...$sources);
+        }
+        $invalid = array_filter($awaited, fn (string $source): bool => $this->shop->indexer($source)->isInvalid());
+        $this->shop->database->setFlag("deferred_$id", $invalid ? ['since' => time()] : []);
+        if ($invalid) {
             printf("%s: left for the next run, because %s is invalid again\n", $id, reset($invalid));
         }
-        return $defers;
+        return (bool) $invalid;
+    }
+
+    /** @return array<string> not those whose rebuild has failed in this run, because they may keep failing */
+    private function sourcesUnderRepair(string $id): array
+    {
+        $handled = array_keys($this->results, true, true);
+        $sources = array_intersect((new IndexGraph($this->shop))->sourcesOf($id), $handled);
+        return array_filter($sources, fn (string $source): bool => DueRepair::find($this->shop, $source) !== null);
     }
 }

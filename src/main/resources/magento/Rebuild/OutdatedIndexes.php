@@ -13,6 +13,9 @@ use IndexerCoordinator\Cron\Shop\Shop;
  *
  * A standing mark has outlasted our whole rebuild, and may be dead. It causes no rebuild while it stays. On a source,
  * it does not delay the repair of a different overlap either.
+ *
+ * The wait for a source also ends if its rebuilds keep following each other. If that happens to the index itself, the
+ * wait is reported instead, because a repair could empty the index.
  */
 final class OutdatedIndexes
 {
@@ -23,22 +26,13 @@ final class OutdatedIndexes
     {
     }
 
-    /**
-     * @param list<string> $ids
-     * @param list<string> $standing
-     */
-    public function add(array $ids, array $standing): void
+    /** @param array<string> $ids */
+    public function add(array $ids, OutdatedRecord $record): void
     {
-        $this->store($ids, $standing, ['certain' => true]);
-    }
-
-    /**
-     * @param list<string> $ids
-     * @param list<string> $standing
-     */
-    public function addOnceMarkGoes(array $ids, array $standing): void
-    {
-        $this->store($ids, $standing, []);
+        foreach ($ids as $id) {
+            $merged = OutdatedRecord::parse($this->shop->database->flag(self::FLAG . $id))->followedBy($record);
+            $this->shop->database->setFlag(self::FLAG . $id, ['id' => bin2hex(random_bytes(8))] + $merged->fields());
+        }
     }
 
     public function invalidateReady(): void
@@ -48,48 +42,56 @@ final class OutdatedIndexes
         }
         // In Magento's order, so that the dependents of an invalidated index follow in the same call.
         foreach (array_keys($this->shop->indexers()) as $id) {
-            $record = $this->shop->database->flag(self::FLAG . $id);
-            if ($record && $this->isReady($id, $record)) {
-                $this->invalidate($id, $record);
+            $stored = $this->shop->database->flag(self::FLAG . $id);
+            if ($stored) {
+                $this->review($id, $stored['id'], OutdatedRecord::parse($stored));
             }
         }
     }
 
-    /** @param array<string, mixed> $record */
-    private function isReady(string $id, array $record): bool
+    private function review(string $id, string $token, OutdatedRecord $record): void
     {
-        $states = IndexState::readAll($this->shop);
-        $marked = array_keys(array_filter($states, fn (IndexState $state): bool => $state->isMarked));
+        $marks = array_filter(IndexState::readAll($this->shop), fn (IndexState $state): bool => $state->isMarked);
+        $marked = array_keys($marks);
+        $before = $record->fields();
+        $record->noteMarks($marks);
+        if ($this->isReady($id, $record, $marked)) {
+            $this->invalidate($id, $record->countsOfRepair($marked), [...$record->standing, ...$record->recurring()]);
+            $this->shop->database->deleteFlagContaining(self::FLAG . $id, $token);
+            return;
+        }
+        if ($record->fields() === $before) {
+            return;
+        }
+        $blockers = array_intersect($this->shop->sharingIndex($id), $record->recurring());
+        if ($blockers) {
+            (new UnrepairedIndexes($this->shop))->add($id, array_values($blockers));
+        }
+        $this->shop->database->replaceFlagContaining(self::FLAG . $id, $token, ['id' => $token] + $record->fields());
+    }
+
+    /** @param list<string> $marked */
+    private function isReady(string $id, OutdatedRecord $record, array $marked): bool
+    {
         $own = $this->shop->sharingIndex($id);
-        $sources = (new IndexGraph($this->shop))->sourcesOf($id);
-        if (array_intersect($marked, [...$own, ...array_diff($sources, $record['standing'])])) {
+        if (array_intersect($marked, $own)) {
             return false;
         }
-        $gone = array_diff($record['standing'], $marked);
-        return isset($record['certain']) || array_intersect($gone, [...$own, ...$sources]);
+        $sources = (new IndexGraph($this->shop))->sourcesOf($id);
+        $awaited = array_diff($marked, $record->recurring());
+        if (array_intersect($awaited, array_diff($sources, $record->standing))) {
+            return false;
+        }
+        $gone = array_diff($record->standing, $awaited);
+        return $record->isCertain || array_intersect($gone, [...$own, ...$sources]);
     }
 
-    /** @param array<string, mixed> $record */
-    private function invalidate(string $id, array $record): void
+    /** @param list<string> $standing the marks for which its dependents do not wait either */
+    private function invalidate(string $id, RepairCounts $counts, array $standing): void
     {
-        $this->add((new IndexGraph($this->shop))->dependentsOf($id), $record['standing']);
+        $this->add((new IndexGraph($this->shop))->dependentsOf($id), new OutdatedRecord($counts, $standing));
         (new RequiredRebuilds($this->shop))->add([$id], 'a manual reindex may have left it outdated');
         (new PendingRebuilds($this->shop))->noteErasedMark($id);
-        $this->shop->database->deleteFlagContaining(self::FLAG . $id, $record['id']);
-    }
-
-    /**
-     * @param list<string> $ids
-     * @param list<string> $standing
-     * @param array<string, true> $facts
-     */
-    private function store(array $ids, array $standing, array $facts): void
-    {
-        foreach ($ids as $id) {
-            $record = $this->shop->database->flag(self::FLAG . $id);
-            $record['id'] = bin2hex(random_bytes(8));
-            $record['standing'] = array_values(array_unique([...$record['standing'] ?? [], ...$standing]));
-            $this->shop->database->setFlag(self::FLAG . $id, $record + $facts);
-        }
+        DueRepair::record($this->shop, $id, $counts);
     }
 }

@@ -160,6 +160,17 @@ final class Database
         $this->execute($sql, [self::FLAG_PREFIX . $name, $text]);
     }
 
+    /**
+     * Replaces a record under the same condition.
+     *
+     * @param array<string, mixed> $value
+     */
+    public function replaceFlagContaining(string $name, string $text, array $value): void
+    {
+        $sql = 'UPDATE {flag} SET flag_data = ? WHERE flag_code = ? AND INSTR(flag_data, ?)';
+        $this->execute($sql, [json_encode($value, JSON_THROW_ON_ERROR), self::FLAG_PREFIX . $name, $text]);
+    }
+
     public function forbidWrites(): void
     {
         $this->resource->getConnection()->query('SET SESSION TRANSACTION READ ONLY');

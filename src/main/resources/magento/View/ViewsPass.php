@@ -13,6 +13,7 @@ use IndexerCoordinator\Cron\Purge\PredictedTags;
 use IndexerCoordinator\Cron\Purge\PurgeJournal;
 use IndexerCoordinator\Cron\Purge\RebuildPurges;
 use IndexerCoordinator\Cron\Purge\SearchOutage;
+use IndexerCoordinator\Cron\Rebuild\DueRepair;
 use IndexerCoordinator\Cron\Rebuild\LeftoverRuleTables;
 use IndexerCoordinator\Cron\Rebuild\OutdatedIndexes;
 use IndexerCoordinator\Cron\Rebuild\PendingRebuilds;
@@ -162,6 +163,7 @@ final class ViewsPass
         $this->step('pending rebuilds', (new PendingRebuilds($this->shop))->review(...));
         $this->step('outdated indexes', (new OutdatedIndexes($this->shop))->invalidateReady(...));
         $rebuilds = new RebuildPurges($this->shop, $this->report);
+        $this->step('due repairs', fn () => DueRepair::discardObsolete($this->shop, $rebuilds));
         $this->step('held purges', fn () => $rebuilds->moveTo($this->journal, $this->outage));
         $this->repairs->repeat($this->dependencies->repeatRepair(...));
         foreach ((new UnloggedChanges($this->shop, $this->views))->searches() as $name => $search) {

@@ -118,6 +118,9 @@ public final class MagentoModule {
         /** The states, in the order of the argument. An index that is outdated after an overlap counts as invalid. */
         Future<Map<String, Status>> read(List<String> indexes);
 
+        /** A warning for each of the indexes that a recurring foreign rebuild may have left wrong. */
+        Future<List<Problem>> unrepaired(List<String> indexes);
+
         /** Those of the indexes that are marked as working, although no current or interrupted run accounts for it. */
         Future<List<String>> rebuildingWithoutLock(List<String> indexes);
 

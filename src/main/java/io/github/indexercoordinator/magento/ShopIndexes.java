@@ -10,9 +10,10 @@ import io.github.indexercoordinator.magento.plan.HeldLocks;
 import io.github.indexercoordinator.magento.plan.IndexerState;
 import io.github.indexercoordinator.magento.plan.ShopJobs;
 import io.github.indexercoordinator.magento.plan.StatesInDatabase;
+import io.github.indexercoordinator.magento.watch.OverlapProblems;
 import io.github.indexercoordinator.magento.watch.ShopReport;
+import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.vertx.core.Future;
-import io.vertx.core.json.JsonObject;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,8 +32,6 @@ import java.util.stream.Stream;
 record ShopIndexes(ShopJobs jobs, ShopDatabase database) implements MagentoModule.Indexes {
     /** The report comes from the database, and its names end up in statements. */
     private static final Pattern ID = Pattern.compile("[A-Za-z0-9_.-]+");
-
-    private static final String OUTDATED = "indexer_coordinator_outdated_";
 
     @Override
     public List<String> names() {
@@ -104,13 +103,17 @@ record ShopIndexes(ShopJobs jobs, ShopDatabase database) implements MagentoModul
 
     /** The indexes that {@code OutdatedIndexes.php} is certain to invalidate. The grant on its table is optional. */
     private Future<List<String>> readOutdated() {
-        String sql = "SELECT flag_code, flag_data FROM %s WHERE flag_code LIKE '%s%%'";
-        return database.ask(sql.formatted(database.table("flag"), OUTDATED))
-                .map(rows -> rows.stream()
-                        .filter(row -> new JsonObject(row.getString(1)).containsKey("certain"))
-                        .map(row -> row.getString(0).substring(OUTDATED.length()))
+        return database.readFlags("outdated_")
+                .map(records -> records.entrySet().stream()
+                        .filter(record -> record.getValue().containsKey("certain"))
+                        .map(Map.Entry::getKey)
                         .toList())
                 .otherwise(List.of());
+    }
+
+    @Override
+    public Future<List<Problem>> unrepaired(List<String> indexes) {
+        return OverlapProblems.read(database, Set.copyOf(indexes));
     }
 
     /** A view that has never been scheduled may have no row. */

@@ -3,7 +3,6 @@ package io.github.indexercoordinator.magento;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.event.ErrorLine;
-import io.github.indexercoordinator.magento.plan.PhpScript;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -160,12 +159,6 @@ final class CollisionRepairIT extends ManualReindexFixture {
 
         assertThat(laterRebuilds()).containsExactly(ours(SEARCH));
         assertSettled();
-    }
-
-    private void takeOver(String... marked) throws Exception {
-        invalidate(marked);
-        sql("UPDATE m2_mview_state SET status = 'idle'");
-        run(0, PhpScript.REINDEX_INVALID, PRICE, SEARCH, "--reset=" + String.join(",", marked));
     }
 
     @Test

@@ -70,6 +70,12 @@ abstract class ManualReindexFixture extends PhpScriptFixture {
         shop.set("fault-" + process.point(), "");
     }
 
+    void takeOver(String... marked) throws Exception {
+        invalidate(marked);
+        sql("UPDATE m2_mview_state SET status = 'idle'");
+        run(0, PhpScript.REINDEX_INVALID, PRICE, SEARCH, "--reset=" + String.join(",", marked));
+    }
+
     /** What the nodes rebuild in the next three minutes. They start a rebuild only for an invalid index. */
     List<String> laterRebuilds() throws Exception {
         int earlier = shop.rebuilds().size();
@@ -84,11 +90,12 @@ abstract class ManualReindexFixture extends PhpScriptFixture {
 
     void assertSettled() throws Exception {
         assertThat(statuses()).containsOnly("valid");
-        assertThat(shop.database().ask("SELECT flag_code FROM m2_flag WHERE flag_code REGEXP 'outdated_|pending_'"))
+        assertThat(shop.database()
+                        .ask("SELECT flag_code FROM m2_flag WHERE flag_code REGEXP 'outdated_|pending_|due_'"))
                 .isEmpty();
     }
 
-    private List<String> statuses() throws Exception {
+    List<String> statuses() throws Exception {
         return shop.database()
                 .ask("SELECT status FROM m2_indexer_state WHERE indexer_id IN ('%s', '%s', '%s', '%s')"
                         .formatted(RULE, STOCK, PRICE, SEARCH));

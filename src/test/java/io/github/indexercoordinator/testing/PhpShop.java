@@ -120,6 +120,11 @@ public record PhpShop(StandInShop database, Path root) {
         return new PhpRun(command, root);
     }
 
+    /** Runs that command inside each rebuild by the nodes, as a frequent crontab line would. No arguments end this. */
+    public void reindexDuringEachRebuild(String... arguments) throws IOException {
+        set("periodic-reindex", String.join(" ", arguments));
+    }
+
     /** The completed rebuilds so far, as {@code rebuild INDEXER} or {@code manual INDEXER}. */
     public List<String> rebuilds() throws IOException {
         return trace().stream()

@@ -16,6 +16,7 @@ import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.PartialRuns;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.magento.MagentoModule.Indexes.Status;
+import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -136,8 +137,7 @@ public final class ReindexSession {
     private Optional<ExitCode> advance() throws Exception {
         Map<String, Status> states = poll();
         if (states.size() == scope.all().size() && states.values().stream().allMatch(Status.VALID::equals)) {
-            progress.say(states.size() + (states.size() == 1 ? " index" : " indexes") + " rebuilt");
-            return Optional.of(ExitCode.DONE);
+            return conclude();
         }
         deferred.refresh();
         List<String> jobs = new ArrayList<>();
@@ -176,6 +176,24 @@ public final class ReindexSession {
             return Optional.empty();
         }
         return runAndFollow(jobs);
+    }
+
+    /** Valid indexes can still be wrong. Empty while a run may be about to record that they are not. */
+    private Optional<ExitCode> conclude() throws Exception {
+        boolean isRunning =
+                readLocks(scope.locks()).stream().anyMatch(lock -> lock.holder().isPresent());
+        List<Problem> unrepaired = askShop(session, () -> scope.shop().unrepaired(scope.all()));
+        if (unrepaired.isEmpty()) {
+            int count = scope.all().size();
+            progress.say(count + (count == 1 ? " index" : " indexes") + " rebuilt");
+            return Optional.of(ExitCode.DONE);
+        }
+        if (isRunning) {
+            Thread.sleep(WAIT_INTERVAL.toMillis());
+            return Optional.empty();
+        }
+        unrepaired.forEach(problem -> progress.note(problem.summary() + " " + problem.remedy()));
+        return Optional.of(ExitCode.RUN_FAILED);
     }
 
     /** Any job of a group can be rebuilding its indexes. Returns a message if such a run has been cancelled. */

@@ -6,6 +6,7 @@ import io.vertx.sqlclient.Row;
 import io.vertx.sqlclient.RowSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
@@ -77,5 +78,18 @@ public record ShopDatabase(
     public Future<Optional<JsonObject>> readFlag(String name) {
         return ask("SELECT flag_data FROM %s WHERE flag_code = 'indexer_coordinator_%s'".formatted(table("flag"), name))
                 .map(rows -> rows.stream().findFirst().map(row -> new JsonObject(row.getString(0))));
+    }
+
+    /** The same for all records whose name has this start, by the rest of their name. */
+    public Future<Map<String, JsonObject>> readFlags(String start) {
+        String code = "indexer_coordinator_" + start;
+        return ask("SELECT flag_code, flag_data FROM %s WHERE flag_code LIKE '%s%%'".formatted(table("flag"), code))
+                .map(rows -> {
+                    Map<String, JsonObject> records = new TreeMap<>();
+                    for (Row row : rows) {
+                        records.put(row.getString(0).substring(code.length()), new JsonObject(row.getString(1)));
+                    }
+                    return records;
+                });
     }
 }

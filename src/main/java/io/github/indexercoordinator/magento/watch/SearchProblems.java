@@ -3,7 +3,6 @@ package io.github.indexercoordinator.magento.watch;
 import io.github.indexercoordinator.magento.install.ShopDatabase;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
-import io.github.indexercoordinator.store.link.LinkFailure;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
@@ -40,14 +39,12 @@ final class SearchProblems {
                         .map(problem::withSince));
     }
 
-    /** Fails if the database is unreachable. The grant for the record's table is optional. */
+    /** Fails if the database is unreachable. */
     private static Future<List<Problem>> read(
             ShopDatabase database, String flag, Function<JsonObject, Optional<Problem>> judge) {
         return database.readFlag(flag)
                 .map(row -> row.flatMap(judge).stream().toList())
-                .recover(cause -> cause instanceof LinkFailure && !ShopHealth.isSetupError(cause)
-                        ? Future.failedFuture(cause)
-                        : Future.succeededFuture(List.of()));
+                .recover(ShopHealth::noneUnlessUnreachable);
     }
 
     private static Problem rejection(JsonObject products) {

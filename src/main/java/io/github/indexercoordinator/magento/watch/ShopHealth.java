@@ -65,6 +65,14 @@ public record ShopHealth(ShopJobs jobs, Optional<ShopDatabase> database, Duratio
         return cause instanceof LinkFailure error && SETUP_ERRORS.contains(error.code());
     }
 
+    /** Recovers from a failed read of the {@code flag} table, whose grant is optional. */
+    static Future<List<Problem>> noneUnlessUnreachable(Throwable cause) {
+        if (cause instanceof LinkFailure && !isSetupError(cause)) {
+            return Future.failedFuture(cause);
+        }
+        return Future.succeededFuture(List.of());
+    }
+
     private Future<List<Problem>> problems(
             Map<String, IndexerState> indexers,
             Map<String, IndexerState> views,
@@ -79,6 +87,7 @@ public record ShopHealth(ShopJobs jobs, Optional<ShopDatabase> database, Duratio
         jobs.indexCron().ifPresent(job -> {
             found.add(SearchProblems.rejectedProducts(database.orElseThrow()));
             found.add(SearchProblems.outage(database.orElseThrow(), job.id(), now));
+            found.add(OverlapProblems.read(database.orElseThrow(), enabled));
         });
         for (String id : new TreeSet<>(enabled)) {
             IndexerState indexer = indexers.getOrDefault(id, IndexerState.UNKNOWN);

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -84,12 +85,25 @@ public final class ShopMonitor extends VerticleBase {
         return problems;
     }
 
-    /** The same for {@code magento-setup}. Its causes share one subject, so a critical one takes precedence. */
+    /** The same for {@code magento-setup}. */
     public Optional<List<Problem>> setupProblems() {
         return problems.map(found -> found.stream()
                         .filter(problem -> problem.is(ProblemKind.MAGENTO_SETUP))
                         .toList())
-                .flatMap(critical -> critical.isEmpty() ? indexGroupProblems : Optional.of(critical));
+                .flatMap(this::withIndexGroup);
+    }
+
+    /** The critical causes share their subject with the warning about the index group, and take precedence. */
+    private Optional<List<Problem>> withIndexGroup(List<Problem> setup) {
+        if (setup.stream().anyMatch(ShopMonitor::isCriticalSetup)) {
+            return Optional.of(setup);
+        }
+        return indexGroupProblems.map(
+                ofGroup -> Stream.concat(setup.stream(), ofGroup.stream()).toList());
+    }
+
+    private static boolean isCriticalSetup(Problem problem) {
+        return problem.is(ProblemKind.MAGENTO_SETUP) && problem.severity() == Problem.Severity.CRITICAL;
     }
 
     @Override
@@ -134,7 +148,7 @@ public final class ShopMonitor extends VerticleBase {
     private void publish(List<Problem> found) {
         List<Problem> known = problems.orElse(List.of());
         found.stream()
-                .filter(problem -> problem.is(ProblemKind.MAGENTO_SETUP) && !known.contains(problem))
+                .filter(problem -> isCriticalSetup(problem) && !known.contains(problem))
                 .forEach(problem -> LOG.error("{} {}", problem.summary(), problem.remedy()));
         problems = Optional.of(found);
     }

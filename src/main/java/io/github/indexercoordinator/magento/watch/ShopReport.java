@@ -51,7 +51,7 @@ public record ShopReport(
                 json.getBoolean("fileCache", true));
     }
 
-    private static List<String> strings(JsonObject json, String field) {
+    static List<String> strings(JsonObject json, String field) {
         return json.getJsonArray(field, JsonArray.of()).stream()
                 .map(String::valueOf)
                 .toList();

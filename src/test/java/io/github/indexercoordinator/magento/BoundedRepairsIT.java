@@ -1,0 +1,253 @@
+package io.github.indexercoordinator.magento;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.indexercoordinator.magento.plan.PhpScript;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Repairs end although their cause recurs, and an index that stays unrepaired is recorded. */
+@Tag("slow")
+final class BoundedRepairsIT extends ManualReindexFixture {
+    private static final String INVENTORY = "inventory";
+    private static final int MAX_MINUTES = 20;
+
+    @Test
+    void periodicSourceCausesOneRepairAfterEachInvalidation() throws Exception {
+        shop.reindexDuringEachRebuild(INVENTORY);
+
+        for (int night = 0; night < 2; night++) {
+            invalidate(SEARCH);
+            assertThat(rebuildsUntilQuiet()).containsExactly(SEARCH, SEARCH);
+            assertThat(unrepaired()).containsExactly(SEARCH + " [\"inventory\"]");
+            assertSettled();
+        }
+    }
+
+    @Test
+    void dependentsShareTheCountOfTheirSource() throws Exception {
+        shop.reindexDuringEachRebuild(STOCK);
+        invalidate(PRICE, SEARCH);
+
+        assertThat(rebuildsUntilQuiet()).containsExactly(PRICE, PRICE, SEARCH);
+        assertThat(unrepaired()).hasSize(2).allMatch(line -> line.contains(STOCK));
+    }
+
+    @Test
+    void rebuildWithoutAnOverlapEndsTheRecordAndCorrectsTheDependents() throws Exception {
+        shop.reindexDuringEachRebuild(STOCK);
+        invalidate(PRICE);
+        assertThat(rebuildsUntilQuiet()).containsExactly(PRICE, PRICE, SEARCH);
+        shop.reindexDuringEachRebuild();
+        invalidate(SEARCH);
+        assertThat(rebuildsUntilQuiet()).containsExactly(SEARCH);
+        assertThat(unrepaired()).singleElement().asString().startsWith(PRICE);
+
+        invalidate(PRICE);
+
+        assertThat(rebuildsUntilQuiet()).containsExactly(PRICE, SEARCH);
+        assertThat(unrepaired()).isEmpty();
+        assertSettled();
+    }
+
+    @Test
+    void collisionsOnTheSameIndexGetThreeRepairsAndItsDependentsWaitForThem() throws Exception {
+        shop.reindexDuringEachRebuild("--reset", PRICE);
+        invalidate(PRICE, SEARCH);
+
+        assertThat(rebuildsUntilQuiet()).containsExactly(PRICE, PRICE, PRICE, PRICE, SEARCH, SEARCH);
+        assertThat(unrepaired()).hasSize(2).allMatch(line -> line.endsWith("[\"" + PRICE + "\"]"));
+    }
+
+    @Test
+    void periodicTwinCountsAsTheSameIndex() throws Exception {
+        shop.set("shared-rules", "on");
+        shop.reindexDuringEachRebuild(TWIN);
+        invalidate(RULE);
+
+        assertThat(rebuildsUntilQuiet()).containsExactly(RULE, RULE, RULE, RULE, PRICE, PRICE, SEARCH);
+    }
+
+    @Test
+    void periodicDependentIsRepairedAfterItsLastSource() throws Exception {
+        shop.reindexDuringEachRebuild(SEARCH);
+        invalidate(RULE, PRICE, SEARCH);
+
+        assertThat(rebuildsUntilQuiet()).containsExactly(RULE, PRICE, SEARCH);
+        assertThat(unrepaired()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "--reset"})
+    void periodicReindexOfEverythingEnds(String option) throws Exception {
+        shop.reindexDuringEachRebuild(option, RULE, STOCK, PRICE, INVENTORY, SEARCH);
+        invalidate(RULE, PRICE, SEARCH);
+
+        List<String> rebuilds = rebuildsUntilQuiet();
+
+        int limit = option.isEmpty() ? 2 : 4;
+        assertThat(rebuilds).allMatch(index -> Collections.frequency(rebuilds, index) <= limit);
+        assertThat(unrepaired()).anyMatch(line -> line.startsWith(SEARCH));
+        assertSettled();
+    }
+
+    @Test
+    void oneCommandWhoseIndexesMeetSuccessiveRepairsLeavesNothingWrong() throws Exception {
+        invalidate(PRICE, SEARCH);
+        for (String source : List.of(RULE, STOCK)) {
+            shop.reindexDuringEachRebuild(source);
+            rebuild();
+        }
+        shop.reindexDuringEachRebuild();
+
+        assertThat(rebuildsUntilQuiet()).containsExactly(PRICE, SEARCH);
+        assertThat(unrepaired()).isEmpty();
+    }
+
+    @Test
+    void undeclaredDependentWaitsForTheRepairOfItsSource() throws Exception {
+        invalidate(STOCK);
+        Paused ours = oursAt(STOCK);
+        finish(0, reindexManually("--reset", STOCK));
+        resume(ours);
+
+        assertThat(shop.rebuilds()).containsExactly(manual(STOCK), ours(STOCK));
+        assertThat(rebuildsUntilQuiet()).containsExactly(STOCK, PRICE, SEARCH);
+    }
+
+    @Test
+    void repairDoesNotCountForAForeignRebuildThatIsStillRunning() throws Exception {
+        Paused slow = manualAt(STOCK, STOCK);
+        shop.reindexDuringEachRebuild(INVENTORY);
+        invalidate(SEARCH);
+        assertThat(rebuildsUntilQuiet()).containsExactly(SEARCH, SEARCH);
+        shop.reindexDuringEachRebuild();
+
+        resume(slow);
+
+        assertThat(rebuildsUntilQuiet()).containsExactly(SEARCH);
+        assertThat(unrepaired()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"rebuild-" + SEARCH, "purge"})
+    void countSurvivesAKill(String point) throws Exception {
+        shop.reindexDuringEachRebuild(INVENTORY);
+        invalidate(SEARCH);
+        rebuild();
+        kill(pauseAt(point, this::startRebuild));
+        scheduledRun();
+
+        takeOver(SEARCH);
+
+        assertThat(rebuildsUntilQuiet()).isEmpty();
+        assertThat(unrepaired()).hasSize(1);
+    }
+
+    @Test
+    void countEndsIfAnotherProcessDoesTheRepair() throws Exception {
+        shop.reindexDuringEachRebuild(INVENTORY);
+        invalidate(SEARCH);
+        rebuild();
+        finish(0, reindexManually(SEARCH));
+        assertThat(rebuildsUntilQuiet()).isEmpty();
+
+        invalidate(SEARCH);
+
+        assertThat(rebuildsUntilQuiet()).containsExactly(SEARCH, SEARCH);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void sourceThatIsNeverFoundIdleCausesOneRepair(boolean besideADeadMark) throws Exception {
+        if (besideADeadMark) {
+            markForeignRebuild(RULE, 0);
+        }
+        invalidate(PRICE);
+        List<String> rebuilds = new ArrayList<>();
+        for (int round = 0; round < 7; round++) {
+            markForeignRebuild(STOCK, round);
+            rebuilds.addAll(rebuildsUntilQuiet());
+        }
+
+        assertThat(rebuilds).containsExactly(PRICE, PRICE, SEARCH);
+        assertThat(unrepaired()).hasSize(2).allMatch(line -> line.contains(STOCK));
+    }
+
+    @Test
+    void indexThatIsNeverFoundIdleIsReportedAndRepairedOnceItIs() throws Exception {
+        invalidate(PRICE);
+        for (int round = 0; round < 3; round++) {
+            assertThat(unrepaired()).isEmpty();
+            markForeignRebuild(SEARCH, round);
+            assertThat(rebuildsUntilQuiet()).doesNotContain(SEARCH);
+        }
+        assertThat(unrepaired()).singleElement().asString().startsWith(SEARCH);
+
+        shop.setStatus(SEARCH, "valid");
+
+        assertThat(rebuildsUntilQuiet()).containsExactly(SEARCH);
+        assertThat(unrepaired()).isEmpty();
+    }
+
+    @Test
+    void recordWithoutCountsIsRepaired() throws Exception {
+        sql("""
+                INSERT INTO m2_flag VALUES
+                ('indexer_coordinator_outdated_%s', '{"id":"0123456789abcdef","standing":["%s"]}')""".formatted(PRICE, STOCK));
+
+        assertThat(rebuildsUntilQuiet()).containsExactly(PRICE, SEARCH);
+        assertSettled();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void whenBehindIgnoresTheChangesThatARebuildHeldBack(boolean isManual) throws Exception {
+        String limit = PRICE + "=10";
+        run(0, PhpScript.UPDATE_VIEWS, limit);
+        invalidate(PRICE);
+        shop.change(PRICE, 1);
+        Paused rebuild = isManual ? manualAt(PRICE, PRICE) : oursAt(PRICE);
+        changeFirst(PRICE, 50);
+        resume(rebuild);
+
+        assertThat(run(0, PhpScript.UPDATE_VIEWS, limit)).doesNotContain("left to a full reindex");
+        assertThat(indexed(PRICE)).hasSize(50);
+
+        changeFirst(PRICE, 11);
+        assertThat(run(0, PhpScript.UPDATE_VIEWS, limit)).contains("left to a full reindex");
+    }
+
+    private void markForeignRebuild(String index, int minute) throws Exception {
+        sql("UPDATE m2_indexer_state SET status = 'working', updated = '2020-01-01 00:%02d:00' WHERE indexer_id = '%s'"
+                .formatted(minute, index));
+    }
+
+    /** The indexes that the nodes rebuild until a scheduled run finds nothing invalid. */
+    private List<String> rebuildsUntilQuiet() throws Exception {
+        int earlier = shop.rebuilds().size();
+        scheduledRun();
+        for (int minute = 0; statuses().contains("invalid"); minute++) {
+            assertThat(minute).as("minutes of rebuilding: %s", shop.rebuilds()).isLessThan(MAX_MINUTES);
+            rebuild();
+            scheduledRun();
+        }
+        return shop.rebuilds().stream()
+                .skip(earlier)
+                .filter(line -> line.startsWith(ours("")))
+                .map(line -> line.substring(ours("").length()))
+                .toList();
+    }
+
+    /** Each unrepaired index, followed by the foreign indexes that it names. */
+    private List<String> unrepaired() throws Exception {
+        return shop.database().ask("""
+                SELECT CONCAT(SUBSTRING_INDEX(flag_code, 'unrepaired_', -1), ' ', JSON_EXTRACT(flag_data, '$.foreign'))
+                FROM m2_flag WHERE flag_code LIKE '%unrepaired%'""");
+    }
+}
