@@ -79,9 +79,13 @@ final class Nodes
     /** The checks kill nodes on purpose, and the warning about a past crash stays for an hour. */
     public function areHealthy(): bool
     {
-        $problems = json_decode($this->command('status', '--json'), true)['problems'];
+        return array_diff(array_column($this->problems(), 'kind'), ['node-crashed']) === [];
+    }
 
-        return array_diff(array_column($problems, 'kind'), ['node-crashed']) === [];
+    /** @return list<array<string, mixed>> */
+    public function problems(): array
+    {
+        return json_decode($this->command('status', '--json'), true)['problems'];
     }
 
     public function command(string ...$arguments): string

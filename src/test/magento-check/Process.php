@@ -9,6 +9,9 @@ use RuntimeException;
 /** A child process that is stopped when the check exits. */
 final class Process
 {
+    /** How many seconds await() waits by default. */
+    public const PATIENCE = 240;
+
     /** Its CPU time, once exitCode() has returned a code. */
     public float $usedSeconds = 0.0;
 
@@ -57,7 +60,7 @@ final class Process
         return $exitCode;
     }
 
-    public static function await(string $what, callable $condition, int $seconds = 240): void
+    public static function await(string $what, callable $condition, int $seconds = self::PATIENCE): void
     {
         for ($deadline = time() + $seconds; !$condition(); usleep(200000)) {
             if (time() > $deadline) {

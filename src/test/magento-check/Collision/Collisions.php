@@ -6,6 +6,7 @@ namespace IndexerCoordinator\Check\Collision;
 
 use IndexerCoordinator\Check\Nodes;
 use IndexerCoordinator\Check\Options;
+use IndexerCoordinator\Check\Process;
 use IndexerCoordinator\Check\RebuildComparison;
 use IndexerCoordinator\Check\SearchEngine;
 use IndexerCoordinator\Check\Storefront\Content;
@@ -25,6 +26,8 @@ final class Collisions
     private array $sides;
     /** @var array<string, array{string, int}> the scenario and seed of each trial, by name */
     private array $trials = [];
+    /** @var array<string, array<string, int>> by periodic scenario and side, the number of scheduled rebuilds */
+    private array $rebuilds = [];
     private PageCache $cache;
     private Prices $prices;
 
@@ -33,7 +36,8 @@ final class Collisions
         $this->sides = Options::someOf('SIDES', self::SIDES) ?? self::SIDES;
         $nodes->threads = Options::number('THREADS', 1);
         $first = Options::number('SEED', 1);
-        foreach (Options::someOf('CASES', Scenarios::NAMES) ?? Scenarios::NAMES as $scenario) {
+        $scenarios = [...Scenarios::NAMES, ...array_keys(PeriodicReindex::CASES)];
+        foreach (Options::someOf('CASES', $scenarios) ?? $scenarios as $scenario) {
             if ($scenario !== 'random') {
                 $this->trials[$scenario] = [$scenario, $first];
                 continue;
@@ -64,7 +68,11 @@ final class Collisions
                 }
             }
         }
+        foreach ($this->rebuilds as $scenario => $counts) {
+            printf("rebuilds in %s: cron %s, nodes %s\n", $scenario, $counts['cron'] ?? '-', $counts['nodes'] ?? '-');
+        }
         echo "bounds: under the nodes, no product or page differs from a clean rebuild\n";
+        echo "bounds: their repairs end, and only a periodic reindex may need the command that their warning names\n";
         if ($this->shop->usesApplicationLock()) {
             echo "bounds: with the application lock, their rebuilds overlap no manual one, and no page is ever empty\n";
         }
@@ -83,9 +91,19 @@ final class Collisions
         $before = array_map($this->cache->warm(...), $pages);
 
         $trial = new Trial($this->shop, $nodes, $this->cache, $pages);
-        (new Scenarios($this->shop, $this->prices, $trial))->play($scenario);
+        $isPeriodic = isset(PeriodicReindex::CASES[$scenario]);
+        $hasEnded = true;
+        if ($isPeriodic) {
+            $hasEnded = $this->playPeriodic($scenario, $trial, $side);
+        } else {
+            (new Scenarios($this->shop, $this->prices, $trial))->play($scenario);
+        }
         $trial->finish();
         $side->settle($trial->browse(...));
+        $hasWarned = $nodes !== null && $this->followWarnings();
+        if ($hasWarned) {
+            $side->settle($trial->browse(...));
+        }
         $cached = array_map($this->cache->visit(...), $pages);
         $side->stop();
         self::printEvidence($trial);
@@ -95,7 +113,57 @@ final class Collisions
         $comparison = new RebuildComparison($this->shop, new SearchEngine($this->shop));
         $wrong = $comparison->countWrong($name, 'rows and documents');
         $wrong += self::countWrongPages($before, $cached, array_map($this->cache->render(...), $pages));
-        return $wrong === 0 && ($tookTurns || !$this->shop->usesApplicationLock());
+        if ($wrong > 0 || !$hasEnded) {
+            return false;
+        }
+        if ($this->shop->usesApplicationLock()) {
+            return $tookTurns && !$hasWarned;
+        }
+        return $isPeriodic || !$hasWarned;
+    }
+
+    /** Returns whether the rebuilds have ended while the manual command kept recurring. */
+    private function playPeriodic(string $scenario, Trial $trial, CronIndexing|NodeIndexing $side): bool
+    {
+        $periodic = new PeriodicReindex($trial, $scenario);
+        $isCron = $side instanceof CronIndexing;
+        $isSettled = $isCron ? $trial->hasCronEnded(...) : $side->isSettled(...);
+        $periodic->play($this->prices->applyNewDiscount(...), $isSettled);
+        $this->rebuilds[$scenario][$isCron ? 'cron' : 'nodes'] = array_sum($periodic->counts());
+        printf("  rebuilds, at most %d each: %s\n", $periodic->limit, json_encode($periodic->counts()));
+        return $periodic->isWithinLimit();
+    }
+
+    /** Does what the warnings about unrepaired indexes say, and returns whether there were any. */
+    private function followWarnings(): bool
+    {
+        $records = $this->shop->sql("SELECT 1 FROM {flag} WHERE flag_code LIKE 'indexer_coordinator_unrepaired_%'");
+        if (!$records) {
+            return false;
+        }
+        // While the check's own cron runs are recent, the nodes cannot tell which setup problems are open.
+        $this->shop->sql("DELETE FROM {cron_schedule} WHERE job_code LIKE 'indexer%'");
+        $indexes = [];
+        foreach ($this->awaitWarnings(count($records)) as ['summary' => $summary, 'remedy' => $remedy]) {
+            echo "  warning: $summary\n";
+            array_push($indexes, ...explode(' ', explode('run: indexer-coordinator reindex ', $remedy)[1]));
+        }
+        $this->nodes->command('reindex', ...array_unique($indexes));
+        $this->awaitWarnings(0);
+        return true;
+    }
+
+    /** @return array<array<string, mixed>> */
+    private function awaitWarnings(int $count): array
+    {
+        $warnings = [];
+        Process::await("$count warnings", function () use ($count, &$warnings): bool {
+            sleep(10); // Each status starts a JVM.
+            $isWarning = fn (array $problem): bool => $problem['kind'] === 'magento-setup';
+            $warnings = array_filter($this->nodes->problems(), $isWarning);
+            return count($warnings) === $count;
+        });
+        return $warnings;
     }
 
     private static function printEvidence(Trial $trial): void
@@ -104,9 +172,9 @@ final class Collisions
             throw new RuntimeException('The rebuilds did not meet; see ' . TestShop::WORK . '/rebuilds.');
         }
         $lists = [
-            'overlaps' => $trial->log->overlaps(),
-            'waits' => $trial->waits,
-            'manual rebuilds' => $trial->log->begunBy(RebuildLog::MANUAL),
+            'overlaps' => array_unique($trial->log->overlaps()),
+            'waits' => array_unique($trial->waits),
+            'manual rebuilds' => array_unique($trial->log->begunBy(RebuildLog::MANUAL)),
             'scheduled rebuilds' => $trial->log->begunBy(RebuildLog::SCHEDULED),
             'empty at some time' => array_keys($trial->emptyPages),
         ];

@@ -11,10 +11,10 @@ final class Scenarios
 {
     public const NAMES = ['manual-second', 'manual-first', 'invalidated', 'twin', 'random'];
     public const RULES = 'catalogrule_rule';
+    public const TWIN = 'catalogrule_product';
+    public const PRICES = 'catalog_product_price';
+    public const SEARCH = 'catalogsearch_fulltext';
 
-    private const TWIN = 'catalogrule_product';
-    private const PRICES = 'catalog_product_price';
-    private const SEARCH = 'catalogsearch_fulltext';
     private const MOMENTS = [
         [self::RULES, 'start'],
         [self::RULES, 'built'],

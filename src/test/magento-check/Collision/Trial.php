@@ -19,7 +19,7 @@ final class Trial
     /** @var array<string, true> by page name */
     public array $emptyPages = [];
 
-    private Process $manual;
+    private ?Process $manual = null;
     private ?Process $cron = null;
     private ?int $earlierDeferrals = null;
     private int $threads;
@@ -45,6 +45,16 @@ final class Trial
         $this->manual = new Process('manual.log', 'env', ...$environment, ...$command);
     }
 
+    public function isManualRunning(): bool
+    {
+        return (bool) $this->manual?->isRunning();
+    }
+
+    public function hasCronEnded(): bool
+    {
+        return !$this->cron?->isRunning();
+    }
+
     /** The nodes notice the invalid indexes by themselves. */
     public function startScheduled(callable $invalidate): void
     {
@@ -62,7 +72,7 @@ final class Trial
             if ($untilOverlap && $this->log->overlaps()) {
                 return true;
             }
-            return !$this->manual->isRunning() || $this->recordLockWait(RebuildLog::MANUAL);
+            return !$this->isManualRunning() || $this->recordLockWait(RebuildLog::MANUAL);
         });
     }
 
@@ -80,20 +90,20 @@ final class Trial
 
     public function finish(): void
     {
-        $this->await('the end of both sides', fn (): bool => !$this->manual->isRunning() && !$this->cron?->isRunning());
+        $this->await('the end of both sides', fn (): bool => !$this->isManualRunning() && $this->hasCronEnded());
         if ($this->threads > 1) {
             // A parallel indexer:reindex loses the tags of search, so the reference prescribes this step.
             $this->shop->magento('cache:clean', 'full_page');
         }
     }
 
-    public function await(string $what, callable $condition): void
+    public function await(string $what, callable $condition, int $seconds = Process::PATIENCE): void
     {
         Process::await($what, function () use ($condition): bool {
             $isMet = $condition();
             $this->browse();
             return $isMet;
-        });
+        }, $seconds);
     }
 
     /** The cache would hide an empty index, so a listing is also rendered without it during rebuilds. */

@@ -92,7 +92,7 @@ final class NodeIndexing implements Indexing
         $this->nodes->start();
     }
 
-    private function isSettled(): bool
+    public function isSettled(): bool
     {
         // A run can record a repair just before it ends, or turn one into an invalid index.
         return !$this->hasPendingWork() && $this->nodes->areIdle() && !$this->hasPendingWork();
