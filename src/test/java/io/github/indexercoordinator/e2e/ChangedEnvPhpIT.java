@@ -3,8 +3,11 @@ package io.github.indexercoordinator.e2e;
 import static io.github.indexercoordinator.testing.Eventually.pollSlowly;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.magento.MagentoInstallations;
+import io.github.indexercoordinator.node.Reloader;
+import io.github.indexercoordinator.testing.LogCapture;
 import io.github.indexercoordinator.testing.MariadbProcess;
 import io.github.indexercoordinator.testing.StandInShop;
 import io.vertx.core.json.JsonObject;
@@ -91,6 +94,23 @@ final class ChangedEnvPhpIT {
                 .filter(message -> message.getString("status").equals(status))
                 .map(message -> message.getJsonObject("problem"))
                 .toList();
+    }
+
+    @Test
+    void discoveryKeepsTheJobsAndTheDatabase() throws Exception {
+        Path file = folder.resolve("node.yaml");
+        Files.writeString(file, Files.readString(file).replace("root: current", "root: current, discover: true"));
+        node.reloader().reload(loader);
+        assertThat(node.http("GET", "/api/indexers").body()).contains("catalog_product_price");
+        try (LogCapture log = new LogCapture(Reloader.class.getName())) {
+            release("incomplete", "", "first-word");
+            node.reloader().rediscover(loader);
+            release("two", "moved", "second-word");
+            node.reloader().rediscover(loader);
+
+            assertThat(log.messages(Level.INFO)).singleElement().asString().contains("no complete database");
+        }
+        pollSlowly("the move is reported", () -> status().contains("env.php has a new dbname"));
     }
 
     @Test

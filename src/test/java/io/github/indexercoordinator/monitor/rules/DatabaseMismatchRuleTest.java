@@ -3,8 +3,10 @@ package io.github.indexercoordinator.monitor.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.monitor.fleet.Problem;
+import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.testing.ObservedFleet;
 import io.github.indexercoordinator.testing.VirtualFleet;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -24,6 +26,18 @@ final class DatabaseMismatchRuleTest {
 
         assertThat(fleet.problems()).isEqualTo("database-mismatch web3");
         assertThat(fleet.report().problems()).noneMatch(Problem::quiet);
+    }
+
+    @Test
+    void mismatchAfterAMoveInEnvPhpGivesTheAdviceForTheMove() throws Exception {
+        Problem move = Problem.critical(ProblemKind.RESTART_REQUIRED, "web3", "env.php has changed", "Stop all");
+        SnapshotBuilder fleet = new SnapshotBuilder("");
+        fleet.databases.putAll(Map.of("web1", "new", "web2", "new", "web3", "old"));
+        fleet.node("web1", Duration.ZERO, fleet.configuration, new JsonObject());
+        fleet.node("web2", Duration.ZERO, fleet.configuration, new JsonObject());
+        fleet.node("web3", Duration.ZERO, fleet.configuration, JsonObject.of("problems", JsonArray.of(move.toJson())));
+
+        assertThat(fleet.report().problems()).extracting(Problem::remedy).containsExactly("Stop all", "Stop all");
     }
 
     @Test
