@@ -145,4 +145,16 @@ final class ChangedEnvPhpIT {
         assertThat(status()).contains("needs a restart to apply history.keep").doesNotContain("env.php");
         assertThat(notified("opened")).hasSize(1);
     }
+
+    @Test
+    @Tag("slow")
+    void moveIsNotifiedWhileTheOnlyStoreIsDown() throws Exception {
+        refuseOldLogin();
+
+        release("two", "moved", "second-word");
+
+        assertThat(awaitNotified("opened").getString("remedy")).contains("stop all nodes first");
+        release("three", "followed", "second-word");
+        assertThat(awaitNotified("resolved").getString("resolution")).isEqualTo("recovered");
+    }
 }

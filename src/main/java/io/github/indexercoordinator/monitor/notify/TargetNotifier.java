@@ -97,7 +97,7 @@ final class TargetNotifier {
     void update(HealthReport report, Predicate<Problem> wanted, Duration remind) {
         Instant now = clock.instant();
         reloadIfStoreReturned(report);
-        outage.observe(report, wanted.and(problem -> report.quorumLost() && problem.is(ProblemKind.STORE_DOWN)), now);
+        outage.observe(report, wanted.and(problem -> report.quorumLost() && concernsOutage(problem)), now);
         if (sender && !report.quorumLost()) {
             observe(report, wanted, now);
         }
@@ -108,6 +108,11 @@ final class TargetNotifier {
                     .compose(sent -> sendForFleet(report, remind))
                     .onFailure(cause -> LOG.debug("the notification state is unavailable", cause));
         }
+    }
+
+    /** After Magento's database has moved, the old store may never return, and only a restart ends the outage. */
+    private static boolean concernsOutage(Problem problem) {
+        return problem.is(ProblemKind.STORE_DOWN) || problem.is(ProblemKind.RESTART_REQUIRED);
     }
 
     private void observe(HealthReport report, Predicate<Problem> wanted, Instant now) {
