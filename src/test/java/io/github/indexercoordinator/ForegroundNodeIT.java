@@ -4,6 +4,7 @@ import static io.github.indexercoordinator.testing.Eventually.awaitLogged;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.testing.ClassArchive;
+import io.github.indexercoordinator.testing.Signal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,29 +21,31 @@ class ForegroundNodeIT {
 
     @Test
     void ignoredSighupCausesAWarning() throws Exception {
-        assertThat(runUntil("msg=started", "--ignore-signal=HUP")).contains("level=warn msg=\"SIGHUP is ignored");
+        assertThat(runUntil("msg=started", "nohup")).contains("level=warn msg=\"SIGHUP is ignored");
     }
 
     @Test
     void failedReadinessMessageIsLoggedAndTheNodeKeepsRunning() throws Exception {
-        assertThat(runUntil("cannot send READY=1", "NOTIFY_SOCKET=" + folder.resolve("missing")))
+        assertThat(runUntil("cannot send READY=1", "env", "NOTIFY_SOCKET=" + folder.resolve("missing")))
                 .contains("msg=stopped");
     }
 
     @Test
     void redirectedOutputHasNoJournalPriorities() throws Exception {
-        assertThat(runUntil("msg=started", "JOURNAL_STREAM=8:1").lines())
+        assertThat(runUntil("msg=started", "env", "JOURNAL_STREAM=8:1").lines())
                 .allSatisfy(line -> assertThat(line).startsWith("ts=").doesNotContain("SIGHUP", "systemd"));
     }
 
-    private String runUntil(String message, String envArgument) throws Exception {
+    private String runUntil(String message, String... wrapper) throws Exception {
         Path log = folder.resolve("log");
         Path configuration = Files.writeString(folder.resolve("coordinator.yaml"), """
                 redis: { topology: none }
                 http: { port: 0, token: not-a-secret }
                 """);
         String java = Path.of(System.getProperty("java.home"), "bin/java").toString();
-        ProcessBuilder builder = new ProcessBuilder("env", "--unset=NOTIFY_SOCKET", "--default-signal", envArgument);
+        ProcessBuilder builder = new ProcessBuilder(wrapper);
+        builder.environment().remove("NOTIFY_SOCKET");
+        builder.command().addAll(0, Signal.RESET_ALL);
         builder.command().addAll(List.of(java, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
         builder.command().addAll(ClassArchive.options());
         builder.command().addAll(List.of("-jar", ClassArchive.JAR.toString(), "-c", configuration.toString(), "run"));

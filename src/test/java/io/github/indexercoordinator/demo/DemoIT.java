@@ -92,8 +92,8 @@ final class DemoIT {
     }
 
     private static ProcessBuilder shell(String line) {
-        ProcessBuilder builder =
-                new ProcessBuilder("env", Signal.RESET_ALL, "sh", "-c", line).redirectErrorStream(true);
+        ProcessBuilder builder = new ProcessBuilder("sh", "-c", line).redirectErrorStream(true);
+        builder.command().addAll(0, Signal.RESET_ALL);
         // Without a cache, the launcher starts no background build of its class archive.
         builder.environment()
                 .putAll(Map.of(

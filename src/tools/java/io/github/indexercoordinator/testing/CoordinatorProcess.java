@@ -25,9 +25,8 @@ public final class CoordinatorProcess implements AutoCloseable {
             throws IOException {
         out = Files.createTempFile(directory, "out", ".txt");
         err = Files.createTempFile(directory, "err", ".txt");
-        List<String> command = new ArrayList<>(List.of(
-                "env",
-                Signal.RESET_ALL,
+        List<String> command = new ArrayList<>(Signal.RESET_ALL);
+        command.addAll(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",

@@ -64,8 +64,6 @@ public final class NodeProcess {
             List<String> wrapper, Path folder, Path file, Path log, List<String> jvmOptions, Path jar)
             throws IOException {
         ProcessBuilder builder = new ProcessBuilder(
-                "env",
-                Signal.RESET_ALL,
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
@@ -73,6 +71,7 @@ public final class NodeProcess {
                 "-Xmx128m",
                 // What a killed node leaves there goes with the folder.
                 "-Djava.io.tmpdir=" + folder);
+        builder.command().addAll(0, Signal.RESET_ALL);
         builder.command().addAll(0, wrapper);
         builder.command().addAll(jvmOptions);
         builder.command().addAll(List.of("-jar", jar.toString(), "-c", file.toString(), "run"));

@@ -1,16 +1,29 @@
 package io.github.indexercoordinator.testing;
 
 import java.io.IOException;
+import java.util.List;
 
 /** Sends signals as an operator does. */
 public final class Signal {
     /**
-     * The option of {@code env} for a process that must receive signals. A build ignores HUP under nohup and INT in
-     * the background of a script. Its children inherit that, and a JVM cannot handle a signal that is ignored.
+     * The words to put before a program that must receive signals. A build ignores HUP under nohup and INT in the
+     * background of a script. Its children inherit that, and a JVM cannot handle a signal that is ignored.
      */
-    public static final String RESET_ALL = "--default-signal";
+    public static final List<String> RESET_ALL = findResetCommand();
 
     private Signal() {}
+
+    /** BusyBox and coreutils before 8.31 lack the option. A shell cannot reset a signal that it inherits as ignored. */
+    private static List<String> findResetCommand() {
+        if (HostPrograms.succeeds("env", "--default-signal", "true")) {
+            return List.of("env", "--default-signal");
+        }
+        if (HostPrograms.succeeds("perl", "-e", "1")) {
+            return List.of(
+                    "perl", "-e", "$SIG{$_} = 'DEFAULT' for qw(HUP INT QUIT PIPE TERM); exec {$ARGV[0]} @ARGV; die $!");
+        }
+        return List.of();
+    }
 
     /**
      * Returns once it is sent.

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.github.indexercoordinator.testing.Signal;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
@@ -130,8 +131,7 @@ final class SocketClientIT {
                 "10",
                 "",
                 "open",
-                "env",
-                "--default-signal");
+                String.join("\0", Signal.RESET_ALL));
 
         Call call = call(
                 "door.socket: %s",
