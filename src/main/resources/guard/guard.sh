@@ -5,6 +5,7 @@
 #   $1 run id     $2 grace between TERM and KILL, in centiseconds
 #   $3 directory of a cgroup made for the run, or ""
 #   $4 directory of the FIFOs "control" and "word", or "open": these are open on 8 and 9, or ""   $5... command
+# (a "set --" before this script may append the user's words, which keeps them out of the process list)
 # and with g_mark set: the variable, NAME=VALUE, that each process of the run carries. It is a secret and stands in no argument: run ids
 # are told to everybody, and whoever could mark his processes could keep the run from ending.
 # Also set: g_linger, how many centiseconds child processes may outlive the command; g_wrappers, how many of the

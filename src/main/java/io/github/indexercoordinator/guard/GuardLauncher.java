@@ -27,7 +27,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +41,9 @@ public final class GuardLauncher implements CommandLauncher {
     static final String RUN_ID = "INDEXER_RUN_ID";
     static final String GUARD_NAME = "indexer-guard";
     private static final String SCRIPT = JarText.read("/guard/guard.sh");
+
+    /** Linux limits a variable, including its name, to 128 KiB. The script is ASCII. */
+    private static final int LONGEST_SCRIPT = 120 * 1024;
 
     /** Many jobs can be due in the same second. Starting all at once would slow each start down to its time limit. */
     static final int STARTS_AT_ONCE = 8;
@@ -223,14 +225,12 @@ public final class GuardLauncher implements CommandLauncher {
         if (command.environment().containsKey("PATH")) {
             setup += setForGuard(environment, "PATH", GuardTools.searchPath());
         }
-        if (command.command().stream().anyMatch(NativeText::hasRawBytes)) {
-            setup += command.command().stream()
-                    .map(NativeText::shellWord)
-                    .collect(Collectors.joining(" ", "set -- \"$@\" ", ";"));
-        } else {
+        String script = script(command, mark, setup);
+        Optional<String> withCommand = includeCommand(script, command.command());
+        if (withCommand.isEmpty()) {
             line.addAll(command.command());
         }
-        environment.put(TEXT, script(command, mark, setup));
+        environment.put(TEXT, withCommand.orElse(script));
         builder.command(line);
         if (command.streams() == Streams.COPIED) {
             builder.redirectInput(ProcessBuilder.Redirect.INHERIT).redirectErrorStream(OutputCopy.hasOneDestination());
@@ -238,6 +238,28 @@ public final class GuardLauncher implements CommandLauncher {
             builder.inheritIO();
         }
         return builder.start();
+    }
+
+    /**
+     * Puts the command into the guard's script. Among the guard's arguments, it would look like a second copy of the job
+     * to a job that searches the process list.
+     *
+     * @return empty if the command must be passed as arguments
+     */
+    private static Optional<String> includeCommand(String script, List<String> command) {
+        if (command.stream().anyMatch(word -> word.contains("\0"))) {
+            // A shell would truncate the word, whereas Java refuses it.
+            return Optional.empty();
+        }
+        boolean canBeArguments = command.stream().noneMatch(NativeText::hasRawBytes);
+        StringBuilder text = new StringBuilder("set -- \"$@\"");
+        for (String word : command) {
+            text.append(' ').append(NativeText.shellWord(word));
+            if (canBeArguments && text.length() + script.length() > LONGEST_SCRIPT) {
+                return Optional.empty();
+            }
+        }
+        return Optional.of(text + "\n" + script);
     }
 
     /** Sets a variable for the guard only. Returns the shell code that restores the command's own value. */
