@@ -117,6 +117,7 @@ final class ForegroundNode implements NodeRunner {
             LOG.warn(
                     "SIGHUP is ignored, so the configuration cannot be reloaded; start the node without nohup or -Xrs");
         }
+        JdkFiles.load();
         Secret token = token(configuration);
         try {
             OperatorToken.publish(configuration, token);

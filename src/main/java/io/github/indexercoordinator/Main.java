@@ -5,6 +5,7 @@ import io.github.indexercoordinator.cli.CommandLines;
 import io.github.indexercoordinator.cli.ProcessEncoding;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.ConfigurationSource;
+import io.github.indexercoordinator.config.host.LaunchMechanism;
 import io.github.indexercoordinator.event.LogLine;
 import io.github.indexercoordinator.guard.CommandLauncher;
 import io.github.indexercoordinator.guard.CommandStartException;
@@ -25,6 +26,7 @@ public final class Main {
 
     /** Runs the command line and ends the process with its exit code. */
     public static void main(String[] args) {
+        LaunchMechanism.preferFork();
         LogLine.useInStandaloneProgram();
         System.exit(ProcessEncoding.execute(() -> commandLine(args), args));
     }

@@ -5,6 +5,7 @@ import io.github.indexercoordinator.config.host.DaemonThreads;
 import io.github.indexercoordinator.config.host.FileAccess;
 import io.github.indexercoordinator.config.host.FileContent;
 import io.github.indexercoordinator.config.host.JarText;
+import io.github.indexercoordinator.config.host.LaunchMechanism;
 import io.github.indexercoordinator.config.host.NodeVariables;
 import io.github.indexercoordinator.config.host.ThisUser;
 import io.github.indexercoordinator.guard.GuardedCommand.Streams;
@@ -237,12 +238,13 @@ public final class GuardLauncher implements CommandLauncher {
         } else if (fifos != null) {
             builder.inheritIO();
         }
+        LaunchMechanism.check();
         return builder.start();
     }
 
     /**
-     * Puts the command into the guard's script. Among the guard's arguments, it would look like a second copy of the job
-     * to a job that searches the process list.
+     * Puts the command into the guard's script. Among the guard's arguments, it would look like a second copy to a
+     * job that searches the process list.
      *
      * @return empty if the command must be passed as arguments
      */

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.guard;
 
+import io.github.indexercoordinator.config.host.LaunchMechanism;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -113,6 +114,11 @@ public record GuardTools(List<String> shell, List<String> session, List<String> 
     }
 
     private static CommandStartException missing(String what) {
+        try {
+            LaunchMechanism.check();
+        } catch (IOException updated) {
+            return new CommandStartException("cannot run commands: " + updated.getMessage(), updated);
+        }
         return new CommandStartException(
                 "cannot run commands on this host: install " + what + "; searched " + searchPath());
     }

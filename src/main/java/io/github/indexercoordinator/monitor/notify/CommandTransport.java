@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.github.indexercoordinator.config.host.CallerLocale;
 import io.github.indexercoordinator.config.host.DaemonThreads;
 import io.github.indexercoordinator.config.host.FileAccess;
+import io.github.indexercoordinator.config.host.LaunchMechanism;
 import io.github.indexercoordinator.config.host.NodeVariables;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -45,6 +46,7 @@ record CommandTransport(Vertx vertx, List<String> command, UnaryOperator<String>
         ProcessBuilder builder = new ProcessBuilder(command).redirectOutput(ProcessBuilder.Redirect.DISCARD);
         builder.environment().keySet().removeIf(NodeVariables::isPrivate);
         CallerLocale.restore(builder.environment());
+        LaunchMechanism.check();
         Process process = FileAccess.to(command.get(0)).call(builder::start, Process::destroyForcibly);
         CompletableFuture<String> error = lastLineOf(process.errorReader(UTF_8));
         long timer = vertx.setTimer(Channel.TIMEOUT.toMillis(), expired -> {

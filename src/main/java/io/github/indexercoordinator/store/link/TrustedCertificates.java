@@ -45,6 +45,8 @@ public final class TrustedCertificates implements TrustOptions {
             Path.of("/etc/ssl/ca-bundle.pem"), // SUSE
             Path.of("/etc/ssl/cert.pem"));
 
+    private static volatile byte @Nullable [] retainedJvmStore;
+
     private final Map<String, String> environment;
     private final List<Path> bundles;
 
@@ -67,12 +69,37 @@ public final class TrustedCertificates implements TrustOptions {
         return ca.isEmpty() ? standard() : new PemTrustOptions().addCertValue(ConnectionSettings.pem(ca));
     }
 
+    /** Keeps a copy of the JVM's certificates, which is used if a Java update deletes their file. Blocks. */
+    public static void retainJvmStore() {
+        try {
+            retainedJvmStore = Files.readAllBytes(jvmStoreFile());
+        } catch (IOException e) {
+            LOG.debug("cannot read the JVM's certificates", e);
+        }
+    }
+
+    private static Path jvmStoreFile() {
+        Path preferred = Path.of(System.getProperty("java.home"), "lib", "security", "jssecacerts");
+        return Files.isReadable(preferred) ? preferred : preferred.resolveSibling("cacerts");
+    }
+
+    private static List<X509Certificate> jvmCertificates() throws GeneralSecurityException, IOException {
+        byte[] retained = retainedJvmStore;
+        if (retained == null || Files.exists(jvmStoreFile())) {
+            return issuers(factory(null));
+        }
+        String password = System.getProperty(TRUST_STORE + "Password", "");
+        KeyStore store = KeyStore.getInstance(System.getProperty(TRUST_STORE + "Type", KeyStore.getDefaultType()));
+        store.load(new ByteArrayInputStream(retained), password.isEmpty() ? null : password.toCharArray());
+        return issuers(factory(store));
+    }
+
     @Override
     public TrustManagerFactory getTrustManagerFactory(Vertx vertx) throws GeneralSecurityException, IOException {
         if (!System.getProperty(TRUST_STORE, "").isEmpty()) {
             return explicitTrustStore();
         }
-        Set<Certificate> certificates = new HashSet<>(issuers(factory(null)));
+        Set<Certificate> certificates = new HashSet<>(jvmCertificates());
         systemBundle().ifPresent(bundle -> certificates.addAll(read(bundle)));
         KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
         store.load(null, null);
