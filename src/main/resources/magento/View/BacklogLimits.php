@@ -26,7 +26,8 @@ final class BacklogLimits
             return;
         }
         $record = $queue->record;
-        $stamp = RebuildCheckpoint::indexerStamp($this->shop->database, $id);
+        $stampOf = fn (string $twin): string => RebuildCheckpoint::indexerStamp($this->shop->database, $twin);
+        $stamp = implode(' ', array_map($stampOf, $this->shop->sharingIndex($id)));
         $hasChanged = $record->indexerStamp !== null && $record->indexerStamp !== $stamp;
         $record->indexerStamp = $stamp;
         // Suspending and resuming an indexer does not write its view's row.
@@ -34,6 +35,16 @@ final class BacklogLimits
             $queue->countAsHeldBack($version);
         }
         $record->save();
+    }
+
+    /** An extension's view waits for a rebuild of the catalog. Its changes count only if one turn exceeds the limit. */
+    public function noteWaitForRebuild(ViewQueue $queue, int $version): void
+    {
+        foreach ($this->limitedIndexersOf($queue) as $id) {
+            if (!$queue->log->exceeds($this->limits[$id] + $queue->record->requeued, $version)) {
+                $queue->countAsHeldBack($version);
+            }
+        }
     }
 
     /** Returns whether a full reindex will process the view's changes. */

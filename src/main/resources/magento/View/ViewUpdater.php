@@ -59,6 +59,10 @@ final class ViewUpdater
         }
         $slice = $this->slices->assign($queue, $from);
         if ($slice?->entities === []) {
+            $awaited = array_intersect_key($this->views->queues, array_flip($this->views->awaited[$queue->id] ?? []));
+            if (array_filter($awaited, $this->isRebuilding(...))) {
+                $this->limits->noteWaitForRebuild($queue, $from);
+            }
             return;
         }
         // An extension's rebuild must wait for the catalog too.

@@ -300,6 +300,20 @@ final class ExtensionViewsIT extends PhpScriptFixture {
     }
 
     @Test
+    void whenBehindIgnoresWhatHasAccumulatedDuringARebuildOfTheCatalog() throws Exception {
+        shop.setStatus(PRICE, "working");
+        for (int pending : new int[] {8, 16}) {
+            changeFirst(FEED, pending);
+            run(0, PhpScript.UPDATE_VIEWS, "feed=10");
+        }
+
+        shop.setStatus(PRICE, "valid");
+        run(0, PhpScript.UPDATE_VIEWS, "feed=10");
+
+        assertThat(indexed(FEED)).hasSize(16);
+    }
+
+    @Test
     void waitsForAViewThatAnotherProcessIsUpdating() throws Exception {
         sql("UPDATE m2_mview_state SET status = 'working' WHERE view_id = 'catalog_product_price'");
         changeProduct(8);
