@@ -14,7 +14,7 @@ final class ForeignRebuilds
     public readonly array $atStart;
     /** @var array<string, string> by indexer that this process has saved, the stamp that it has left */
     private array $ownStamps = [];
-    /** @var array<string, true> the indexers whose foreign stamp this process has overwritten */
+    /** @var array<string, string> by indexer, the foreign status that this process has overwritten */
     private array $overwritten = [];
 
     /** @param list<string> $own the indexers whose index this process rebuilds */
@@ -44,6 +44,13 @@ final class ForeignRebuilds
         return array_values(array_diff($marked, $this->active($now), $this->own));
     }
 
+    /** Whether a foreign rebuild of our own index was seen to end, and no further one to begin. */
+    public function hasCollisionEnded(): bool
+    {
+        $statuses = array_intersect_key($this->overwritten, array_flip($this->own));
+        return $statuses && !in_array('working', $statuses, true);
+    }
+
     private function isActive(IndexState $state, string $id): bool
     {
         $isRewritten = isset($this->overwritten[$id]) || $this->hasForeignStamp($state, $id);
@@ -61,8 +68,9 @@ final class ForeignRebuilds
 
     private function beforeSave(string $id): void
     {
-        if (isset($this->atStart[$id]) && $this->hasForeignStamp(IndexState::readAll($this->shop)[$id], $id)) {
-            $this->overwritten[$id] = true;
+        $state = IndexState::readAll($this->shop)[$id] ?? null;
+        if ($state !== null && $this->hasForeignStamp($state, $id)) {
+            $this->overwritten[$id] = $state->status;
         }
     }
 

@@ -78,7 +78,10 @@ final class InvalidIndexes
         $this->pending->review();
         DueRepair::discardObsolete($this->shop, $this->purges);
         $this->outdated->invalidateReady();
-        foreach (array_diff($this->group, array_keys($this->results)) as $id) {
+        $remaining = array_diff($this->group, array_keys($this->results));
+        // A manual command can build a dependent while its source is still waiting for its turn.
+        array_map($this->pending->noteDue(...), $this->invalidAmong($remaining));
+        foreach ($remaining as $id) {
             $sources = $this->sourcesOf($id);
             if (array_intersect($sources, array_keys($this->results, false, true))) {
                 $this->skip($id);
@@ -272,16 +275,24 @@ final class InvalidIndexes
      */
     private function tryToDefer(string $id, array $sources): bool
     {
-        $awaited = $this->sourcesUnderRepair($id);
-        if (!$this->shop->database->flag("deferred_$id")) {
-            array_push($awaited, ...$sources);
+        $invalid = $this->invalidAmong($this->sourcesUnderRepair($id));
+        if (!$invalid) {
+            $invalid = $this->shop->database->flag("deferred_$id") ? [] : $this->invalidAmong($sources);
+            $this->shop->database->setFlag("deferred_$id", $invalid ? ['since' => time()] : []);
         }
-        $invalid = array_filter($awaited, fn (string $source): bool => $this->shop->indexer($source)->isInvalid());
-        $this->shop->database->setFlag("deferred_$id", $invalid ? ['since' => time()] : []);
         if ($invalid) {
             printf("%s: left for the next run, because %s is invalid again\n", $id, reset($invalid));
         }
         return (bool) $invalid;
+    }
+
+    /**
+     * @param array<string> $ids
+     * @return array<string>
+     */
+    private function invalidAmong(array $ids): array
+    {
+        return array_filter($ids, fn (string $id): bool => $this->shop->indexer($id)->isInvalid());
     }
 
     /** @return array<string> not those whose rebuild has failed in this run, because they may keep failing */

@@ -37,6 +37,7 @@ final class OutdatedIndexes
 
     public function invalidateReady(): void
     {
+        (new UnendedCollisions($this->shop))->review($this);
         if (!$this->shop->database->flagsStartingWith(self::FLAG)) {
             return;
         }
@@ -54,7 +55,11 @@ final class OutdatedIndexes
         $marks = array_filter(IndexState::readAll($this->shop), fn (IndexState $state): bool => $state->isMarked);
         $marked = array_keys($marks);
         $before = $record->fields();
-        $record->noteMarks($marks);
+        $ours = array_filter($marked, (new PendingRebuilds($this->shop))->hasBegun(...));
+        $record->noteMarks(array_diff_key($marks, array_flip($ours)));
+        if (!array_intersect($marked, $this->shop->sharingIndex($id))) {
+            $record->forgetMarks($this->shop->sharingIndex($id));
+        }
         if ($this->isReady($id, $record, $marked)) {
             $this->invalidate($id, $record->countsOfRepair($marked), [...$record->standing, ...$record->recurring()]);
             $this->shop->database->deleteFlagContaining(self::FLAG . $id, $token);

@@ -72,6 +72,12 @@ final class OutdatedRecord
         }
     }
 
+    /** @param list<string> $ids */
+    public function forgetMarks(array $ids): void
+    {
+        $this->seen = array_diff_key($this->seen, array_flip($ids));
+    }
+
     /** @return list<string> the indexers that are rebuilt so often that their mark may never be found gone */
     public function recurring(): array
     {

@@ -74,6 +74,7 @@ final class OverlapWatch
         foreach (array_intersect($this->graph->dependentsOf($this->id), $overlapping) as $dependent) {
             $this->outdated->add([$dependent], $this->recordOf($dependent, $active));
         }
+        $this->awaitEndOfCollision($active);
 
         $unrepaired = new UnrepairedIndexes($this->shop);
         // Magento skips an index that another process has just marked.
@@ -92,6 +93,17 @@ final class OverlapWatch
     {
         if (array_intersect($this->own, $this->foreign->active(IndexState::readAll($this->shop)))) {
             $this->pending->noteCollision($this->id);
+        }
+    }
+
+    /** @param list<string> $active */
+    private function awaitEndOfCollision(array $active): void
+    {
+        $collisions = new UnendedCollisions($this->shop);
+        if ($this->holdsLocks || $this->foreign->hasCollisionEnded()) {
+            $collisions->forget($this->id);
+        } elseif (array_intersect($this->own, $active) || $collisions->has($this->id)) {
+            $collisions->await($this->id, $this->counts, $this->standing);
         }
     }
 

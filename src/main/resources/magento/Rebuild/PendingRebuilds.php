@@ -39,6 +39,11 @@ final class PendingRebuilds
         return $this->update($id, ['begun' => true]);
     }
 
+    public function hasBegun(string $id): bool
+    {
+        return isset($this->shop->database->flag($this->flagOf($id))['begun']);
+    }
+
     /** Another process may be building the same index, and our rebuild erases its mark. */
     public function noteCollision(string $id): void
     {

@@ -118,6 +118,9 @@ public final class MagentoModule {
         /** The states, in the order of the argument. An index that is outdated after an overlap counts as invalid. */
         Future<Map<String, Status>> read(List<String> indexes);
 
+        /** Whether the next rebuild of one of the indexes repairs an overlap. Never fails. */
+        Future<Boolean> isRepairDue(List<String> indexes);
+
         /** A warning for each of the indexes that a recurring foreign rebuild may have left wrong. */
         Future<List<Problem>> unrepaired(List<String> indexes);
 

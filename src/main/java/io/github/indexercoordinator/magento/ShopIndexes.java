@@ -112,6 +112,13 @@ record ShopIndexes(ShopJobs jobs, ShopDatabase database) implements MagentoModul
     }
 
     @Override
+    public Future<Boolean> isRepairDue(List<String> indexes) {
+        return database.readFlags("due_repair_")
+                .map(records -> indexes.stream().anyMatch(records::containsKey))
+                .otherwise(false);
+    }
+
+    @Override
     public Future<List<Problem>> unrepaired(List<String> indexes) {
         return OverlapProblems.read(database, Set.copyOf(indexes));
     }

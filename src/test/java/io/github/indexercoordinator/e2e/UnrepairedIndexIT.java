@@ -15,12 +15,12 @@ final class UnrepairedIndexIT extends ReindexFixture {
     void warningHidesNoOtherCauseAndEndsWithARebuildWithoutAnOverlap() throws Exception {
         startSettledNode();
         Node node = nodes.get(0);
-        shop.reindexDuringEachRebuild("inventory");
+        shop.reindexDuringEachRebuild("--reset", SEARCH);
 
         assertThat(run(1, "reindex " + SEARCH))
-                .contains("may be wrong: " + SEARCH, "script that reindexes inventory")
+                .contains("may be wrong: " + SEARCH, "script that resets or reindexes " + SEARCH)
                 .doesNotContain("1 index rebuilt");
-        assertThat(rebuilds()).containsExactly(SEARCH, SEARCH);
+        assertThat(rebuilds()).containsExactly(SEARCH, SEARCH, SEARCH, SEARCH);
         shop.database().tell("""
                 INSERT INTO m2_cron_schedule (job_code, status, executed_at)
                 VALUES ('indexer_update_all_views', 'success', NOW())""");

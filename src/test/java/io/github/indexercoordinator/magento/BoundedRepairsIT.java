@@ -196,6 +196,65 @@ final class BoundedRepairsIT extends ManualReindexFixture {
     }
 
     @Test
+    void separateRebuildsBesideADeadMarkDoNotPassForASchedule() throws Exception {
+        markForeignRebuild(STOCK, 0);
+        invalidate(SEARCH);
+        rebuild();
+
+        for (int night = 0; night < 3; night++) {
+            markForeignRebuild(SEARCH, night);
+            scheduledRun();
+            shop.setStatus(SEARCH, "valid");
+            scheduledRun();
+        }
+
+        assertThat(unrepaired()).isEmpty();
+    }
+
+    @Test
+    void rebuildOfATwinThatOutlastsTheRepairIsRepairedAgain() throws Exception {
+        shop.set("shared-rules", "on");
+        invalidate(RULE);
+        Paused ours = oursAt(RULE);
+        Paused manual = manualAt(TWIN, TWIN);
+        resume(ours);
+        sql("UPDATE m2_mview_state SET status = 'idle'"); // Magento resumes the views of both indexers.
+        assertThat(rebuildsUntilQuiet()).containsExactly(RULE, PRICE, SEARCH);
+
+        resume(manual);
+
+        assertThat(rebuildsUntilQuiet()).containsExactly(RULE, PRICE, SEARCH);
+        assertThat(unrepaired()).isEmpty();
+        finish(0, reindexManually(TWIN));
+        assertThat(rebuildsUntilQuiet()).isEmpty();
+    }
+
+    @Test
+    void dependentThatIsBuiltManuallyBeforeTheTurnOfItsSourceIsRebuilt() throws Exception {
+        invalidate("catalog_product_attribute", INVENTORY, SEARCH);
+        Paused ours = pauseAt(
+                "rebuild-catalog_product_attribute",
+                () -> start(PhpScript.REINDEX_INVALID, "catalog_product_attribute", INVENTORY, SEARCH));
+        finish(0, reindexManually(SEARCH));
+        resume(ours);
+
+        assertThat(shop.rebuilds()).endsWith(ours(INVENTORY), ours(SEARCH));
+    }
+
+    @Test
+    void dependentThatHasWaitedForARepairAlsoWaitsForAnInvalidation() throws Exception {
+        shop.reindexDuringEachRebuild(STOCK);
+        invalidate(PRICE);
+        rebuild();
+        shop.reindexDuringEachRebuild();
+        Paused repair = oursAt(PRICE);
+        invalidate(PRICE, SEARCH);
+        resume(repair);
+
+        assertThat(rebuildsUntilQuiet()).containsExactly(PRICE, SEARCH);
+    }
+
+    @Test
     void recordWithoutCountsIsRepaired() throws Exception {
         sql("""
                 INSERT INTO m2_flag VALUES

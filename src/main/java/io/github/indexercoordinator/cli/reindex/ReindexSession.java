@@ -43,6 +43,8 @@ public final class ReindexSession {
     private static final Duration FOREVER = Duration.ofDays(3650);
     /** The shop can invalidate an index during its rebuild, and may never stop doing so. */
     private static final int MAX_RUNS_PER_JOB = 3;
+    /** Each repair of an overlap takes a run of its own. */
+    private static final int MAX_RUNS_WITH_REPAIRS = 20;
 
     private final StoreSession session;
     private final ReindexScope scope;
@@ -161,11 +163,12 @@ public final class ReindexSession {
             if (locks.stream().anyMatch(lock -> lock.remainingPause().isPresent())) {
                 return fail(ExitCode.HELD, job.id() + " has been paused");
             }
-            if (completedRuns.getOrDefault(job.id(), 0) >= MAX_RUNS_PER_JOB) {
+            int runs = completedRuns.getOrDefault(job.id(), 0);
+            if (!mayRunAgainAfter(runs)) {
                 return fail(
                         ExitCode.RUN_FAILED,
                         "%s ran %d times, but Magento skipped an index or invalidated it again; see logs %1$s"
-                                .formatted(job.id(), MAX_RUNS_PER_JOB));
+                                .formatted(job.id(), runs));
             }
             if (!deferred.contains(job.id())) {
                 jobs.add(job.id());
@@ -176,6 +179,14 @@ public final class ReindexSession {
             return Optional.empty();
         }
         return runAndFollow(jobs);
+    }
+
+    private boolean mayRunAgainAfter(int runs) throws Exception {
+        if (runs < MAX_RUNS_PER_JOB) {
+            return true;
+        }
+        return runs < MAX_RUNS_WITH_REPAIRS
+                && askShop(session, () -> scope.shop().isRepairDue(scope.all()));
     }
 
     /** Valid indexes can still be wrong. Empty while a run may be about to record that they are not. */
