@@ -13,17 +13,17 @@ import java.util.regex.Pattern;
  */
 public record MailUriOption(ServerUri server, String name) {
     /** The options of common mailers. Any other text after a {@code ?} can be part of a password. */
-    private static final String NAMES = "_?(?:default|mail|envelope|smtp|auth)?[_.-]?"
+    private static final String NAMES = "_?(?:(?:default|server|e?mail|envelope|smtps?|auth)[_.-]?){0,3}"
             + "(?:from|to|b?cc|sender|recipients?|reply(?:[_-]?to)?|return[_-]?path|e?mail"
             + "|user|login|pass(?:word)?|name)"
             + "(?:[_-]?(?:addr(?:ess(?:es)?)?|email|name))?"
             + "|(?:use|require|ignore|auto)?[_-]?(?:(?:start)?tls|ssl)|secure|encryption|verify(?:_peer)?"
             + "|auth(?:_mode)?|mode|helo|ehlo|(?:local_)?domain|subject|timeout|pool|ca";
 
-    private static final Pattern ADDRESS = Pattern.compile("(?is)(?<server>smtps?://(?:.*?@)??"
-            + "(?:[\\w.-]+|\\[[^]]+])(?::[0-9]+)?)/?\\?(?:.*?[&;])??(?<name>" + NAMES + ")(?:\\[\\d*])?=.*");
+    private static final Pattern ADDRESS = Pattern.compile("(?is)(?<server>smtps?://(?:.*@)?"
+            + "(?:[\\w.-]+|\\[[^]]+])(?::[0-9]+)?)/?\\?(?:.*?[&;])??(?<name>" + NAMES + ")(?:\\[\\w*])?=.*");
 
-    /** The first known option that follows a complete host. */
+    /** A known option that follows a complete host. */
     public static Optional<MailUriOption> in(String address) {
         Matcher parts = ADDRESS.matcher(address.strip());
         if (!parts.matches()) {

@@ -161,11 +161,8 @@ final class NotifyTargets {
         String expected = "must be like smtp://user:password@host:587, or smtps:// for TLS";
         String text = Types.text().read(given);
         Optional<MailUriOption> option = MailUriOption.in(text);
-        if (option.isPresent()) {
-            expected += "; options after ? are not supported";
-        }
         try {
-            ServerUri uri = ServerUri.parse(text);
+            ServerUri uri = option.map(MailUriOption::server).orElseGet(() -> ServerUri.parse(text));
             if (!uri.scheme().matches("smtps?") || !uri.path().matches("/?")) {
                 throw new UnfitException(expected + (uri.path().contains("@") ? "; " + ServerUri.ESCAPE_HINT : ""));
             }

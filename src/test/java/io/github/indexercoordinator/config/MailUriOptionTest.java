@@ -20,6 +20,14 @@ final class MailUriOptionTest {
         smtp://cron:hunter2@[::1]:25?from=a@shop.test&to=b@shop.test,   [::1],      hunter2
         smtp://cron:hunter2@relay.test?from=a@shop.test:2525,           relay.test, hunter2
         smtp://cron:hunter2@relay.test?_default_from_email=a@shop.test, relay.test, hunter2
+        smtp://cron:hunter2@relay.test?_server_email=a@shop.test,       relay.test, hunter2
+        smtp://cron:hunter2@relay.test?mail.smtp.from=a@shop.test,      relay.test, hunter2
+        smtp://cron:hunter2@relay.test?auth[user]=a@shop.test,          relay.test, hunter2
+        smtp://cron:hunter2@relay.test?from=a@shop.test&tls=true,       relay.test, hunter2
+        smtp://cron:hunter2@relay.test?from=Shop <a@shop.test>,         relay.test, hunter2
+        smtp://cron:hunter2@relay.test/?from=a@shop.test,               relay.test, hunter2
+        smtp://cron:hunter2@relay.test?encryption=tls,                  relay.test, hunter2
+        smtp://cron:123456?x@relay.test?x=1&from=a@shop.test,           relay.test, 123456?x
         smtp://relay.test:587/?password=hunter2&username=a@shop.test,   relay.test, ''
         """)
     void optionIsNotTakenForTheHost(String uri, String host, String password) {
