@@ -160,6 +160,8 @@ paths:
         - $ref: "#/components/parameters/Job"
         - { name: by, in: query, schema: { type: string }, description: "The operator's name. A proxy's login wins." }
         - { name: for, in: query, schema: { type: string }, description: A duration such as 8h. A length in the body wins. }
+        - { name: reason, in: query, schema: { type: string }, description: The same field in the body wins. }
+        - { name: keepLonger, in: query, schema: { type: boolean }, description: The same field in the body wins. }
       requestBody:
         content:
           application/json: { schema: { $ref: "#/components/schemas/PauseRequest" } }

@@ -17,7 +17,7 @@ final class PauseLength {
     private static final String UNIT = "(ms|millis|(milli)?seconds|secs?|minutes|mins?|hours|hrs|days|weeks)";
 
     /** Other unknown fields are ignored, so that clients of later versions keep working. */
-    private static final Pattern LENGTH_NAME = Pattern.compile("(?i)(paused?)?("
+    private static final Pattern LENGTH_NAME = Pattern.compile("(?i)(paused?|valid)?("
             + "(for|duration|length|period|ttl|timeout|until|till|deadline|ends?|expir(es?|y|ation)"
             + "|resume(at|in|after))(at|in|after|time|date)?" + UNIT + "?|(time)?" + UNIT + ")");
 

@@ -61,8 +61,10 @@ public record PauseRoutes(
 
     private record PauseRequest(Pause.Order order, boolean keepLonger) {}
 
-    /** The body and each of its fields are optional. */
+    /** The body and each of its fields are optional. The body wins over the query. */
     private static PauseRequest read(RoutingContext request, String by) {
+        String reason = Parameters.text(request, "reason").orElse("");
+        boolean keepLonger = Parameters.flag(request, "keepLonger");
         return JsonBody.read(
                 request,
                 "The body must be empty or a JSON object such as {\"for\": \"1h\", \"reason\": \"deploy\"}.",
@@ -70,8 +72,8 @@ public record PauseRoutes(
                         new Pause.Order(
                                 PauseLength.of(request, body),
                                 by,
-                                Objects.requireNonNullElse(body.getString("reason"), "")),
-                        Boolean.TRUE.equals(body.getBoolean("keepLonger"))));
+                                Objects.requireNonNullElse(body.getString("reason"), reason)),
+                        Objects.requireNonNullElse(body.getBoolean("keepLonger"), keepLonger)));
     }
 
     private void answer(

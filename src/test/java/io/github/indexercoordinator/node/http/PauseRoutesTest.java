@@ -87,6 +87,7 @@ class PauseRoutesTest {
         ''           | {"For": "8h"}             | For
         ''           | {"duration_seconds": 900} | duration_seconds
         ''           | {"expiresAt": 1}          | expiresAt
+        ''           | {"validUntil": "noon"}    | validUntil
         ''           | {"hours": 8}              | hours
         ''           | {"time": "8h"}            | time
         ?duration=8h | ''                        | duration
@@ -100,6 +101,27 @@ class PauseRoutesTest {
         assertThat(answer.status()).isEqualTo(400);
         assertThat(new JsonObject(answer.body()).getString("detail")).startsWith('"' + field + '"');
         assertThat(left()).isZero();
+    }
+
+    @Test
+    void reasonInTheQueryMatchesThatOfTheResume() throws IOException {
+        http.send("PUT", "/api/pauses/stock?for=8h&reason=deploy", "", TOKEN);
+        assertThat(left()).hasHours(8);
+
+        http.send("DELETE", "/api/pauses/stock?reason=deploy", "", TOKEN);
+        assertThat(left()).isZero();
+    }
+
+    @Test
+    void keepLongerInTheQueryAppliesUnlessTheBodyDiffers() throws IOException {
+        String path = "/api/pauses/stock?for=2h&keepLonger=true";
+        put("{\"for\": \"8h\"}");
+
+        assertThat(http.send("PUT", path, "", TOKEN).status()).isEqualTo(200);
+        assertThat(left()).hasHours(8);
+
+        http.send("PUT", path, "{\"keepLonger\": false}", TOKEN);
+        assertThat(left()).hasHours(2);
     }
 
     @Test
