@@ -14,8 +14,9 @@ public final class CurlCalls {
             Pattern.compile("https?://.*(\\b(ping|hc)\\b|healthchecks|heartbeat|cronitor|nosnch|uptime|/api/push/)");
 
     private static final Pattern BEFORE_PROGRAM = Pattern.compile("(?s)\\w+=.*|if|elif|then|else|while|until|do|[!{]");
-    private static final Pattern WRAPPER = Pattern.compile("nice|ionice|chrt|timeout|time|env|exec|command|nohup|setsid"
-            + "|stdbuf|sudo|su|runuser|flock|ch?ronic|run-one|solo|xargs|ssh|docker(-compose)?|podman|kubectl");
+    private static final Pattern WRAPPER =
+            Pattern.compile(ShellLine.WRAPPER.pattern() + "|command|ssh|docker(-compose)?|podman|kubectl");
+    private static final Pattern LOOKUP = Pattern.compile("^(command -[vV]|type|hash) ");
     private static final Pattern PREPARATION = Pattern.compile("cd|test|\\[+|sleep|export|set|umask|ulimit|mkdir|echo"
             + "|printf|date|cat|logger|pgrep|pidof|which|source|[.:}]|true|exit|fi|for|done|");
     private static final Pattern CURL = Pattern.compile("([^:\\s]*/)?curl|\\$\\{?CURL(_BIN)?}?");
@@ -32,7 +33,7 @@ public final class CurlCalls {
             + "|(s?ftps?|scp|file|(smtp|imap|pop3|smb)s?)://.*");
 
     private static final Pattern TRANSFERS_FILE = Pattern.compile(" (" + FLAGS + "[TO]|--upload-file|--remote-name"
-            + "|(-F|--form) \\w+=@|(" + FLAGS + "o|--output ) ?+(?!/dev/|-))");
+            + "|(-F|--form) \\w+=@|(" + FLAGS + "o|--output ) ?+(?!/dev/|-|\\S*\\.log\\b))");
     private static final Pattern CHECKS_RESPONSE =
             Pattern.compile("(\\S*/)?([ef]?grep(?!.* -\\w*v)|jq.* (-\\w*e\\w*|--exit-status))( .*)?");
     private static final int MAX_DEPTH = 5;
@@ -57,6 +58,10 @@ public final class CurlCalls {
             return direct || wrapped ? arguments : List.of();
         }
 
+        boolean isPreparation() {
+            return PREPARATION.matcher(program()).matches() || has(LOOKUP);
+        }
+
         boolean has(Pattern pattern) {
             return pattern.matcher(String.join(" ", words)).find();
         }
@@ -70,7 +75,7 @@ public final class CurlCalls {
         for (int at = 0; at < calls.size(); at++) {
             Call call = calls.get(at);
             List<Call> later = calls.subList(at + 1, calls.size());
-            if (PREPARATION.matcher(call.program()).matches() || (calls.size() > 1 && isPing(call, later))) {
+            if (call.isPreparation() || (calls.size() > 1 && isPing(call, later))) {
                 continue;
             }
             boolean isWork = !afterWork || call.has(TRANSFERS_FILE);
@@ -85,7 +90,8 @@ public final class CurlCalls {
 
     private static boolean isPing(Call call, List<Call> later) {
         List<String> arguments = call.curlArguments();
-        boolean announcesWork = !later.isEmpty() && arguments.stream().anyMatch(word -> word.endsWith("/start"));
+        boolean workFollows = later.stream().dropWhile(Call::readsPipe).anyMatch(next -> !next.isPreparation());
+        boolean announcesWork = workFollows && arguments.stream().anyMatch(word -> word.endsWith("/start"));
         return announcesWork || arguments.stream().anyMatch(MONITORING_URL.asPredicate());
     }
 

@@ -12,6 +12,11 @@ import java.util.stream.Stream;
 
 /** Splits the line of {@code sh -c LINE} into its simple commands. Accurate enough for warnings, not for execution. */
 public final class ShellLine {
+    /** A program that runs its arguments as a command on this server. */
+    public static final Pattern WRAPPER = Pattern.compile(
+            "(.*/)?(nice|ionice|timeout|time|env|exec|nohup|setsid|stdbuf|sudo|su|runuser|flock|chronic|cronic"
+                    + "|run-one|solo|lockrun|setlock|taskset|chrt|nocache|systemd-cat|cronitor|runitor|busybox|xargs)");
+
     private static final Pattern SHELL = Pattern.compile("(.*/)?(ba|da|a|k|z)?sh");
     private static final Pattern POSIX_SHELL = Pattern.compile("(.*/)?(da)?sh");
     private static final Pattern OPTION = Pattern.compile("[-+][A-Za-z]+|--[a-z-]*");

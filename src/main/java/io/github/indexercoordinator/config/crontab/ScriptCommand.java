@@ -18,9 +18,6 @@ record ScriptCommand(List<String> prefix, List<String> words) {
 
     private static final Pattern KEYWORD =
             Pattern.compile("if|elif|while|until|then|else|do|!|time|builtin|command|export|local|readonly|declare");
-    private static final Pattern WRAPPER = Pattern.compile(
-            "(.*/)?(nice|ionice|timeout|time|env|exec|nohup|setsid|stdbuf|sudo|su|runuser|flock|chronic|cronic"
-                    + "|run-one|solo|lockrun|setlock|taskset|chrt|nocache|systemd-cat|cronitor|runitor|busybox|xargs)");
     private static final Pattern TAKES_LINE = Pattern.compile("(.*/)?(flock|su|runuser)");
     private static final Pattern FORKS = Pattern.compile("\\bsetsid (-f|--fork) (?!-w|--wait)");
     private static final Pattern DETACHES =
@@ -34,7 +31,7 @@ record ScriptCommand(List<String> prefix, List<String> words) {
             String word = files.expand(all.get(start));
             // A variable can hold a wrapper with its options.
             if (!ASSIGNMENT.matcher(word).matches()
-                    && WRAPPER.matcher(word.split(" ", 2)[0]).matches()) {
+                    && ShellLine.WRAPPER.matcher(word.split(" ", 2)[0]).matches()) {
                 wrapped = true;
             } else if (wrapped ? isProgram(word, files) : startsCommand(word)) {
                 break;

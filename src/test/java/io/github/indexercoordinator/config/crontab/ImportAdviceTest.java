@@ -322,6 +322,12 @@ final class ImportAdviceTest {
         curl -f https://m.test/a/start; curl https://shop.test/cron   ¦ true
         curl -s https://shop.test/feed | bin/import -f                ¦ true
         bin/dump && curl -T dump.sql https://backup.test/             ¦ true
+        systemd-cat -t cron curl https://shop.test/cron               ¦ true
+        runitor -uuid a -- curl https://shop.test/cron                ¦ true
+        command -v curl && curl https://shop.test/cron                ¦ true
+        curl https://shop.test/import/start && echo done              ¦ true
+        curl https://shop.test/import/start | tee -a import.log       ¦ true
+        bin/work && curl -s -o /tmp/ping.log https://m.test/a         ¦ false
         curl -sSf https://shop.test/cron                              ¦ false
         curl https://shop.test/cron --fail-with-body                  ¦ false
         curl --no-fail https://shop.test/cron                         ¦ false
