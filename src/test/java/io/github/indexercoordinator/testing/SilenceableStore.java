@@ -46,6 +46,14 @@ public final class SilenceableStore implements LockStore {
     public volatile Duration age = FOREVER;
     /** How often it was asked anything, also in vain. */
     public final AtomicInteger asked = new AtomicInteger();
+    /** Counts the requests to delete expired application locks. */
+    public final AtomicInteger sweeps = new AtomicInteger();
+
+    @Override
+    public Future<Void> deleteExpiredApplicationLocks() {
+        sweeps.incrementAndGet();
+        return Future.succeededFuture();
+    }
 
     @Override
     public Duration timeSinceDataLoss() {

@@ -93,7 +93,19 @@ public final class DoorVerticle extends VerticleBase {
             StoreHealth health,
             Optional<DatabaseSessions> database,
             EventPublisher execHistory,
-            BiConsumer<String, Instant> missedSlots) {}
+            BiConsumer<String, Instant> missedSlots) {
+        /** Removes expired locks. Skips a store that is down, because the node has already reported the cause. */
+        void sweep() {
+            locks.members().stream()
+                    .filter(member -> health.error(member.name()).isEmpty())
+                    .forEach(member -> member.store()
+                            .deleteExpiredApplicationLocks()
+                            .onFailure(cause -> LOG.warn(
+                                    "cannot remove expired application locks from {}: {}",
+                                    member.name(),
+                                    cause.getMessage())));
+        }
+    }
 
     /**
      * Creates the verticle.
@@ -146,7 +158,7 @@ public final class DoorVerticle extends VerticleBase {
         OrphanedLocks orphans = new OrphanedLocks(vertx, clock, lifelines);
         orphans.resumeAll(files, locks);
         stores.health().onRecovery(() -> host.context().execute(locks::renewAll));
-        RepeatingTimer.of(host.timers(), "the removal of expired locks", () -> SWEEP_INTERVAL, this::sweep)
+        RepeatingTimer.of(host.timers(), "the removal of expired locks", () -> SWEEP_INTERVAL, stores::sweep)
                 .start();
         // A private folder keeps clients out until the mode is set.
         Path draft = Files.createTempDirectory(folder, "door");
@@ -201,18 +213,6 @@ public final class DoorVerticle extends VerticleBase {
                 .otherwiseEmpty();
         List.copyOf(clients).forEach(SocketClient::disconnect);
         return clients.isEmpty() ? stored : Future.join(stored, allDisconnected.future());
-    }
-
-    /** Skips a store that is down, because the node has already reported the cause. */
-    private void sweep() {
-        stores.locks().members().stream()
-                .filter(member -> stores.health().error(member.name()).isEmpty())
-                .forEach(member -> member.store()
-                        .deleteExpiredApplicationLocks()
-                        .onFailure(cause -> LOG.warn(
-                                "cannot remove expired application locks from {}: {}",
-                                member.name(),
-                                cause.getMessage())));
     }
 
     private void connected(NetSocket socket, Function<String, SocketClient> clientOfUser) {
