@@ -41,6 +41,7 @@ public record EnvPhpProblem(String node, boolean embedded) {
         }
         if (change.isMove() || ReloadProblems.mayMoveLocks(reload)) {
             steps.add("To apply the change, stop all nodes first, or jobs run twice");
+            steps.add("Before that, note the pauses and pending runs on the dashboard");
             steps.add(RestartAdvice.DRAIN);
             steps.add("On every server: " + command("stop"));
             steps.add("Once all have stopped and have the new env.php, on every server: " + command("start"));

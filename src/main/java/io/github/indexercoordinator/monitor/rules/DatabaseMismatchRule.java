@@ -9,6 +9,7 @@ import io.github.indexercoordinator.monitor.fleet.members.Membership;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.monitor.fleet.snapshot.StoreStatus;
 import java.net.InetAddress;
+import java.util.List;
 
 /** Nodes share a Redis namespace but use different MySQL or Redis databases, which usually means two shops. */
 public final class DatabaseMismatchRule extends NodeRule {
@@ -55,15 +56,18 @@ public final class DatabaseMismatchRule extends NodeRule {
         boolean changing = nodes.reports().stream()
                 .anyMatch(report ->
                         report.configuredAt().plus(Membership.GONE_AFTER).isAfter(fleet.at()));
-        String remedy = nodes.reports().stream()
+        List<Problem> moves = nodes.reports().stream()
                 .flatMap(report -> report.problems().stream())
                 .filter(EnvPhpProblem::isMove)
+                .toList();
+        String remedy = moves.stream()
                 .map(Problem::remedy)
                 .findFirst()
                 .orElse("For separate shops, give each shop a namespace of its own. For one shop, point mysql.uri at"
                         + " the same server on every node. " + RestartAdvice.STOP_ALL);
         for (Member node : nodes.live()) {
-            if (node.usesOtherDatabase(fleet.database())) {
+            boolean reportsMove = moves.stream().map(Problem::subject).anyMatch(node.name()::equals);
+            if (node.usesOtherDatabase(fleet.database()) && !reportsMove) {
                 findings.report(Problem.critical(
                                 ProblemKind.DATABASE_MISMATCH,
                                 node.name(),

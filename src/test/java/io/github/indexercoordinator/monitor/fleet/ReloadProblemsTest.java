@@ -30,7 +30,8 @@ final class ReloadProblemsTest {
     void moveInEnvPhpStopsAllNodesBeforeAnyStarts(String key) {
         Problem problem = new EnvPhpProblem("web1", false).of(change("username", key), ReloadStatus.APPLIED);
         assertThat(problem.severity()).isEqualTo(Problem.Severity.CRITICAL);
-        assertThat(problem.remedy()).containsSubsequence("stop all nodes first", "systemctl stop", "systemctl start");
+        assertThat(problem.remedy())
+                .containsSubsequence("stop all nodes first", "note the pauses", "systemctl stop", "systemctl start");
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.vertx.core.json.JsonObject;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,14 +31,26 @@ final class DatabaseMismatchRuleTest {
 
     @Test
     void mismatchAfterAMoveInEnvPhpGivesTheAdviceForTheMove() throws Exception {
+        assertThat(problemsAfterMoveOnWeb3(Map.of("web1", "old", "web2", "new", "web3", "old")))
+                .extracting(Problem::remedy)
+                .containsExactly("Stop all", "Stop all");
+    }
+
+    @Test
+    void nodeThatReportsAMoveIsNotTakenForASecondShop() throws Exception {
+        assertThat(problemsAfterMoveOnWeb3(Map.of("web1", "new", "web2", "new", "web3", "old")))
+                .extracting(Problem::summary)
+                .containsExactly("env.php has changed");
+    }
+
+    private static List<Problem> problemsAfterMoveOnWeb3(Map<String, String> databases) throws Exception {
         Problem move = Problem.critical(ProblemKind.RESTART_REQUIRED, "web3", "env.php has changed", "Stop all");
         SnapshotBuilder fleet = new SnapshotBuilder("");
-        fleet.databases.putAll(Map.of("web1", "new", "web2", "new", "web3", "old"));
+        fleet.databases.putAll(databases);
         fleet.node("web1", Duration.ZERO, fleet.configuration, new JsonObject());
         fleet.node("web2", Duration.ZERO, fleet.configuration, new JsonObject());
         fleet.node("web3", Duration.ZERO, fleet.configuration, JsonObject.of("problems", JsonArray.of(move.toJson())));
-
-        assertThat(fleet.report().problems()).extracting(Problem::remedy).containsExactly("Stop all", "Stop all");
+        return fleet.report().problems();
     }
 
     @Test
