@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,7 +76,11 @@ public final class EnvPhpFollower {
             return;
         }
         reading.database().ifPresent(this::maskNewPassword);
-        if (imported.supplies(Schema.MYSQL_URI) && reading.database().isPresent()) {
+        // A node that started without a database would not find one after a restart while the password is unknown.
+        boolean isComparable = imported.found().database().isPresent() || reading.passwordKnown();
+        if (imported.supplies(Schema.MYSQL_URI)
+                && isComparable
+                && reading.database().isPresent()) {
             Database database = reading.database().get();
             changedConnection = changedKeys(database);
             if (changedConnection.isEmpty() && reading.passwordKnown()) {
@@ -99,7 +104,7 @@ public final class EnvPhpFollower {
     private List<String> changedKeys(Database current) {
         Database original = imported.found().database().orElseGet(() -> new Database("", "", "", Secret.NONE));
         List<String> keys = new ArrayList<>();
-        if (!current.host().equals(original.host())) {
+        if (!address(current).equals(address(original))) {
             keys.add("host");
         }
         if (!current.name().equals(original.name())) {
@@ -109,6 +114,13 @@ public final class EnvPhpFollower {
             keys.add(USER);
         }
         return keys;
+    }
+
+    private static String address(Database database) {
+        if (database.usesSocket()) {
+            return database.host();
+        }
+        return database.host().toLowerCase(Locale.ROOT).replaceFirst(":3306$", "");
     }
 
     private void adopt(Secret password) {

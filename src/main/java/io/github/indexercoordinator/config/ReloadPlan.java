@@ -41,8 +41,8 @@ public record ReloadPlan(Configuration configuration, List<String> restartRequir
     /**
      * Compares the two configurations.
      *
-     * @throws ConfigurationException if a file has become empty, a directory of included files is missing, or the
-     *     leases are too short for the active store timeouts
+     * @throws ConfigurationException if a file has become empty, a directory of included files is missing,
+     *     {@code env.php} no longer names a database, or the leases are too short for the active store timeouts
      */
     public static ReloadPlan of(Configuration active, Configuration loaded) throws ConfigurationException {
         refuseEmptiedFiles(active.settings(), loaded.settings());
@@ -62,6 +62,7 @@ public record ReloadPlan(Configuration configuration, List<String> restartRequir
             // The loaded jobs may belong to a different shop than the database this node is connected to.
             return new ReloadPlan(active, restartRequired);
         }
+        refuseUnknownDatabase(active, loaded);
         restartRequired.removeIf(path ->
                 active.settings().isLeftToEnvPhp(path) && loaded.settings().isLeftToEnvPhp(path));
         // Writing the default changes no value, but it stops Magento's jobs from requiring MySQL.
@@ -78,6 +79,18 @@ public record ReloadPlan(Configuration configuration, List<String> restartRequir
 
     private static boolean isRequiredByMagento(Configuration configuration) {
         return configuration.mysql().filter(MysqlSettings::requiredByMagento).isPresent();
+    }
+
+    /** The defaults of Magento's jobs depend on the database, so applying this would turn off early takeover. */
+    private static void refuseUnknownDatabase(Configuration active, Configuration loaded)
+            throws ConfigurationException {
+        String uri = Schema.MYSQL_URI.path();
+        boolean isImported =
+                active.settings().isLeftToEnvPhp(uri) && loaded.settings().isLeftToEnvPhp(uri);
+        if (isImported && active.mysql().isPresent() && loaded.mysql().isEmpty()) {
+            throw new ConfigurationException(List.of("app/etc/env.php names no complete database; correct it and"
+                    + " reload again, or restart the node if it needs new environment variables"));
+        }
     }
 
     /** Such a file is usually being written, or its disk is full. Applying it would remove its jobs. */

@@ -91,13 +91,8 @@ public final class Reloader {
             return;
         }
         try {
-            Configuration loaded = loader.rediscover(active);
-            if (active.mysql().isPresent() && loaded.mysql().isEmpty()) {
-                // The defaults of Magento's jobs depend on the database.
-                LOG.info("env.php names no complete database; keeping the current jobs");
-                return;
-            }
-            Configuration next = ReloadPlan.of(active, loaded).configuration();
+            Configuration next =
+                    ReloadPlan.of(active, loader.rediscover(active)).configuration();
             if (!next.indexers().equals(active.indexers()) || !next.magento().equals(active.magento())) {
                 apply(next, "Magento's indexers changed");
             }

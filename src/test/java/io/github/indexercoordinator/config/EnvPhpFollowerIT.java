@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.indexercoordinator.config.EnvPhpFollower.Change;
@@ -193,6 +194,31 @@ final class EnvPhpFollowerIT {
     }
 
     @Test
+    void moveIsReportedAlthoughThePasswordCannotBeEvaluated() throws Exception {
+        Running node = start("");
+        node.see(ORIGINAL.replace("db1", "db2").replace("'first-word'", "getenv('PASSWORD')"));
+        assertThat(node.changes()).containsExactly("host");
+    }
+
+    @Test
+    void passwordThatWasNeverKnownCausesNothing() throws Exception {
+        Files.writeString(file, ORIGINAL.replace("'first-word'", "getenv('PASSWORD')"));
+        Running node = start("");
+        node.follower().check();
+        assertThat(node.changes()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"db1, db1:3306", "db1:3306, db1", "db1, DB1"})
+    void differentSpellingOfTheAddressIsNoMove(String before, String after) throws Exception {
+        Files.writeString(file, ORIGINAL.replace("db1", before));
+        Running node = start("");
+        node.see(ROTATED.replace("db1", after));
+        assertThat(node.changes()).isEmpty();
+        assertThat(node.password()).isEqualTo("second-word");
+    }
+
+    @Test
     void portWithoutAHostCausesNothing() throws Exception {
         Running node = startWithPhp();
         node.see(ORIGINAL.replace("'db1'", "getenv('UNSET') . ':3306'"));
@@ -209,7 +235,7 @@ final class EnvPhpFollowerIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"first-word, second-word", "db1, localhost", "user1, user2", "m1_, m2_", "db1, ''"})
+    @CsvSource({"first-word, second-word", "db1, localhost", "user1, user2", "m1_, m2_"})
     void reloadNeitherAppliesNorListsTheShopsSettings(String from, String to) throws Exception {
         Configuration active = load("");
         Files.writeString(file, ORIGINAL.replace(from, to));
@@ -219,6 +245,18 @@ final class EnvPhpFollowerIT {
                 .isSameAs(active.mysql().orElseThrow());
         assertThat(plan.configuration().magento()).isEqualTo(active.magento());
         assertThat(plan.configuration().hash()).isEqualTo(active.hash());
+    }
+
+    @Test
+    void reloadIsRefusedWhileTheShopsDatabaseIsUnknown() throws Exception {
+        Configuration active = load("");
+        Files.writeString(file, ORIGINAL.replace("'db1'", "getenv('UNSET')"));
+        assertThatThrownBy(() -> ReloadPlan.of(active, load("")))
+                .isInstanceOf(ConfigurationException.class)
+                .hasMessageContaining("env.php names no complete database");
+        assertThat(ReloadPlan.of(active, load("mysql: { uri: '' }")).restartRequired())
+                .contains("mysql.uri");
+        assertThat(ReloadPlan.of(load(""), load("")).restartRequired()).isEmpty();
     }
 
     @Test

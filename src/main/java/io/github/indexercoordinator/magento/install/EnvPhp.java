@@ -67,13 +67,21 @@ public final class EnvPhp {
 
     /** The database, if all of it is known. */
     public Optional<Database> database() {
+        if (unknown("password")) {
+            return Optional.empty();
+        }
+        return connection();
+    }
+
+    /** The database, if its address and user are known. An unknown password is empty. */
+    private Optional<Database> connection() {
         Optional<String> host = text(CONNECTION + "unix_socket")
                 .filter(it -> !it.isEmpty())
                 .or(() -> text(CONNECTION + "host"))
                 .filter(it -> !it.isEmpty());
         Optional<String> name = text(CONNECTION + "dbname").filter(it -> !it.isEmpty());
         Optional<String> user = text(CONNECTION + "username").filter(it -> !it.isEmpty());
-        if (host.isEmpty() || name.isEmpty() || user.isEmpty() || unknown("host", "dbname", "username", "password")) {
+        if (host.isEmpty() || name.isEmpty() || user.isEmpty() || unknown("host", "dbname", "username")) {
             return Optional.empty();
         }
         String server = host.get().replaceFirst("^localhost:/", "/");
@@ -93,11 +101,11 @@ public final class EnvPhp {
      * @param written the same file, as read without PHP
      */
     public DatabaseReading reading(PhpArray written) {
-        Optional<Database> database = database()
+        Optional<Database> database = connection()
                 .filter(found ->
                         !unknown("port", "unix_socket") && !found.host().startsWith(":"));
         boolean passwordKnown =
-                database.filter(found -> found.password().present()).isPresent()
+                database().filter(found -> found.password().present()).isPresent()
                         || written.text(CONNECTION + "password").equals(Optional.of(""));
         return new DatabaseReading(database, passwordKnown, knownPrefix(written));
     }
@@ -112,7 +120,7 @@ public final class EnvPhp {
             return Optional.empty();
         }
         // An absent key means no prefix only if the rest of the section is intact.
-        return written.text(PREFIX).or(() -> database().map(complete -> ""));
+        return written.text(PREFIX).or(() -> connection().map(complete -> ""));
     }
 
     private boolean unknown(String... names) {
