@@ -32,8 +32,8 @@ public final class OverlapProblems {
                 "These indexes may be wrong: %s. Another process keeps rebuilding %s, which prevents their repair."
                         .formatted(String.join(", ", affected), foreign);
         String remedy = "Remove the crontab line or script that resets or reindexes " + foreign
-                + ", or let it call indexer-coordinator reindex instead. If you kill it, reset its index once."
-                + " Then run: indexer-coordinator reindex "
+                + ", or let it pass the same names to indexer-coordinator reindex."
+                + " If you kill it, reset its index once. Then run: indexer-coordinator reindex "
                 + String.join(" ", affected);
         return Problem.warning(ProblemKind.MAGENTO_SETUP, index, summary, remedy)
                 .withSince(Instant.ofEpochSecond(record.getLong("since")));

@@ -18,7 +18,7 @@ public record EnvPhpProblem(String node, boolean embedded) {
         return problem.is(ProblemKind.RESTART_REQUIRED) && problem.severity() == Problem.Severity.CRITICAL;
     }
 
-    /** @param reload names the other settings that the same restart applies */
+    /** The problem also names the settings of {@code reload} that the same restart applies. */
     public Problem of(Change change, ReloadStatus reload) {
         String summary =
                 node + " needs a restart because " + change.file() + " has a new " + String.join(", ", change.keys());
