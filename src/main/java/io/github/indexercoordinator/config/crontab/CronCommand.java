@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Rewrites a crontab's command for a job. Each step applies only where the program cannot notice a difference. */
 final class CronCommand {
@@ -108,7 +109,10 @@ final class CronCommand {
                         .matches());
     }
 
-    /** The shell line, with a pipe that supplies the text after the first {@code %}. */
+    /**
+     * The shell line, with the text after the first {@code %} as its input. Prefers a here-document, because the
+     * subshell of a pipe looks like a second copy to a script that searches the process list.
+     */
     String lineWithInput() {
         if (!hasInput()) {
             return line;
@@ -117,9 +121,20 @@ final class CronCommand {
         // Cron decides on the final line break by the last character that is not a backslash.
         String last = input.replaceFirst("\\\\+\\z", "");
         input += last.isEmpty() || last.endsWith("\n") ? "" : "\n";
+        Optional<String> delimiter = delimiterFor(input);
+        if (delimiter.isPresent() && input.endsWith("\n")) {
+            return "exec <<" + quoted(delimiter.get()) + "\n" + input + delimiter.get() + "\n" + line;
+        }
         boolean compound = tokens().stream().anyMatch(token -> token.kind() == Kind.OPERATOR || token.is("!"));
         return "printf %b " + quoted(input.replace("\\", "\\\\").replace("\n", "\\n")) + " | "
                 + (compound ? "( " + line + " )" : line);
+    }
+
+    /** Dash drops a non-ASCII byte from a line that starts like the delimiter, so the first character must differ. */
+    private static Optional<String> delimiterFor(String input) {
+        return Stream.of("END", "INPUT", "_END_")
+                .filter(word -> input.lines().noneMatch(text -> text.strip().startsWith(word.substring(0, 1))))
+                .findFirst();
     }
 
     /** The command for a crontab, such that all of it runs on only one server, and in the foreground. */
