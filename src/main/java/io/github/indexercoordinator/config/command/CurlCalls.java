@@ -59,7 +59,7 @@ public final class CurlCalls {
         }
 
         boolean isPreparation() {
-            return PREPARATION.matcher(program()).matches() || has(LOOKUP);
+            return PREPARATION.matcher(program()).matches() || has(LOOKUP) || words.equals(List.of("exec"));
         }
 
         boolean has(Pattern pattern) {

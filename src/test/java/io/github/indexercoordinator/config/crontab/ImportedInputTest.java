@@ -55,7 +55,7 @@ final class ImportedInputTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"bin/send", "bin/send; bin/tidy", "bin/send | grep x"})
+    @ValueSource(strings = {"bin/send", "bin/send; bin/tidy", "bin/send | grep x", "curl -d @- http://localhost/a"})
     void inputAffectsNeitherWarningsNorTheSearchForLeftoverLines(String line) throws Exception {
         Configuration plain = imported("@daily " + line);
         Configuration withInput = imported("@daily " + line + "%a&b #c% END%it's");
