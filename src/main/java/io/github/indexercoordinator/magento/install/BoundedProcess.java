@@ -2,6 +2,7 @@ package io.github.indexercoordinator.magento.install;
 
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.config.host.CallerLocale;
+import io.github.indexercoordinator.config.host.LaunchMechanism;
 import io.github.indexercoordinator.config.host.NodeVariables;
 import java.io.File;
 import java.io.IOException;
@@ -50,6 +51,7 @@ public final class BoundedProcess {
             }
         });
         CallerLocale.restore(builder.environment());
+        LaunchMechanism.check();
         Process process = builder.start();
         try {
             return answer(process, command.get(0));
