@@ -13,6 +13,7 @@ import io.github.indexercoordinator.testing.SelfSigned;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
@@ -39,7 +40,8 @@ final class JavaUpdateIT {
     private static final String ADVICE = "Java was updated while this application was running; restart the application";
 
     private final List<String> webhooks = new CopyOnWriteArrayList<>();
-    private final HttpsServer receiver = HttpsServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    private final HttpsServer receiver =
+            HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     private @Nullable Process node;
 
     @TempDir
