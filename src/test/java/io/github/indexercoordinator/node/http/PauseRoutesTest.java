@@ -105,22 +105,27 @@ class PauseRoutesTest {
 
     @Test
     void reasonInTheQueryMatchesThatOfTheResume() throws IOException {
-        http.send("PUT", "/api/pauses/stock?for=8h&reason=deploy", "", TOKEN);
+        assertThat(http.send("PUT", "/api/pauses/stock?for=8h&reason=deploy", "", TOKEN)
+                        .status())
+                .isEqualTo(200);
         assertThat(left()).hasHours(8);
 
-        http.send("DELETE", "/api/pauses/stock?reason=deploy", "", TOKEN);
+        assertThat(http.send("DELETE", "/api/pauses/stock?reason=deploy", "", TOKEN)
+                        .status())
+                .isEqualTo(200);
         assertThat(left()).isZero();
     }
 
     @Test
     void keepLongerInTheQueryAppliesUnlessTheBodyDiffers() throws IOException {
         String path = "/api/pauses/stock?for=2h&keepLonger=true";
-        put("{\"for\": \"8h\"}");
+        assertThat(put("{\"for\": \"8h\"}").status()).isEqualTo(200);
 
         assertThat(http.send("PUT", path, "", TOKEN).status()).isEqualTo(200);
         assertThat(left()).hasHours(8);
 
-        http.send("PUT", path, "{\"keepLonger\": false}", TOKEN);
+        assertThat(http.send("PUT", path, "{\"keepLonger\": false}", TOKEN).status())
+                .isEqualTo(200);
         assertThat(left()).hasHours(2);
     }
 
