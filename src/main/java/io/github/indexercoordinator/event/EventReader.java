@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads the JSON that {@link EventJson} writes. The JSON may come from a different version or an external client, so
  * reading never throws: unknown fields are ignored, missing or mistyped fields are empty or zero, and an unknown
- * reason is read as {@code held}, as docs/reference/events.md specifies.
+ * reason is read as {@code held}, as docs/reference/guarantees.md specifies.
  */
 public final class EventReader {
     private final JsonObject json;
