@@ -68,8 +68,15 @@ class LimitsTest {
             return TimeText.of(time);
         }
         int number = (Integer) limit;
-        if (!name.endsWith("BYTES") || number % 1024 != 0) {
-            return String.format(Locale.ROOT, "%,d", number);
+        String count = String.format(Locale.ROOT, "%,d", number);
+        if (name.endsWith("CHARACTERS")) {
+            return count + " characters";
+        }
+        if (!name.endsWith("BYTES")) {
+            return count;
+        }
+        if (number % 1024 != 0) {
+            return count + " bytes";
         }
         return number % (1 << 20) == 0 ? (number >> 20) + " MiB" : (number >> 10) + " KiB";
     }
