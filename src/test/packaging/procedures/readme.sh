@@ -76,7 +76,7 @@ mentions 'command: \[\]' exits 69 as_operator web1 / 'indexer-coordinator trigge
 
 printf '%s\n' '#!/bin/sh' 'id -un' >deploy
 chmod 755 deploy
-prints '(.*held back\n)*ops' as_operator web1 /shared "$(code_blocks Deploy)"
+prints '(.*held back\n)*ops' as_operator web1 /shared 'indexer-coordinator exec --all --wait=20m -- ./deploy'
 
 exits 1 as_operator web1 / "test -w $CONFIGURATION"
 for command in status doctor; do

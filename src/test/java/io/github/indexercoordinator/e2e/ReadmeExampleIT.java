@@ -2,9 +2,11 @@ package io.github.indexercoordinator.e2e;
 
 import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.indexercoordinator.e2e.UserShell.Command;
 import io.github.indexercoordinator.testing.ClassArchive;
+import io.github.indexercoordinator.testing.HostPrograms;
 import io.github.indexercoordinator.testing.MariadbProcess;
 import io.github.indexercoordinator.testing.MarkdownPage;
 import io.github.indexercoordinator.testing.Ports;
@@ -59,6 +61,38 @@ final class ReadmeExampleIT {
             assertThat(subscriber.output()).containsOnlyOnce("warming the cache");
             assertThat(shell.start(cronCommand).exitCode()).isNotZero();
             assertThat(shell.run(example.codeBlocks("bash").get(1))).endsWith("price: succeeded\n");
+        }
+    }
+
+    @Test
+    void cronCallsTheLauncherBesideThePlainJarWithoutAJvm() throws Exception {
+        assumeTrue(HostPrograms.succeeds("perl", "-e1"), "needs Perl");
+        MarkdownPage example = MarkdownPage.read(Path.of("README.md")).section("Try two nodes");
+        MarkdownPage guide =
+                MarkdownPage.read(Path.of("docs/migrating-from-cron.md")).section("Call the launcher from cron");
+        String cronLine = guide.codeBlocks("crontab").get(0);
+        assertThat(example.codeBlocks("crontab")).contains(cronLine);
+        try (Site site = new Site("launcher");
+                UserShell shell = new UserShell(site)) {
+            site.startRedis();
+            Path folder = site.folder();
+            Files.writeString(folder.resolve("coordinator.yaml"), """
+                    redis: { uris: ["%s"] }
+                    http: { port: %d }
+                    jobs: { price: { command: date, directory: /tmp } }""".formatted(
+                            site.redis().uri(), Ports.free()));
+            Files.copy(ClassArchive.JAR, folder.resolve("indexer-coordinator.jar"));
+            Files.copy(Path.of("scripts/indexer-coordinator"), folder.resolve("indexer-coordinator"));
+
+            Command node = shell.start(guide.codeBlocks("bash").get(0));
+            node.awaitOutput("connected to Redis");
+            node.awaitOutput("started");
+
+            String cronCommand = replace(cronLine, "* * * * *  /srv/jobs", "'" + folder + "'");
+            assertThat(shell.run("cd / && JAVA_HOME=/missing " + cronCommand))
+                    .as("cron's mail")
+                    .isEmpty();
+            node.awaitOutput("outcome=succeeded");
         }
     }
 
