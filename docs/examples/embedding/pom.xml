@@ -7,6 +7,8 @@
   <version>1</version>
 
   <properties>
+    <!-- The class to run: Application or PriceVerticle. -->
+    <example>Application</example>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
@@ -37,7 +39,7 @@
         <version>3.5.0</version>
         <configuration>
           <executable>${java.home}/bin/java</executable>
-          <commandlineArgs>-classpath %classpath example.Application</commandlineArgs>
+          <commandlineArgs>-classpath %classpath example.${example}</commandlineArgs>
         </configuration>
       </plugin>
     </plugins>
