@@ -11,6 +11,8 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
 import static com.tngtech.archunit.library.GeneralCodingRules.ACCESS_STANDARD_STREAMS;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static java.util.Map.entry;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
@@ -26,6 +28,7 @@ import io.vertx.redis.client.RedisAPI;
 import io.vertx.redis.client.RedisConnection;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** Enforces the layers, and the conventions that the compiler cannot check. */
@@ -41,6 +44,44 @@ final class ArchitectureTest {
 
     /** Holds only the name that Logback files use for {@code cli.log.LineEncoder}. */
     private static final String ENCODER_ALIAS = ROOT + ".log";
+
+    /**
+     * The classes that may use Vert.x's {@code impl} and {@code internal} packages, with their reasons. Any Vert.x
+     * release can change those packages, so review these classes at each update.
+     */
+    private static final Map<String, String> USERS_OF_VERTX_INTERNALS = Map.ofEntries(
+            entry("EmbeddedNode", "completes a trigger's future on the caller's context"),
+            entry("HandlerLauncher", "keeps a job's callbacks off the event loops that send heartbeats"),
+            entry("node.EventRouter", "receives Redis's reply after the publishing worker is undeployed"),
+            entry("node.NodeLiveness", "detects an event loop that has terminated"),
+            entry("node.NodeVerticle", "stops the jobs in a close hook, before Vert.x closes"),
+            entry("node.socket.DoorVerticle", "reads the client's user from the socket's Netty channel"),
+            entry("store.link.InterceptingVertx", "proxies a store's NetClient for MysqlHandshake and ResolvedHost"),
+            entry("store.link.Link", "gives each connection a context that stays open while Vert.x closes"),
+            entry("store.link.LocalInfileGuard", "reads a private field of MySQLCodec to refuse file requests"),
+            entry("store.link.MysqlClient", "reaches a connection's Netty channel"),
+            entry("store.link.MysqlHandshake", "observes the Netty channel during the login"),
+            entry("store.link.PacedAccepts", "extends the transport to limit the heap that new connections use"),
+            entry("store.link.RedisErrors", "distinguishes the server's errors from connection failures"),
+            entry("store.link.RedisSession", "reads the remote address of a pooled connection"));
+
+    /**
+     * This rule cannot see names in strings. {@code VertxRequirements} probes internal classes, {@code LogSetup}
+     * silences one, and {@code ResolvedHost} rewrites the arguments of each method whose name starts with "connect".
+     */
+    @ArchTest
+    static void onlyListedClassesUseVertxInternals(JavaClasses classes) {
+        Stream<String> users = classes.stream()
+                .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+                .filter(use -> use.getTargetClass().getName().matches("io\\.vertx\\..*\\.(impl|internal)\\..*"))
+                .map(use ->
+                        use.getOriginClass().getName().replace(ROOT + ".", "").replaceFirst("\\$.*", ""))
+                .distinct();
+
+        assertThat(users)
+                .as("USERS_OF_VERTX_INTERNALS must list each class that uses Vert.x internals, and no other")
+                .containsExactlyInAnyOrderElementsOf(USERS_OF_VERTX_INTERNALS.keySet());
+    }
 
     @ArchTest
     static void layersUseOnlyLowerLayers(JavaClasses classes) {
