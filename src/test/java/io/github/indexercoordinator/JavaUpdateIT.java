@@ -5,9 +5,12 @@ import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import io.github.indexercoordinator.guard.GuardTools;
+import io.github.indexercoordinator.magento.install.BoundedProcess;
 import io.github.indexercoordinator.testing.ClassArchive;
 import io.github.indexercoordinator.testing.SelfSigned;
 import java.io.IOException;
@@ -21,8 +24,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -60,6 +66,20 @@ final class JavaUpdateIT {
         public static void main(String[] arguments) {
             var unused =
                     EmbeddedNode.builder().file(Path.of("node.yaml")).start().await();
+        }
+    }
+
+    /** Loses its spawn helper before it looks for the guard's tools and asks a program, as it would ask Magento. */
+    static final class LateStart {
+        private LateStart() {}
+
+        public static void main(String[] arguments) throws IOException {
+            Files.delete(Path.of("jdk/lib/jspawnhelper"));
+            BoundedProcess process = new BoundedProcess(Map.of(), Duration.ofMinutes(1));
+
+            assertThatThrownBy(GuardTools::find).hasMessageContaining(ADVICE);
+            assertThatThrownBy(() -> process.ask(List.of("true"), Path.of("."))).hasMessageContaining(ADVICE);
+            System.out.println("both errors name the update");
         }
     }
 
@@ -131,6 +151,19 @@ final class JavaUpdateIT {
         updateDuringFirstRun(update, "-cp", classPath, Application.class.getName());
 
         awaitLog(ADVICE);
+    }
+
+    @Test
+    void otherProcessStartsNameTheUpdate() throws Exception {
+        String classPath = System.getProperty("java.class.path");
+        node = new ProcessBuilder(folder + "/jdk/bin/java", "-cp", classPath, LateStart.class.getName())
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve("log").toFile())
+                .start();
+
+        assertThat(node.waitFor(2, TimeUnit.MINUTES)).isTrue();
+        assertThat(folder.resolve("log")).content().contains("both errors name the update");
     }
 
     private void updateDuringFirstRun(Update update, String... arguments) throws Exception {

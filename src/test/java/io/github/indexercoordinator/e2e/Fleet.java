@@ -146,19 +146,26 @@ public final class Fleet {
     /** The configuration of a node whose shop has the indexer {@code price}, and whose env.php names this database. */
     public static Configuration shopConfiguration(String name, Installation.Database database, String settings)
             throws Exception {
+        return loadWithShop(name, Optional.of(database), "magento: { root: shop }\n" + settings);
+    }
+
+    /** The same shop without a database, with {@code indexCron} and these further keys under {@code magento}. */
+    public static Configuration indexCronConfiguration(String keys) throws Exception {
+        return loadWithShop("web1", Optional.empty(), "magento: { root: shop, indexCron: true, " + keys + " }");
+    }
+
+    private static Configuration loadWithShop(String name, Optional<Installation.Database> database, String settings)
+            throws Exception {
         Installations shop = (root, discover) -> new Installation(
                 root.resolve("app/etc/env.php"),
-                Optional.of(database),
+                database,
                 "",
                 List.of(),
                 List.of("bin/magento"),
                 Map.of(),
                 Map.of("price", List.of("price")),
                 List.of());
-        return load(
-                name,
-                "magento: { root: shop }\n" + settings,
-                new ConfigurationLoader(Map.of(), Path.of(""), List.of(), () -> name, shop));
+        return load(name, settings, new ConfigurationLoader(Map.of(), Path.of(""), List.of(), () -> name, shop));
     }
 
     private static Configuration load(String name, String settings, ConfigurationLoader loader) throws Exception {

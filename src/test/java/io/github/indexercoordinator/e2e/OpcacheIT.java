@@ -104,6 +104,8 @@ final class OpcacheIT {
         eventually("the run ends", () -> node.events().of("released", CRON).size() > earlier);
         assertThat(node.events().of("released", CRON).get(earlier).getString("outcome"))
                 .isEqualTo("succeeded");
+        assertThat(node.events().of("released", CRON).get(earlier).getJsonArray("indexes"))
+                .containsExactly("customer_grid");
         assertThat(shop.trace()).contains("purge grid_" + changes);
         return seen();
     }

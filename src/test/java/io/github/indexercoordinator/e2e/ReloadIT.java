@@ -75,6 +75,22 @@ final class ReloadIT {
     }
 
     @Test
+    void droppedTriggerIsLoggedWithTheReloadedMinInterval() throws Exception {
+        Node node = start("jobs: { a: {} }");
+        reload(node, "jobs: { a: { minInterval: 10m } }");
+        node.request("a", "1");
+        node.command("a").exit(0);
+        assertThat(node.events().first("released", "a").getString("outcome")).isEqualTo("succeeded");
+
+        try (LogCapture log = new LogCapture("ROOT")) {
+            assertThat(node.request("a").getString("reason")).isEqualTo("duplicate");
+            eventually(
+                    "the log names the setting", () -> log.events().toString().contains("minInterval of 10m"));
+        }
+        assertThat(node.request("a", "2").getString("event")).isEqualTo("lock-won");
+    }
+
+    @Test
     void envFilesAreReadForEachRunAndTheirSecretsAreMasked() throws Exception {
         Node node = start("jobs: { a: { directory: '%s', envFile: [.env, .env.local], env: { C: env } }, b: {} }"
                 .formatted(folder));
@@ -243,6 +259,25 @@ final class ReloadIT {
             node.process().destroy();
         }
         assertThat(node.awaitExit()).isZero();
+    }
+
+    @Test
+    @Tag("slow")
+    void sighupChangesTheLogLevel() throws Exception {
+        NodeProcess node = NodeProcess.start(
+                "web1", folder, "redis: { uris: '" + redis.start().uri() + "' }\n");
+        try {
+            node.awaitReady();
+            String added = "log: { level: warn }\njobs: { added: { command: ['false'], directory: / } }";
+            sighup(node, Files.readString(folder.resolve("web1.yaml")) + added, status -> status.contains("\"added\""));
+
+            redis.ask("publish", Fleet.TRIGGERS, "added");
+
+            awaitLogLines(node, 1, "outcome=failed");
+            assertThat(node.lastLines(100)).noneMatch(line -> line.contains("msg=lock-won"));
+        } finally {
+            node.process().destroyForcibly().onExit().join();
+        }
     }
 
     @Test

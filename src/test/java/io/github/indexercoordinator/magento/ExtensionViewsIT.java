@@ -7,6 +7,7 @@ import io.github.indexercoordinator.testing.MysqlProbe;
 import io.github.indexercoordinator.testing.PhpRun;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -287,30 +288,34 @@ final class ExtensionViewsIT extends PhpScriptFixture {
         assertThat(shop.database().state("feed")).isEqualTo("valid");
     }
 
-    @Test
-    void whenBehindAppliesOnlyAfterTheWait() throws Exception {
-        shop.setStatus(PRICE, "working");
-        changeFirst(FEED, 16);
-        run(0, PhpScript.UPDATE_VIEWS, "feed=10");
-        assertThat(shop.database().state("feed")).isEqualTo("valid");
-
-        shop.setStatus(PRICE, "valid");
-        run(0, PhpScript.UPDATE_VIEWS, "feed=10");
-        assertThat(shop.database().state("feed")).isEqualTo("invalid");
-    }
-
-    @Test
-    void whenBehindIgnoresWhatHasAccumulatedDuringARebuildOfTheCatalog() throws Exception {
-        shop.setStatus(PRICE, "working");
-        for (int pending : new int[] {8, 16}) {
-            changeFirst(FEED, pending);
+    /** A class of its own, so that {@code .ci/gate-tests} can name it. */
+    @Nested
+    final class WhenBehind {
+        @Test
+        void appliesOnlyAfterTheWait() throws Exception {
+            shop.setStatus(PRICE, "working");
+            changeFirst(FEED, 16);
             run(0, PhpScript.UPDATE_VIEWS, "feed=10");
+            assertThat(shop.database().state("feed")).isEqualTo("valid");
+
+            shop.setStatus(PRICE, "valid");
+            run(0, PhpScript.UPDATE_VIEWS, "feed=10");
+            assertThat(shop.database().state("feed")).isEqualTo("invalid");
         }
 
-        shop.setStatus(PRICE, "valid");
-        run(0, PhpScript.UPDATE_VIEWS, "feed=10");
+        @Test
+        void ignoresWhatHasAccumulatedDuringARebuildOfTheCatalog() throws Exception {
+            shop.setStatus(PRICE, "working");
+            for (int pending : new int[] {8, 16}) {
+                changeFirst(FEED, pending);
+                run(0, PhpScript.UPDATE_VIEWS, "feed=10");
+            }
 
-        assertThat(indexed(FEED)).hasSize(16);
+            shop.setStatus(PRICE, "valid");
+            run(0, PhpScript.UPDATE_VIEWS, "feed=10");
+
+            assertThat(indexed(FEED)).hasSize(16);
+        }
     }
 
     @Test

@@ -113,7 +113,8 @@ public final class ChangelogWatch extends VerticleBase {
                         : current.locks().apply(job.get().id()).compose(lock -> triggerIfDue(pending, lock, interval)));
     }
 
-    private Future<Duration> triggerIfDue(Map<String, Long> pending, LockStatus lock, Duration interval) {
+    /** Returns the time until the next poll. */
+    Future<Duration> triggerIfDue(Map<String, Long> pending, LockStatus lock, Duration interval) {
         Duration spacing = jobs.get().configuration().magentoWatchSpacing();
         Optional<Duration> untilDue = pacing.delay(pending, lock, spacing);
         Duration delay = untilDue.orElse(interval);

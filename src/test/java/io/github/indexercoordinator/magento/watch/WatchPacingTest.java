@@ -2,6 +2,7 @@ package io.github.indexercoordinator.magento.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.indexercoordinator.e2e.Fleet;
 import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.event.TriggerOrigin;
 import io.github.indexercoordinator.lock.Holder;
@@ -10,8 +11,12 @@ import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.lock.SavedProgress;
+import io.github.indexercoordinator.magento.install.ShopDatabase;
+import io.github.indexercoordinator.magento.plan.ShopJobs;
+import io.vertx.core.Future;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -116,6 +121,25 @@ final class WatchPacingTest {
             TriggerOrigin origin, long now, long startedAt, long endedAt, long pause) {
         assertThat(ChangelogWatch.timeWithoutPolls(status(now, startedAt, endedAt, origin), SPACING))
                 .hasMillis(pause);
+    }
+
+    @Test
+    void watchDelaysItsNextPollByTheRestOfTheSpacing() throws Exception {
+        ShopJobs jobs = new ShopJobs(Fleet.indexCronConfiguration("watchSpacing: 15s"), WatchPacingTest::unexpected);
+        ChangelogWatch watch = new ChangelogWatch(
+                () -> jobs,
+                new ShopDatabase(WatchPacingTest::unexpected, WatchPacingTest::unexpected, "", Map.of()),
+                WatchPacingTest::unexpected,
+                InstantSource.system());
+
+        Future<Duration> delay =
+                watch.triggerIfDue(Map.of("price", 1L), status(12000, 10000, 11000), Duration.ofSeconds(1));
+
+        assertThat(delay.result()).hasSeconds(13);
+    }
+
+    private static <T> Future<T> unexpected(Object request) {
+        throw new AssertionError("unexpected request: " + request);
     }
 
     @Test

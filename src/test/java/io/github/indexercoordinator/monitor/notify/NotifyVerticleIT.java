@@ -24,6 +24,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -35,6 +36,8 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Health reports reach the configured webhooks, on a clock that the test advances. */
 @Tag("gate")
@@ -81,6 +84,81 @@ final class NotifyVerticleIT {
         live.replace(configuration("targets: [{ webhook: 'SINK/new' }]"));
 
         assertThat(awaitMessages("/new", 1)).containsExactly("opened feed");
+    }
+
+    @Test
+    void reloadAddsTheFirstTarget() throws Exception {
+        start("targets: []", failing("feed", 1));
+
+        live.replace(configuration("targets: [{ webhook: 'SINK/hook' }]"));
+
+        assertThat(awaitMessages("/hook", 1)).containsExactly("opened feed");
+    }
+
+    @Test
+    void reloadRemovesTheLastTargetAndRestoresIt() throws Exception {
+        String settings = "targets: [{ webhook: 'SINK/broken' }]";
+        start(settings, failing("feed", 1));
+        advanceUntil("the target fails", 1, () -> !deliveryProblems().isEmpty());
+
+        live.replace(configuration("targets: []"));
+        advanceUntil("the target is gone", 1, () -> deliveryProblems().isEmpty());
+
+        live.replace(configuration(settings));
+        advanceUntil("the target fails again", 1, () -> !deliveryProblems().isEmpty());
+    }
+
+    @Test
+    void reloadChangesTheFilterOfATarget() throws Exception {
+        start("targets: [{ webhook: 'SINK/hook', jobs: [feed] }]", failing("feed", 1), failing("backup", 1));
+        assertThat(awaitMessages("/hook", 1)).containsExactly("opened feed");
+
+        live.replace(configuration("targets: [{ webhook: 'SINK/hook' }]"));
+
+        advanceUntil("the other job is notified", 1, () -> messages("/hook").contains("opened backup"));
+    }
+
+    @Test
+    void reloadChangesTheReminderInterval() throws Exception {
+        start("remind: 7d, targets: [{ webhook: 'SINK/hook' }]", failing("feed", 1));
+        awaitMessages("/hook", 1);
+
+        live.replace(configuration("remind: 1h, targets: [{ webhook: 'SINK/hook' }]"));
+        now.updateAndGet(time -> time.plusSeconds(3600));
+
+        advanceUntil("a reminder arrives", 10, () -> messages("/hook").contains("reminder feed"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"spare, removed", "broken, recovered"})
+    void deliveryFaultCountsAsRemovedOnlyIfItsTargetWas(String keptTarget, String resolution) throws Exception {
+        start(
+                "targets: [{ webhook: 'SINK/hook' }, { webhook: 'SINK/broken' }, { webhook: 'SINK/spare' }]",
+                failing("feed", 1).withSince(START));
+        advanceUntil("the target fails", 1, () -> !deliveryProblems().isEmpty());
+        List<Problem> problems = new ArrayList<>(health.report.problems());
+        problems.add(deliveryProblems().get(0).withQuiet(false));
+        health.report = report(List.copyOf(problems), List.of(), Succession.NONE);
+        advanceUntil("the fault is notified", 1, () -> messages("/hook").contains("opened web1"));
+        // A later message shows that the sender has recorded the earlier deliveries.
+        problems.add(failing("backup", 1));
+        health.report = report(problems, List.of(), Succession.NONE);
+        advanceUntil("a later problem is notified", 1, () -> messages("/hook").contains("opened backup"));
+
+        live.replace(configuration("targets: [{ webhook: 'SINK/hook' }, { webhook: 'SINK/" + keptTarget + "' }]"));
+        health.report = report(List.of(), List.of(), Succession.NONE);
+
+        assertThat(awaitResolution("web1")).isEqualTo(resolution);
+        assertThat(awaitResolution("feed")).isEqualTo("recovered");
+    }
+
+    private String awaitResolution(String subject) throws Exception {
+        String message = "resolved " + subject;
+        advanceUntil(message + " arrives", 1, () -> messages("/hook").contains(message));
+        return sink.requests("/hook")
+                .get(messages("/hook").indexOf(message))
+                .body()
+                .getString("resolution");
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.lock.LockStore;
 import io.github.indexercoordinator.lock.LockStore.View;
+import io.github.indexercoordinator.testing.Delegate;
 import io.github.indexercoordinator.testing.SilenceableStore;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -38,6 +39,16 @@ final class MigratingStoreTest {
         public Future<Map<String, Duration>> usedIds(String job, long clock) {
             return Future.succeededFuture(Map.of());
         }
+    }
+
+    @Test
+    void forwardsEverythingButReads() throws Exception {
+        Delegate<LockStore> inner = new Delegate<>(
+                LockStore.class,
+                new LockStore.Write(List.of("a"), "old", "new", "token", "", Duration.ZERO, Optional.empty()));
+        Format1Source unread = new Delegate<>(Format1Source.class).instance();
+
+        inner.assertReceivesAllExcept(new MigratingStore(inner.instance(), unread, Duration.ZERO), "read", "readEach");
     }
 
     @Test

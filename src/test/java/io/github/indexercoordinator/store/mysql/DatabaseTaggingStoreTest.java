@@ -3,6 +3,7 @@ package io.github.indexercoordinator.store.mysql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.lock.LockStore;
+import io.github.indexercoordinator.testing.Delegate;
 import io.github.indexercoordinator.testing.SilenceableStore;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -33,6 +34,20 @@ final class DatabaseTaggingStoreTest {
 
         assertThat(readInBatch()).isSameAs(first);
         assertThat(store.read(PRICE).result().ledgerText()).isSameAs(first);
+    }
+
+    /** MySQL publishes no events and reports no data loss. */
+    @Test
+    void forwardsCallsThatConcernNoLedger() throws Exception {
+        Delegate<LockStore> inner = new Delegate<>(LockStore.class);
+
+        inner.assertReceivesAllExcept(
+                new DatabaseTaggingStore(inner.instance(), "shop"),
+                "read",
+                "readEach",
+                "write",
+                "publishesEvents",
+                "timeSinceDataLoss");
     }
 
     @Test
