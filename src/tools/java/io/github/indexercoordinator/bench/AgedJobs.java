@@ -1,6 +1,5 @@
 package io.github.indexercoordinator.bench;
 
-import io.github.indexercoordinator.testing.EventFeed;
 import io.github.indexercoordinator.testing.MariadbProcess;
 import io.github.indexercoordinator.testing.MysqlProbe;
 import io.github.indexercoordinator.testing.NodeProcess;
@@ -35,13 +34,9 @@ record AgedJobs(String ledger) {
 
     static AgedJobs fromRealRuns(Site site) throws Exception {
         site.startNodes(BenchNodes.settings(site), "aging");
-        try (RespConnection redis = new RespConnection(site.redis().port());
-                EventFeed events = new EventFeed(new RespConnection(site.redis().port()), event -> {})) {
-            for (int run = 0; run < RUNS_TO_AGE; run++) {
-                BenchNodes.ask(redis, "PUBLISH", "indexer:trigger", BenchNodes.trigger("catalog_product_price"));
-                events.next("released");
-            }
-            site.stopNodes();
+        BenchNodes.runJob(site, RUNS_TO_AGE);
+        site.stopNodes();
+        try (RespConnection redis = new RespConnection(site.redis().port())) {
             return new AgedJobs(BenchNodes.ask(redis, "HGET", "{indexer_lock:catalog_product_price}:ledger", "ledger")
                     .toString());
         }

@@ -22,6 +22,8 @@ public final class Bench {
             "status",
             "flood",
             "door",
+            "cron",
+            "fork",
             "cli",
             "dashboard",
             "history",
@@ -79,6 +81,8 @@ public final class Bench {
             case "status" -> new StatusPart();
             case "flood" -> new FloodPart();
             case "door" -> new DoorPart();
+            case "cron" -> new CronCallPart();
+            case "fork" -> new ForkPart();
             case "cli" -> new CliPart();
             case "dashboard" -> new DashboardPart();
             case "history" -> new HistoryPart();

@@ -49,6 +49,17 @@ final class BenchNodes {
                 .encode();
     }
 
+    /** Runs the job of {@link #settings(Site)} this often, one run after the other. */
+    static void runJob(Site site, int times) throws Exception {
+        try (RespConnection redis = new RespConnection(site.redis().port());
+                EventFeed events = new EventFeed(new RespConnection(site.redis().port()), event -> {})) {
+            for (int run = 0; run < times; run++) {
+                ask(redis, "PUBLISH", "indexer:trigger", trigger("catalog_product_price"));
+                events.next("released");
+            }
+        }
+    }
+
     /** Lets nodes skip triggers because another program holds the lock, until so many skips were told. */
     static void skip(RespConnection redis, EventFeed events, String indexer, int skips) throws Exception {
         String key = "indexer_lock:" + indexer;

@@ -144,15 +144,20 @@ final class Contender implements AutoCloseable {
 
     /** Of both JVMs and their children that have exited. */
     long cpuMillis() throws IOException {
-        long ticks = 0;
+        long millis = 0;
         for (Process jvm : jvms) {
-            String stat = Files.readString(Path.of("/proc/" + jvm.pid() + "/stat"));
-            ticks += Stream.of(stat.split(" ", -1))
-                    .skip(13)
-                    .limit(4)
-                    .mapToLong(Long::parseLong)
-                    .sum();
+            millis += cpuMillisWithChildren(jvm);
         }
+        return millis;
+    }
+
+    static long cpuMillisWithChildren(Process jvm) throws IOException {
+        String stat = Files.readString(Path.of("/proc/" + jvm.pid() + "/stat"));
+        long ticks = Stream.of(stat.split(" ", -1))
+                .skip(13)
+                .limit(4)
+                .mapToLong(Long::parseLong)
+                .sum();
         return ticks * MILLIS_PER_TICK;
     }
 

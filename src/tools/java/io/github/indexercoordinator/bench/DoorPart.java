@@ -6,22 +6,19 @@ import io.github.indexercoordinator.testing.Program;
 import io.github.indexercoordinator.testing.Site;
 import io.github.indexercoordinator.time.SystemBootClock;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What locks cost that programs take through the node, and a crontab line. */
+/** What locks cost that programs take through the node. */
 final class DoorPart implements Bench.Part {
     private static final int CYCLES = 10_000;
     private static final int CONNECTIONS = 500;
     private static final double TTL_SECONDS = 10;
     private static final double HEARTBEAT_SECONDS = 1.5;
     private static final Duration WATCHED = Duration.ofSeconds(20);
-    private static final int CALLS = 50;
 
     @Override
     public void measure(Site site, Report report) throws Exception {
@@ -33,7 +30,6 @@ final class DoorPart implements Bench.Part {
         site.startNodes(settings, "web1");
         cycles("Redis alone", socket, report);
         heartbeats(socket, report);
-        cron(site, report);
         site.stopNodes();
         String mysql = MariadbProcess.shared().uri("shop");
         site.startNodes(settings + "mysql: { uri: \"%s\" }\n".formatted(mysql), "web1");
@@ -90,61 +86,6 @@ final class DoorPart implements Bench.Part {
                 program.close();
             }
         }
-    }
-
-    private static void cron(Site site, Report report) throws Exception {
-        Path home = site.folder().resolve("installed");
-        Files.createDirectories(home.resolve("conf"));
-        Files.copy(site.folder().resolve("web1.yaml"), home.resolve("conf/coordinator.yaml"));
-        Files.copy(Path.of("scripts", "indexer-coordinator"), home.resolve("indexer-coordinator"));
-        Files.createFile(home.resolve("indexer-coordinator.jar"));
-        double line =
-                processorMillis(home.resolve("indexer-coordinator") + " trigger -q --slot=10m catalog_product_price");
-        double status = processorMillis(home.resolve("indexer-coordinator") + " status >/dev/null");
-        report.row("CPU time of `status`, excluding the node", "%.1f ms".formatted(status));
-        String exec = home.resolve("indexer-coordinator") + " exec catalog_product_price -- ";
-        report.row(
-                "CPU time of `exec` and its guard, excluding the node",
-                "%.0f ms".formatted(processorMillis(exec + "true")));
-        report.row("`exec` until its command starts", "%.0f ms".formatted(millisToBegin(exec)));
-        double curl = processorMillis(
-                "curl -so /dev/null http://127.0.0.1:" + site.node("web1").port() + "/health/live");
-        report.row(
-                "CPU time of `trigger -q --slot=10m`, excluding the node",
-                "%.1f ms; a `curl` %.1f ms".formatted(line, curl));
-    }
-
-    private static double millisToBegin(String exec) throws IOException {
-        double[] all = new double[CALLS];
-        for (int i = 0; i < CALLS; i++) {
-            Process shell = new ProcessBuilder(
-                            "bash", "-c", "a=$(date +%s%N); b=$(" + exec + "date +%s%N); echo $((b - a))")
-                    .redirectError(ProcessBuilder.Redirect.INHERIT)
-                    .start();
-            String nanos = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            all[i] = Long.parseLong(nanos.strip()) / 1e6;
-        }
-        return Samples.of(all).median();
-    }
-
-    private static double processorMillis(String command) throws IOException {
-        Process shell = new ProcessBuilder(
-                        "bash",
-                        "-c",
-                        "for ((i = 0; i < %d; i++)); do %s || exit; done; times".formatted(CALLS, command))
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
-        String times = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        double seconds = 0;
-        for (String time : times.lines()
-                .skip(1)
-                .findFirst()
-                .orElseThrow(() -> new IOException(command + " failed"))
-                .split(" ", -1)) {
-            String[] parts = time.replace("s", "").split("m", -1);
-            seconds += 60 * Double.parseDouble(parts[0]) + Double.parseDouble(parts[1]);
-        }
-        return 1000 * seconds / CALLS;
     }
 
     @CanIgnoreReturnValue
