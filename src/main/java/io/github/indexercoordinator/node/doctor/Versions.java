@@ -1,11 +1,15 @@
 package io.github.indexercoordinator.node.doctor;
 
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Which versions may run side by side: two neighbouring minor ones. */
 final class Versions {
     private static final Pattern MAJOR_MINOR = Pattern.compile("(\\d{1,6})\\.(\\d{1,6})(?:\\D.*)?");
+
+    /** The last minor version of one major version, and the first of the next. */
+    private static final List<String> MAJOR_STEP = List.of("0.9", "1.0");
 
     private Versions() {}
 
@@ -15,7 +19,14 @@ final class Versions {
         if (!first.matches() || !second.matches()) {
             return one.equals(other);
         }
+        if (MAJOR_STEP.contains(majorAndMinor(first)) && MAJOR_STEP.contains(majorAndMinor(second))) {
+            return true;
+        }
         int apart = Integer.parseInt(first.group(2)) - Integer.parseInt(second.group(2));
         return first.group(1).equals(second.group(1)) && Math.abs(apart) <= 1;
+    }
+
+    private static String majorAndMinor(Matcher version) {
+        return version.group(1) + "." + version.group(2);
     }
 }

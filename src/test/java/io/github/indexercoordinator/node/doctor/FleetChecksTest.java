@@ -16,9 +16,24 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class FleetChecksTest {
 
     @ParameterizedTest
-    @CsvSource({"0.1.0,0.2.9,true", "0.1.0,0.3.0,false", "1.1.0,0.1.0,false", "dev,dev,true", "dev,0.1.0,false"})
+    @CsvSource({
+        "0.1.0,0.2.9,true",
+        "0.1.0,0.3.0,false",
+        "1.1.0,0.1.0,false",
+        "dev,dev,true",
+        "dev,0.1.0,false",
+        "0.9.0,1.0.0,true",
+        "0.9.3,1.0.1-SNAPSHOT,true",
+        "0.8.0,1.0.0,false",
+        "0.9.0,1.1.0,false",
+        "0.9.0,2.0.0,false",
+        "1.0.0,1.1.0,true",
+        "1.9.0,1.10.0,true",
+        "1.9.0,2.0.0,false"
+    })
     void neighboursDifferByOneMinorVersion(String one, String other, boolean neighbours) {
         assertEquals(neighbours, Versions.neighbours(one, other));
+        assertEquals(neighbours, Versions.neighbours(other, one));
     }
 
     @ParameterizedTest
