@@ -94,6 +94,7 @@ final class OverlapWatch
         if (array_intersect($this->own, $this->foreign->active(IndexState::readAll($this->shop)))) {
             $this->pending->noteCollision($this->id);
         }
+        $this->pending->noteFailure($this->id);
     }
 
     /** @param list<string> $active */

@@ -48,6 +48,17 @@ final class PendingRebuilds
     public function noteCollision(string $id): void
     {
         $this->update($id, ['collided' => true]);
+        $this->noteErasedMark($id);
+    }
+
+    /** A foreign rebuild that is still running can mark the index valid, and must not cancel the next attempt. */
+    public function noteFailure(string $id): void
+    {
+        $record = $this->shop->database->flag($this->flagOf($id));
+        if ($record['distrusted'] ?? false) {
+            unset($record['begun']);
+            $this->shop->database->setFlag($this->flagOf($id), $record);
+        }
     }
 
     public function forget(string $id): void

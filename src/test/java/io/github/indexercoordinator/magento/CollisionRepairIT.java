@@ -120,6 +120,38 @@ final class CollisionRepairIT extends ManualReindexFixture {
         assertSettled();
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void manualRebuildOfASharedIndexCannotHideThatOursFailedBesideIt(int failures) throws Exception {
+        shop.set("shared-rules", "on");
+        Paused manual = manualAt(TWIN, TWIN);
+        invalidate(RULE);
+        for (int attempt = 0; attempt < failures; attempt++) {
+            failToRebuild(RULE);
+            invalidate(TWIN);
+            sql("UPDATE m2_mview_state SET status = 'idle'"); // Magento resumes the views of both indexers.
+        }
+        resume(manual);
+
+        assertThat(laterRebuilds()).containsExactly(ours(RULE), ours(RULE), ours(PRICE), ours(SEARCH));
+        assertSettled();
+    }
+
+    @Test
+    void manualRebuildAfterAFailureWithoutACollisionIsKept() throws Exception {
+        shop.set("shared-rules", "on");
+        invalidate(RULE);
+        failToRebuild(RULE);
+        finish(0, reindexManually(RULE));
+
+        assertThat(laterRebuilds()).isEmpty();
+    }
+
+    private void failToRebuild(String index) throws Exception {
+        shop.set("fault-rebuild-" + index, "throw");
+        finish(1, startRebuild());
+    }
+
     @Test
     void overlapWithAnUndeclaredDependentSurvivesAKill() throws Exception {
         invalidate(STOCK);
