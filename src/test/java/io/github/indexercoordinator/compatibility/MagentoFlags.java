@@ -10,10 +10,11 @@ import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 
-/** Records the rows that a release's PHP scripts leave in Magento's {@code flag} table when they are killed. */
+/** Records the unfinished work that a release's PHP scripts leave in Magento's {@code flag} table. */
 record MagentoFlags(ClassLoader release, PhpShop shop) {
     private static final String PRICE = "catalog_product_price";
     private static final int KILLED = 137;
@@ -22,12 +23,30 @@ record MagentoFlags(ClassLoader release, PhpShop shop) {
         URL[] jar = {release.jar().toUri().toURL()};
         try (Site site = new Site("fixtures");
                 URLClassLoader classes = new URLClassLoader(jar, ClassLoader.getPlatformClassLoader())) {
-            PhpShop shop = PhpShop.open("flags", site.folder());
-            new MagentoFlags(classes, shop).play();
-            Files.write(release.fixture("magento-flags.sql"), shop.database().ask("""
-                    SELECT CONCAT('INSERT INTO m2_flag VALUES (', QUOTE(flag_code), ', ', QUOTE(flag_data), ');')
-                    FROM m2_flag ORDER BY flag_code"""));
+            MagentoFlags killed = new MagentoFlags(classes, PhpShop.open("flags", site.folder()));
+            killed.play();
+            killed.writeTo(release.fixture("magento-flags.sql"));
+            if (release.repairsOverlaps()) {
+                Path root = Files.createDirectory(site.folder().resolve("repair"));
+                MagentoFlags overlapped = new MagentoFlags(classes, PhpShop.open("repair_flags", root));
+                overlapped.leaveRepairPending();
+                overlapped.writeTo(release.fixture("magento-repair.sql"));
+            }
         }
+    }
+
+    private void writeTo(Path fixture) throws Exception {
+        List<String> rows = shop.database().ask("""
+                SELECT CONCAT('INSERT INTO m2_flag VALUES (', QUOTE(flag_code), ', ', QUOTE(flag_data), ');')
+                FROM m2_flag ORDER BY flag_code""");
+        // The database client doubles each backslash.
+        Files.write(fixture, rows.stream().map(row -> row.replace("\\\\", "\\")).toList());
+    }
+
+    private void leaveRepairPending() throws Exception {
+        shop.setStatus("cataloginventory_stock", "working");
+        shop.setStatus(PRICE, "invalid");
+        run(0, "REINDEX_INVALID", PRICE);
     }
 
     private void play() throws Exception {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.compatibility.TestStores.Setup;
 import io.github.indexercoordinator.testing.CurrentStatus;
+import io.github.indexercoordinator.testing.PhpRun;
 import io.github.indexercoordinator.testing.PhpShop;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -33,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 final class MagentoUpgradeIT {
-    private static final Release LAST_RELEASE = Release.V0_8;
+    private static final Release LAST_RELEASE = Release.V0_9;
     private static final Release BEFORE_HELD_PURGES = Release.V0_7;
     private static final String CRON = "index_cron";
     private static final String PRICE = "catalog_product_price";
@@ -101,13 +102,13 @@ final class MagentoUpgradeIT {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"V0_7", "V0_8"})
+    @EnumSource(names = {"V0_7", "V0_8", "V0_9"})
     void upgradeDuringABacklogLosesNoChange(Release release) throws Exception {
         replaceNodesDuringABacklog(release.jar(), Release.CURRENT_JAR);
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"V0_7", "V0_8"})
+    @EnumSource(names = {"V0_7", "V0_8", "V0_9"})
     void rollbackDuringABacklogLosesNoChange(Release release) throws Exception {
         replaceNodesDuringABacklog(Release.CURRENT_JAR, release.jar());
     }
@@ -160,14 +161,16 @@ final class MagentoUpgradeIT {
         };
     }
 
-    @Test
-    void upgradeDuringARebuildCompletesIt() throws Exception {
-        replaceNodesDuringARebuild(LAST_RELEASE.jar(), Release.CURRENT_JAR);
+    @ParameterizedTest
+    @EnumSource(names = {"V0_8", "V0_9"})
+    void upgradeDuringARebuildCompletesIt(Release release) throws Exception {
+        replaceNodesDuringARebuild(release.jar(), Release.CURRENT_JAR);
     }
 
-    @Test
-    void rollbackDuringARebuildCompletesIt() throws Exception {
-        replaceNodesDuringARebuild(Release.CURRENT_JAR, LAST_RELEASE.jar());
+    @ParameterizedTest
+    @EnumSource(names = {"V0_8", "V0_9"})
+    void rollbackDuringARebuildCompletesIt(Release release) throws Exception {
+        replaceNodesDuringARebuild(Release.CURRENT_JAR, release.jar());
     }
 
     /** Each restart interrupts the rebuild while its index is marked as working and its view is suspended. */
@@ -197,6 +200,65 @@ final class MagentoUpgradeIT {
 
         assertIndexedAndThenPurged(shop.trace(), 2);
         assertFleetIsSettled();
+    }
+
+    @Test
+    void pendingRepairSurvivesTheUpgradeTheRollbackAndASecondUpgrade() throws Exception {
+        startNodes(LAST_RELEASE.jar());
+        for (Path jar : List.of(Release.CURRENT_JAR, LAST_RELEASE.jar(), Release.CURRENT_JAR)) {
+            shop.set("trace", "");
+            replaceNodesWhileARepairWaits(jar);
+            runIndexCron(web1);
+
+            // Nodes look for invalid indexes once a minute.
+            eventually(
+                    "the repair is purged",
+                    Duration.ofMinutes(3),
+                    () -> shop.trace().contains("purge all_" + SEARCH));
+            awaitEndOfRebuilds();
+            changePrice(2, 35);
+            runIndexCron(web2);
+            assertIndexedAndThenPurged(shop.trace(), 2);
+            assertFleetIsSettled();
+            assertThat(shop.rebuilds())
+                    .containsExactly("rebuild " + PRICE, "manual " + STOCK, "rebuild " + PRICE, "rebuild " + SEARCH);
+            assertThat(repairRecords()).isEmpty();
+        }
+    }
+
+    /** The nodes build the prices during a manual rebuild of their source, which ends after the last restart. */
+    private void replaceNodesWhileARepairWaits(Path jar) throws Exception {
+        shop.set("fault-manual-" + STOCK, "pause");
+        PhpRun manual = shop.reindexManually(STOCK);
+        try {
+            shop.awaitTrace("pause manual-" + STOCK);
+            shop.setStatus(PRICE, "invalid");
+            eventually(
+                    "the prices are purged",
+                    Duration.ofMinutes(3),
+                    () -> shop.trace().contains("purge all_" + PRICE));
+            awaitEndOfRebuilds();
+            for (JarNode node : List.of(web1, web2)) {
+                node.start(jar);
+                runIndexCron(node);
+                assertThat(repairRecords()).containsExactly("indexer_coordinator_outdated_" + PRICE);
+            }
+            shop.set("fault-manual-" + STOCK, "");
+            assertThat(manual.exitCode()).isZero();
+        } finally {
+            manual.kill();
+        }
+    }
+
+    private void awaitEndOfRebuilds() throws Exception {
+        for (String job : List.of(PRICE, SEARCH)) {
+            pollSlowly(job + " is idle", () -> web1.get("/api/indexers/" + job).getString("holder") == null);
+        }
+    }
+
+    private List<String> repairRecords() throws Exception {
+        return shop.database()
+                .ask("SELECT flag_code FROM m2_flag WHERE flag_code REGEXP 'outdated_|pending_|unrepaired_'");
     }
 
     @ParameterizedTest

@@ -102,7 +102,7 @@ final class MixedFleetIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"V0_5, BOTH", "V0_5, MYSQL", "V0_6, BOTH", "V0_7, BOTH", "V0_8, BOTH"})
+    @CsvSource({"V0_5, BOTH", "V0_5, MYSQL", "V0_6, BOTH", "V0_7, BOTH", "V0_8, BOTH", "V0_9, BOTH"})
     void failuresAddUpAcrossReleasesAndSurviveTheWayBack(Release release, Setup setup) throws Exception {
         String settings = stores.yaml(setup) + """
                 lock: { minInterval: 0s }
@@ -128,6 +128,21 @@ final class MixedFleetIT {
         assertThat(CurrentStatus.read(() -> node.get("/api/status").encode()).getJsonArray("problems"))
                 .isEmpty();
         assertNoUnexpectedError(node);
+    }
+
+    @Test
+    void onlyTheOldDoctorWarnsAboutTheStepToTheFirstMajorVersion() throws Exception {
+        String settings = stores.yaml(Setup.REDIS) + "jobs: { feed: { directory: ., command: ['true'] } }\n";
+        JarNode old = new JarNode("web1", folder, settings);
+        JarNode current = new JarNode("web2", folder, settings);
+        nodes.addAll(List.of(old, current));
+        old.start(Release.V0_9.jar());
+        current.start(Release.CURRENT_JAR);
+
+        assertThat(old.command("doctor")).containsPattern("web2 .* is more than one minor version away from 0.9.0");
+        assertThat(current.command("doctor"))
+                .contains("version 0.9.0) is running")
+                .doesNotContain("minor version");
     }
 
     @Test

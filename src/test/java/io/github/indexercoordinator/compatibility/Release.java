@@ -17,7 +17,8 @@ enum Release {
     V0_5("fe605821"),
     V0_6("29ed665c"),
     V0_7("540bae4c"),
-    V0_8("a90a12a2");
+    V0_8("a90a12a2"),
+    V0_9("cd60c2c9");
 
     static final Path CURRENT_JAR = Path.of("target/indexer-coordinator.jar").toAbsolutePath();
 
@@ -44,6 +45,11 @@ enum Release {
     /** Whether it stores deployments, silences and runs on disk. */
     boolean storesOperations() {
         return compareTo(V0_3) >= 0;
+    }
+
+    /** Whether it repairs the indexes that a manual reindex has overlapped. */
+    boolean repairsOverlaps() {
+        return compareTo(V0_9) >= 0;
     }
 
     Path fixture(String name) {

@@ -63,12 +63,15 @@ final class RollingUpgradeIT {
     final class LastRelease {
         @Test
         void isUpgradedAndRolledBackWithBothStores() throws Exception {
-            aBusyFleetIsUpgradedAndRolledBackNodeByNode(Release.V0_8, Setup.BOTH);
+            aBusyFleetIsUpgradedAndRolledBackNodeByNode(Release.V0_9, Setup.BOTH);
         }
     }
 
     @ParameterizedTest
     @CsvSource(textBlock = """
+            V0_9, REDIS
+            V0_9, MYSQL
+            V0_8, BOTH
             V0_8, REDIS
             V0_8, MYSQL
             V0_7, BOTH

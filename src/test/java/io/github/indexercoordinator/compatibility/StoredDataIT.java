@@ -64,7 +64,10 @@ final class StoredDataIT {
         "V0_7,BOTH",
         "V0_8,REDIS",
         "V0_8,MYSQL",
-        "V0_8,BOTH"
+        "V0_8,BOTH",
+        "V0_9,REDIS",
+        "V0_9,MYSQL",
+        "V0_9,BOTH"
     })
     void everyStateIsRead(Release release, Setup setup) throws Exception {
         StoredData.restore(release, stores, setup);

@@ -34,7 +34,9 @@ final class StoredOperationsIT {
         "V0_7, REDIS",
         "V0_7, MYSQL",
         "V0_8, REDIS",
-        "V0_8, MYSQL"
+        "V0_8, MYSQL",
+        "V0_9, REDIS",
+        "V0_9, MYSQL"
     })
     void deploymentsSilencesAndRunsOnDiskSurviveTheUpgrade(Release release, Setup setup, @TempDir Path folder)
             throws Exception {

@@ -22,6 +22,7 @@ final class StoredPoliciesIT {
     @CsvSource({
         "V0_7, BOTH",
         "V0_8, BOTH",
+        "V0_9, BOTH",
         "V0_6, BOTH",
         "V0_5, BOTH",
         "V0_4, BOTH",

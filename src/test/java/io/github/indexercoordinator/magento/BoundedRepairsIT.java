@@ -3,6 +3,8 @@ package io.github.indexercoordinator.magento;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.magento.plan.PhpScript;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -255,10 +257,8 @@ final class BoundedRepairsIT extends ManualReindexFixture {
     }
 
     @Test
-    void recordWithoutCountsIsRepaired() throws Exception {
-        sql("""
-                INSERT INTO m2_flag VALUES
-                ('indexer_coordinator_outdated_%s', '{"id":"0123456789abcdef","standing":["%s"]}')""".formatted(PRICE, STOCK));
+    void recordOfAReleaseWithoutCountsIsRepaired() throws Exception {
+        sql(Files.readString(Path.of("src/test/releases/cd60c2c9/magento-repair.sql")));
 
         assertThat(rebuildsUntilQuiet()).containsExactly(PRICE, SEARCH);
         assertSettled();
