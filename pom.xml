@@ -8,7 +8,7 @@
   <packaging>jar</packaging>
 
   <name>indexer-coordinator</name>
-  <description>One run at a time: triggers, leases and guarded commands for Magento indexers on many servers.</description>
+  <description>Runs cron jobs, Java jobs and Magento's indexers on one server at a time, with locks in Redis and MySQL.</description>
 
   <licenses>
     <license>
@@ -76,6 +76,25 @@
     <variables.shell>SUDO_USER,NO_COLOR,CLICOLOR_FORCE,BASH_ENV,CDPATH,PERL5OPT,PERLIO</variables.shell>
     <surefire.excludedEnvironmentVariables>${variables.container},${variables.jvm},${variables.proxy},${variables.shell}</surefire.excludedEnvironmentVariables>
     <failsafe.excludedEnvironmentVariables>${surefire.excludedEnvironmentVariables}</failsafe.excludedEnvironmentVariables>
+
+    <!-- Build plugins. scripts/updates sees only versions that are properties. -->
+    <build-helper-maven-plugin.version>3.6.1</build-helper-maven-plugin.version>
+    <cyclonedx-maven-plugin.version>2.9.1</cyclonedx-maven-plugin.version>
+    <exec-maven-plugin.version>3.5.0</exec-maven-plugin.version>
+    <git-commit-id-maven-plugin.version>9.0.2</git-commit-id-maven-plugin.version>
+    <maven-clean-plugin.version>3.4.0</maven-clean-plugin.version>
+    <maven-compiler-plugin.version>3.13.0</maven-compiler-plugin.version>
+    <maven-dependency-plugin.version>3.8.1</maven-dependency-plugin.version>
+    <maven-install-plugin.version>3.1.3</maven-install-plugin.version>
+    <maven-jar-plugin.version>3.4.2</maven-jar-plugin.version>
+    <maven-javadoc-plugin.version>3.11.2</maven-javadoc-plugin.version>
+    <maven-resources-plugin.version>3.3.1</maven-resources-plugin.version>
+    <maven-shade-plugin.version>3.6.0</maven-shade-plugin.version>
+    <maven-source-plugin.version>3.3.1</maven-source-plugin.version>
+    <!-- Also the version of Failsafe. -->
+    <maven-surefire-plugin.version>3.5.2</maven-surefire-plugin.version>
+    <spotless-maven-plugin.version>3.5.0</spotless-maven-plugin.version>
+    <versions-maven-plugin.version>2.18.0</versions-maven-plugin.version>
   </properties>
 
   <dependencyManagement>
@@ -276,6 +295,12 @@
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.projectreactor</groupId>
+      <artifactId>reactor-core</artifactId>
+      <version>${reactor.version}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- The next five are for scripts/bench. -->
     <dependency>
       <groupId>com.github.kagkarlsson</groupId>
@@ -299,12 +324,6 @@
       <groupId>org.quartz-scheduler</groupId>
       <artifactId>quartz</artifactId>
       <version>${quartz.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.projectreactor</groupId>
-      <artifactId>reactor-core</artifactId>
-      <version>${reactor.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -361,7 +380,7 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.5.0</version>
+        <version>${spotless-maven-plugin.version}</version>
         <configuration>
           <java>
             <includes>
@@ -383,7 +402,7 @@
       <plugin>
         <groupId>io.github.git-commit-id</groupId>
         <artifactId>git-commit-id-maven-plugin</artifactId>
-        <version>9.0.2</version>
+        <version>${git-commit-id-maven-plugin.version}</version>
         <configuration>
           <failOnNoGitDirectory>false</failOnNoGitDirectory>
           <failOnUnableToExtractRepoInfo>false</failOnUnableToExtractRepoInfo>
@@ -401,7 +420,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>${build-helper-maven-plugin.version}</version>
         <executions>
           <execution>
             <id>earlier-class-names</id>
@@ -417,7 +436,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
-        <version>3.5.0</version>
+        <version>${exec-maven-plugin.version}</version>
         <executions>
           <execution>
             <id>class-archive</id>
@@ -435,9 +454,14 @@
         </executions>
       </plugin>
       <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>versions-maven-plugin</artifactId>
+        <version>${versions-maven-plugin.version}</version>
+      </plugin>
+      <plugin>
         <groupId>org.cyclonedx</groupId>
         <artifactId>cyclonedx-maven-plugin</artifactId>
-        <version>2.9.1</version>
+        <version>${cyclonedx-maven-plugin.version}</version>
         <configuration>
           <outputName>${project.artifactId}.cdx</outputName>
           <outputFormat>json</outputFormat>
@@ -447,12 +471,12 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-clean-plugin</artifactId>
-        <version>3.4.0</version>
+        <version>${maven-clean-plugin.version}</version>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.13.0</version>
+        <version>${maven-compiler-plugin.version}</version>
         <configuration>
           <proc>none</proc>
         </configuration>
@@ -471,7 +495,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.8.1</version>
+        <version>${maven-dependency-plugin.version}</version>
         <configuration>
           <outputFile>${project.build.directory}/test.classpath</outputFile>
           <outputProperty>test.classpath</outputProperty>
@@ -490,7 +514,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <version>3.5.5</version>
+        <version>${maven-surefire-plugin.version}</version>
         <configuration>
           <argLine>${surefire.argLine} -XX:TieredStopAtLevel=1</argLine>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
@@ -528,7 +552,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-javadoc-plugin</artifactId>
-        <version>3.11.2</version>
+        <version>${maven-javadoc-plugin.version}</version>
         <executions>
           <execution>
             <goals>
@@ -600,7 +624,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-source-plugin</artifactId>
-        <version>3.3.1</version>
+        <version>${maven-source-plugin.version}</version>
         <executions>
           <execution>
             <goals>
@@ -613,7 +637,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-install-plugin</artifactId>
-        <version>3.1.3</version>
+        <version>${maven-install-plugin.version}</version>
         <executions>
           <execution>
             <id>default-install</id>
@@ -632,7 +656,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
-        <version>3.4.2</version>
+        <version>${maven-jar-plugin.version}</version>
         <configuration>
           <excludes>
             <!-- Only the executable jar may take over Logback's configuration. -->
@@ -643,7 +667,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-resources-plugin</artifactId>
-        <version>3.3.1</version>
+        <version>${maven-resources-plugin.version}</version>
         <executions>
           <execution>
             <!-- Failsafe overwrites its copy with the durations of only those tests that it has just run. -->
@@ -670,7 +694,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
-        <version>3.6.0</version>
+        <version>${maven-shade-plugin.version}</version>
         <configuration>
           <createDependencyReducedPom>false</createDependencyReducedPom>
           <!-- The Maven artifact stays thin, for applications that embed a node. -->
@@ -724,7 +748,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.2</version>
+        <version>${maven-surefire-plugin.version}</version>
         <configuration>
           <argLine>${surefire.argLine} -XX:TieredStopAtLevel=1</argLine>
           <forkCount>2</forkCount>

@@ -8,12 +8,18 @@
   <version>${revision}</version>
   <packaging>pom</packaging>
 
+  <properties>
+    <asciidoctor-maven-plugin.version>3.2.0</asciidoctor-maven-plugin.version>
+    <jdeb.version>1.15</jdeb.version>
+    <maven-dependency-plugin.version>3.8.1</maven-dependency-plugin.version>
+  </properties>
+
   <build>
     <directory>${project.basedir}/../../target/packaging</directory>
     <plugins>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.8.1</version>
+        <version>${maven-dependency-plugin.version}</version>
         <configuration>
           <artifact>info.picocli:picocli-codegen:4.7.7</artifact>
           <outputDirectory>${project.build.directory}</outputDirectory>
@@ -23,7 +29,7 @@
       <plugin>
         <groupId>org.asciidoctor</groupId>
         <artifactId>asciidoctor-maven-plugin</artifactId>
-        <version>3.2.0</version>
+        <version>${asciidoctor-maven-plugin.version}</version>
         <configuration>
           <backend>manpage</backend>
           <sourceDirectory>${project.build.directory}/asciidoc</sourceDirectory>
@@ -33,7 +39,7 @@
       <plugin>
         <groupId>org.vafer</groupId>
         <artifactId>jdeb</artifactId>
-        <version>1.15</version>
+        <version>${jdeb.version}</version>
         <configuration>
           <skipPOMs>false</skipPOMs>
           <attach>false</attach>

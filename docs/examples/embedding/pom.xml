@@ -11,6 +11,8 @@
     <example>Application</example>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+    <exec-maven-plugin.version>3.5.0</exec-maven-plugin.version>
+    <maven-compiler-plugin.version>3.13.0</maven-compiler-plugin.version>
   </properties>
 
   <dependencies>
@@ -31,12 +33,12 @@
     <plugins>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.13.0</version>
+        <version>${maven-compiler-plugin.version}</version>
       </plugin>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
-        <version>3.5.0</version>
+        <version>${exec-maven-plugin.version}</version>
         <configuration>
           <executable>${java.home}/bin/java</executable>
           <commandlineArgs>-classpath %classpath example.${example}</commandlineArgs>
