@@ -11,8 +11,8 @@
     <example>Application</example>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <exec-maven-plugin.version>3.5.0</exec-maven-plugin.version>
-    <maven-compiler-plugin.version>3.13.0</maven-compiler-plugin.version>
+    <exec-maven-plugin.version>3.8.0</exec-maven-plugin.version>
+    <maven-compiler-plugin.version>3.16.0</maven-compiler-plugin.version>
   </properties>
 
   <dependencies>
