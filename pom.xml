@@ -53,8 +53,6 @@
     <!-- 2.103.0 would reformat existing switch expressions. -->
     <palantir.version>2.89.0</palantir.version>
     <picocli.version>4.7.7</picocli.version>
-    <pitest.version>1.30.2</pitest.version>
-    <pitest-junit5.version>1.2.3</pitest-junit5.version>
     <!-- Keep all Prometheus artifacts at one version. -->
     <prometheus.version>1.10.0</prometheus.version>
     <quartz.version>2.5.2</quartz.version>
@@ -843,6 +841,11 @@
     <profile>
       <!-- For scripts/mutate, which names the classes and the tests. -->
       <id>mutate</id>
+      <!-- scripts/updates sees the version of a profile's plugin only if the same profile declares it. -->
+      <properties>
+        <pitest.version>1.30.2</pitest.version>
+        <pitest-junit5.version>1.2.3</pitest-junit5.version>
+      </properties>
       <build>
         <plugins>
           <plugin>
