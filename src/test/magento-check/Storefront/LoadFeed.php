@@ -16,7 +16,7 @@ final class LoadFeed
         'prices' => ['price' => [12, 10]],
     ];
 
-    /** @var list<array{second: float, calls: list<list<mixed>>, repriced: list<int>}> in the order of their times */
+    /** @var list<array{second: float, calls: list<list<mixed>>, kind: string, products: list<int>}> earliest first */
     public readonly array $requests;
     /** @var list<list<mixed>> gives the same products their first values again */
     public readonly array $restoringCalls;
@@ -44,7 +44,7 @@ final class LoadFeed
                         $restoringCalls[] = self::call($kind, $skus[$id], 100);
                     }
                     $second = 60 * $minute + mt_rand(0, 59999) / 1000;
-                    $requests[] = ['second' => $second, 'calls' => $calls, 'repriced' => $kind === 'price' ? $ids : []];
+                    $requests[] = ['second' => $second, 'calls' => $calls, 'kind' => $kind, 'products' => $ids];
                 }
             }
         }

@@ -19,18 +19,20 @@ final class LoadTrial
     public int $missedVisits = 0;
     /** @var array<int, float> by product, when its new price was saved */
     public array $repricedAt = [];
+    public IndexDelays $indexDelays;
     /** The CPU time of the API requests, which is the same work on every side. */
     public float $feedSeconds = 0.0;
 
     /** @var array<string, string> by path, a digest of the cached page */
     private array $digests = [];
-    /** @var list<array{second: float, calls: list<list<mixed>>, repriced: list<int>}> the first may be in progress */
+    /** @var list<array{second: float, calls: list<list<mixed>>, kind: string, products: list<int>}> not yet saved */
     private array $requests;
     private ?Process $request = null;
     private ?float $startedAt = null;
     private int $playedSeconds = 0;
 
     public function __construct(
+        private TestShop $shop,
         private PageCache $cache,
         private Visitors $visitors,
         private int $visitsPerSecond,
@@ -51,6 +53,7 @@ final class LoadTrial
         $this->renders = 0;
         $this->missedVisits = 0;
         $this->repricedAt = [];
+        $this->indexDelays = new IndexDelays($this->shop);
         $this->feedSeconds = 0.0;
         $this->startedAt ??= microtime(true);
         $from = $this->playedSeconds;
@@ -64,6 +67,7 @@ final class LoadTrial
             do {
                 $side->startIfDue();
                 $this->advanceFeed($this->elapsed());
+                $this->indexDelays->poll();
                 $wait = $number / $this->visitsPerSecond - $this->elapsed();
                 usleep((int) (1e6 * max(0, min($wait, 0.05))));
             } while ($wait > 0.05);
@@ -80,6 +84,7 @@ final class LoadTrial
     {
         while ($this->requests || $this->elapsed() < $this->playedSeconds + $seconds) {
             $this->advanceFeed($this->elapsed());
+            $this->indexDelays->poll();
             if ($this->requests && $this->elapsed() > $this->playedSeconds + self::MAX_LAG) {
                 throw new RuntimeException('The shop is too slow for the changes of this load.');
             }
@@ -100,7 +105,11 @@ final class LoadTrial
             if ($exitCode !== 0) {
                 throw new RuntimeException('A change has failed; see ' . TestShop::WORK . '/changes.log');
             }
-            $this->repricedAt += array_fill_keys(array_shift($this->requests)['repriced'], microtime(true));
+            $saved = array_shift($this->requests);
+            $this->indexDelays->start($saved['products']);
+            if ($saved['kind'] === 'price') {
+                $this->repricedAt += array_fill_keys($saved['products'], microtime(true));
+            }
             $this->feedSeconds += $this->request->usedSeconds;
             $this->request = null;
         }
