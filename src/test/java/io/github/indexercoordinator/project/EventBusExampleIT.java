@@ -4,7 +4,7 @@ import static io.github.indexercoordinator.testing.Eventually.answer;
 import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static io.github.indexercoordinator.testing.Eventually.pollSlowly;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.contentOf;
 
 import io.github.indexercoordinator.EmbeddedNode;
 import io.github.indexercoordinator.testing.ClassArchive;
@@ -12,11 +12,8 @@ import io.github.indexercoordinator.testing.MarkdownPage;
 import io.github.indexercoordinator.testing.RedisProcess;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,15 +28,13 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the manual's event bus example as written, with real nodes and with scripted replies. */
+/** Runs the manual's event bus example as written, alone and beside another node. */
 @Tag("gate")
 final class EventBusExampleIT {
     private static final Path SOURCE = Path.of("docs/examples/embedding/src/main/java/example/PriceVerticle.java");
     private static final String CLASS = "example.PriceVerticle";
-    private static final String REACTION = "warming the cache";
+    private static final String REACTION = "warming the cache after run ";
 
     @TempDir
     static Path classes;
@@ -80,20 +75,23 @@ final class EventBusExampleIT {
     }
 
     @Test
-    void reactsToItsRunAndExits() throws Exception {
+    void reactsToItsRunAndStopsOnASignal() throws Exception {
         redis.start();
 
-        assertExits(0, startExample(Map.of()));
+        Process example = startExample(Map.of());
+        pollSlowly("the example reacts", () -> !reactions().isEmpty());
+        example.destroy();
 
-        assertThat(log).content().contains(REACTION);
+        assertExits(143, example);
+        assertThat(reactions()).hasSize(1);
         assertThat(redis.ask("XRANGE", "prices:indexer:history", "-", "+"))
-                .containsSubsequence("lock-won", "released", "succeeded");
+                .containsSubsequence("lock-won", "released", reactions().get(0), "succeeded");
     }
 
     @Test
-    void reportsTheFailureOfASharedRunOnAnotherNode() throws Exception {
+    void reactsOnceToEachSuccessOfItsJobOnAnotherNode() throws Exception {
         Promise<Void> firstRun = Promise.promise();
-        List<String> queuedBy = new CopyOnWriteArrayList<>();
+        List<JsonObject> releases = new CopyOnWriteArrayList<>();
         AtomicInteger runs = new AtomicInteger();
         EmbeddedNode worker = answer(EmbeddedNode.builder(vertx)
                 .redis(redis.start().uri())
@@ -102,78 +100,63 @@ final class EventBusExampleIT {
                 .set("redis.commandTimeout", "5s")
                 .set("defaults.nodes", List.of("worker"))
                 .set("jobs.price.whenBusy", "queue")
-                .asyncJob("price", run -> runs.incrementAndGet() == 1 ? firstRun.future() : Future.failedFuture("no"))
+                .asyncJob("price", run -> runs.incrementAndGet() == 1 ? firstRun.future() : Future.succeededFuture())
                 .onEvent(event -> {
-                    if (event.getString("event").equals("queued")) {
-                        queuedBy.add(event.getString("node"));
+                    if (event.getString("event").equals("released")) {
+                        releases.add(event);
                     }
                 })
                 .start());
         eventually("the worker is ready", worker::isReady);
         answer(worker.trigger("price"));
         eventually("the first run has started", () -> runs.get() == 1);
-        answer(worker.trigger("price"));
 
-        Process example = startExample(Map.of("COORDINATOR_DEFAULTS_NODES", "worker", "COORDINATOR_NODE", "example"));
-        pollSlowly("the example's trigger is queued", () -> queuedBy.contains("example"));
+        startExample(Map.of("COORDINATOR_DEFAULTS_NODES", "worker", "COORDINATOR_NODE", "example"));
+        pollSlowly(
+                "the example's trigger is decided", () -> !printed("decision: ").isEmpty());
         eventually(
                 "both nodes have subscribed",
                 () -> redis.ask("PUBSUB", "NUMSUB", "prices:indexer:trigger").contains("2"));
         answer(worker.trigger("price"));
-        firstRun.complete();
+        firstRun.fail("no prices");
+        eventually("the shared run has ended", () -> releases.size() == 2);
+        JsonObject shared = releases.get(1);
+        pollSlowly("the example reacts", () -> reactions().contains(shared.getString("runId")));
 
-        assertExits(1, example);
-        assertThat(log).content().contains("price: failed").doesNotContain(REACTION);
+        publish(shared.copy().put("runId", "deployment").put("source", "exec").put("scope", "all"));
+        publish(shared.copy().put("runId", "other-job").put("indexer", "stock"));
+        publish(shared.copy().put("runId", "last"));
+        pollSlowly("the last event has arrived", () -> reactions().contains("last"));
+
+        assertThat(reactions()).containsExactly(shared.getString("runId"), "last");
         assertThat(runs).hasValue(2);
     }
 
     @Test
-    void findsTheFinalReleaseAmongEventsThatPrecedeTheReply() throws Exception {
-        assertThat(outcomeAfter(
-                        JsonObject.of("event", "queued", "since", 5),
-                        JsonObject.of("event", "store-up", "indexer", null),
-                        released(4, "succeeded"),
-                        released(5, "succeeded").put("indexer", "stock"),
-                        released(5, "succeeded").put("source", "exec"),
-                        released(6, "interrupted"),
-                        released(7, "failed").put("retryInMs", 1000),
-                        released(8, "lock-lost").put("abandoned", true)))
-                .isEqualTo("lock-lost");
+    void exitsIfTheNodeCannotStart() throws Exception {
+        redis.start();
+
+        assertExits(1, startExample(Map.of("COORDINATOR_LOCK_TTL", "soon")));
+
+        assertThat(log).content().contains("soon");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"{'event':'skipped'}", "{'event':'trigger-rejected'}", "{'error':'no decision yet'}"})
-    void failsWithoutARunToWaitFor(String reply) {
-        JsonObject decision = new JsonObject(reply.replace('\'', '"'));
-
-        assertThatThrownBy(() -> outcomeAfter(decision, released(1, "succeeded")))
-                .hasMessageContaining(decision.encode());
+    private void publish(JsonObject released) throws Exception {
+        String channel = "prices:indexer:events:released:" + released.getString("indexer");
+        assertThat(redis.ask("PUBLISH", channel, released.encode())).isNotEqualTo("0");
     }
 
-    private static JsonObject released(long fence, String outcome) {
-        return JsonObject.of("event", "released", "indexer", "price", "source", "eventbus")
-                .put("fence", fence)
-                .put("outcome", outcome);
+    private List<String> reactions() {
+        return printed(REACTION);
     }
 
-    /** Takes the place of the node, which the verticle would start if it were deployed. */
-    private Object outcomeAfter(JsonObject decision, JsonObject... events) throws Exception {
-        vertx.eventBus().<JsonObject>consumer("indexer.trigger", trigger -> {
-            assertThat(trigger.body().getString("id")).isEqualTo("change-1");
-            for (JsonObject event : events) {
-                vertx.eventBus().publish("indexer.fleet.events", event);
-            }
-            trigger.reply(decision);
-        });
-        try (URLClassLoader loader =
-                new URLClassLoader(new URL[] {classes.toUri().toURL()})) {
-            Class<? extends VerticleBase> type = loader.loadClass(CLASS).asSubclass(VerticleBase.class);
-            VerticleBase verticle = type.getConstructor().newInstance();
-            verticle.init(vertx, vertx.getOrCreateContext());
-            Future<?> outcome =
-                    (Future<?>) type.getMethod("reindex", String.class).invoke(verticle, "change-1");
-            return answer(outcome.map(Object::toString));
-        }
+    /** The rest of each line of the example's output that starts with this prefix. */
+    private List<String> printed(String prefix) {
+        return contentOf(log.toFile())
+                .lines()
+                .filter(line -> line.startsWith(prefix))
+                .map(line -> line.substring(prefix.length()))
+                .toList();
     }
 
     private Process startExample(Map<String, String> settings) throws Exception {
