@@ -41,6 +41,31 @@ JobContention:
     intoRun: { oneOf: [{ $ref: "#/components/schemas/SkipTiming" }, { type: "null" }] }
     verdicts: { type: array, items: { $ref: "#/components/schemas/Verdict" } }
     lastSkips: { type: array, items: { $ref: "#/components/schemas/Event" } }
+    skipPeriods:
+      type: array
+      items: { $ref: "#/components/schemas/SkipPeriod" }
+      description: Newest first. Each reason has at most 50 periods in a report on one job, and otherwise 3.
+    skipPeriodsOmitted: { type: integer, format: int64, description: The number of periods beyond that limit. }
+    skipPeriodsCompleteSince:
+      type: [string, "null"]
+      format: date-time
+      description: Earlier periods may be missing or approximate. Null if any may be missing, as without Redis.
+
+SkipPeriod:
+  description: A period in which triggers started no run. Brief waits and triggers that another node ran are omitted.
+  type: object
+  required: [reason, queued, from, to, triggers, approximate]
+  properties:
+    reason:
+      type: string
+      description: The reason of the `skipped` or `queued` events, or `foreign-holder`, `holder-vanished` or `revoked`.
+    queued: { type: boolean, description: Whether the triggers waited instead of being skipped. }
+    from: { type: string, format: date-time, description: The first trigger. }
+    to: { type: string, format: date-time, description: "The last trigger, or the start of the run that ended the wait." }
+    triggers: { type: integer, format: int64, description: A trigger that several nodes received counts once. }
+    approximate:
+      type: boolean
+      description: Only hourly counts remain, so `from` and `to` are outer bounds and `triggers` is a minimum.
 
 NodeContention:
   type: object

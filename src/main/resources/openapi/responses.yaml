@@ -461,6 +461,10 @@ JobOverview:
     nextExpectedAt: { type: [string, "null"], format: date-time, description: The next time of expectSchedule. }
     enabled: { type: boolean, description: A disabled job has no next times. }
     description: { type: [string, "null"], description: Plain text. }
+    firstDueAt:
+      type: [string, "null"]
+      format: date-time
+      description: The first time after `dueAfter` at which the current schedule, expectSchedule or expectEvery calls for a run.
     expectEveryMs: { type: [integer, "null"], format: int64 }
     after: { type: array, items: { type: string } }
     timeoutMs: { type: integer, format: int64 }

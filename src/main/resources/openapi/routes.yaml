@@ -428,6 +428,11 @@ paths:
     get:
       operationId: getOverview
       summary: Read each job's runs and skips of the last 24 hours
+      parameters:
+        - name: dueAfter
+          in: query
+          schema: { type: string }
+          description: The start for `firstDueAt`, as a time or a duration before now. The default is now.
       responses:
         "200":
           description: OK

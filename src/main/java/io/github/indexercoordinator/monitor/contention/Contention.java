@@ -20,6 +20,10 @@ public record Contention(Instant since, Instant until, List<String> partial, Map
     private static final DateTimeFormatter TO_THE_MILLISECOND =
             new DateTimeFormatterBuilder().appendInstant(3).toFormatter();
 
+    // The most skip periods for each reason.
+    private static final int PERIODS_OF_ONE_JOB = 50;
+    private static final int PERIODS_OF_EACH_JOB = 3;
+
     public Contention {
         partial = List.copyOf(partial);
         timelines = Map.copyOf(timelines);
@@ -33,7 +37,11 @@ public record Contention(Instant since, Instant until, List<String> partial, Map
      */
     public JsonObject json(Collection<String> indexers, int mostSkips) {
         JsonArray written = new JsonArray();
-        indexers.forEach(indexer -> written.add(new TimelineJson(timeline(indexer)).write(mostSkips)));
+        int maxPeriods = indexers.size() == 1 ? PERIODS_OF_ONE_JOB : PERIODS_OF_EACH_JOB;
+        for (String indexer : indexers) {
+            TimelineJson job = new TimelineJson(timeline(indexer));
+            written.add(job.write(mostSkips).mergeIn(job.skipPeriods(maxPeriods)));
+        }
         return new JsonObject()
                 .put("since", TO_THE_MILLISECOND.format(since))
                 .put("until", TO_THE_MILLISECOND.format(until))

@@ -35,10 +35,11 @@ public record ContentionReading(Collection<String> indexers, History history, In
             if (coverage.outage().isPresent()) {
                 String partial = "%s: only this node's recent events (%,d) are available"
                         .formatted(coverage.outage().get().reason(), events.get());
-                return Future.succeededFuture(new Contention(since, until, List.of(partial), timelines.build(until)));
+                return Future.succeededFuture(new Contention(
+                        since, until, List.of(partial), timelines.build(until, coverage.completeSince())));
             }
             return counted.map(complete -> {
-                Map<String, JobTimeline> all = timelines.build(until);
+                Map<String, JobTimeline> all = timelines.build(until, coverage.completeSince());
                 List<String> partial = partial(coverage, since, all.values(), timelines.skipsWithoutJob());
                 return new Contention(since, until, partial, all);
             });

@@ -70,16 +70,20 @@ final class Evidence {
 
     /** Whether a skip was caused by a run that another node's trigger had started. */
     boolean late(Skip skip) {
+        return afterStart(skip) && !byDead(skip);
+    }
+
+    /** Whether a skip met the lock of an earlier trigger's run. */
+    boolean afterStart(Skip skip) {
         return skip.held()
                 && skip.intoRun()
                         .filter(into -> into.compareTo(TriggerBurst.WINDOW) > 0)
                         .isPresent()
-                && !own(skip)
-                && !byDead(skip);
+                && !own(skip);
     }
 
     /** Whether only the lease of a node that was gone was in the way. */
-    private boolean byDead(Skip skip) {
+    boolean byDead(Skip skip) {
         return skip.holdersRun().filter(dead::contains).isPresent();
     }
 

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.monitor.contention;
 
+import io.github.indexercoordinator.event.QueueReason;
 import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.event.SkipReason;
 import io.github.indexercoordinator.lock.OwnerToken;
@@ -8,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * One job's events between {@code since} and {@code until}, oldest first unless noted. Immutable.
@@ -15,6 +17,7 @@ import java.util.Optional;
  * @param counted the skip counters of the hours that start within the period
  * @param newestRuns the latest run events as published, newest first
  * @param newestSkips the latest skip events as published, newest first
+ * @param deployments the run ids of the fleet's deployments
  */
 public record JobTimeline(
         String indexer,
@@ -27,7 +30,9 @@ public record JobTimeline(
         List<Skip> skips,
         CountedSkips counted,
         List<JsonObject> newestRuns,
-        List<JsonObject> newestSkips) {
+        List<JsonObject> newestSkips,
+        Set<String> deployments,
+        Extent extent) {
     public JobTimeline {
         begins = List.copyOf(begins);
         ends = List.copyOf(ends);
@@ -36,6 +41,19 @@ public record JobTimeline(
         skips = List.copyOf(skips);
         newestRuns = List.copyOf(newestRuns);
         newestSkips = List.copyOf(newestSkips);
+        deployments = Set.copyOf(deployments);
+    }
+
+    /**
+     * How far back the fleet's events reach. Runs and skips are trimmed separately.
+     *
+     * @param runsSince the time from which no run is missing; empty if there is no such time
+     * @param oldestSkip the oldest skip event of any job, or the end of the period if there is none
+     */
+    public record Extent(Optional<Instant> runsSince, Instant oldestSkip) {
+        boolean hasRunsAt(Instant time) {
+            return runsSince.filter(start -> !start.isAfter(time)).isPresent();
+        }
     }
 
     /**
@@ -85,7 +103,8 @@ public record JobTimeline(
     public record Loss(Instant at, String node) {}
 
     /** A trigger was queued. */
-    public record Wait(Instant at, String node) {}
+    public record Wait(
+            Instant at, String node, QueueReason reason, Optional<String> holdersRun, Optional<String> triggerId) {}
 
     /**
      * A node skipped a trigger.
@@ -93,6 +112,7 @@ public record JobTimeline(
      * @param holder the node that held the lock
      * @param holdersRun the holder's run id, or the whole owner token of an external lock
      * @param intoRun how long that run had been running
+     * @param scheduled whether the trigger was a slot of the job's schedule
      */
     public record Skip(
             Instant at,
@@ -101,7 +121,8 @@ public record JobTimeline(
             Optional<String> holder,
             Optional<String> holdersRun,
             Optional<String> triggerId,
-            Optional<Duration> intoRun) {
+            Optional<Duration> intoRun,
+            boolean scheduled) {
         boolean held() {
             return reason == SkipReason.HELD;
         }

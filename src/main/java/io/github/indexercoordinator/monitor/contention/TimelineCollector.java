@@ -9,11 +9,14 @@ import io.github.indexercoordinator.event.CoordinatorEvent.Released;
 import io.github.indexercoordinator.event.CoordinatorEvent.Skipped;
 import io.github.indexercoordinator.event.EventReader;
 import io.github.indexercoordinator.event.PublishedEvent;
+import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.lock.OwnerToken;
+import io.github.indexercoordinator.monitor.contention.CountedSkips.HourlyCount;
 import io.github.indexercoordinator.monitor.contention.CountedSkips.Pair;
 import io.github.indexercoordinator.monitor.contention.JobTimeline.Begin;
 import io.github.indexercoordinator.monitor.contention.JobTimeline.End;
+import io.github.indexercoordinator.monitor.contention.JobTimeline.Extent;
 import io.github.indexercoordinator.monitor.contention.JobTimeline.Loss;
 import io.github.indexercoordinator.monitor.contention.JobTimeline.Skip;
 import io.github.indexercoordinator.monitor.contention.JobTimeline.Wait;
@@ -58,6 +61,9 @@ final class TimelineCollector implements Consumer<JsonObject> {
     private final Map<String, String> strings = new HashMap<>();
     private final Map<Optional<String>, Optional<String>> optionals = new HashMap<>();
     private final Map<RunOutcome, RunOutcome> outcomes = new HashMap<>();
+    private final Set<String> deployments = new HashSet<>();
+    private Instant oldestSkip = Instant.MAX;
+    private int unusualDetails;
     private long skipsWithoutJob;
 
     TimelineCollector(Collection<String> indexers, Instant since) {
@@ -80,6 +86,7 @@ final class TimelineCollector implements Consumer<JsonObject> {
         private final Map<Instant, Long> countedByHour = new HashMap<>();
         private final Map<String, Long> countedByReason = new HashMap<>();
         private final Map<Pair, Long> countedByNode = new HashMap<>();
+        private final List<HourlyCount> unusual = new ArrayList<>();
 
         /** A busy node stores a slot for the others, so its run has the reason "queued" without having waited. */
         private Begin corrected(Begin begin) {
@@ -92,6 +99,12 @@ final class TimelineCollector implements Consumer<JsonObject> {
 
     @Override
     public void accept(JsonObject event) {
+        // A deployment's events name only its first job.
+        if (event.containsKey("scope")
+                && RunKind.of(RunKind.sourceIn(event)) == RunKind.DEPLOYMENT
+                && event.getValue("runId") instanceof String run) {
+            deployments.add(run);
+        }
         JobEvents job = event.getValue("indexer") instanceof String indexer ? byJob.get(indexer) : null;
         if (job != null) {
             EventReader.read(event).ifPresent(published -> add(job, published));
@@ -126,15 +139,20 @@ final class TimelineCollector implements Consumer<JsonObject> {
             job.losses.add(new Loss(at, node));
         } else if (event instanceof Queued queued) {
             queued.triggerId().ifPresent(job.queuedTriggers::add);
-            job.waits.add(new Wait(at, node));
+            job.waits.add(
+                    new Wait(at, node, queued.reason(), holdersRun(queued.holderOwner()), intern(queued.triggerId())));
         } else if (event instanceof Skipped skipped) {
+            if (at.isBefore(oldestSkip)) {
+                oldestSkip = at;
+            }
             job.skips.add(skip(node, skipped));
             keep(published.json(), job.newestSkips, NEWEST_SKIPS);
         }
     }
 
-    /** Adds an hour's counters, unless the period includes only the end of that hour. */
+    /** Adds an hour's counters. The sums omit an hour that starts before the period. */
     void count(SkipCounts counts) {
+        keepUnusual(counts);
         if (counts.hour().isBefore(since)) {
             return;
         }
@@ -147,6 +165,24 @@ final class TimelineCollector implements Consumer<JsonObject> {
             }
         });
         counts.details().forEach(this::countDetail);
+    }
+
+    private void keepUnusual(SkipCounts counts) {
+        counts.totals().forEach((cause, count) -> {
+            JobEvents job = byJob.get(cause.job());
+            if (job != null && TrimmedSkips.REASONS.contains(cause.reason())) {
+                job.unusual.add(new HourlyCount(counts.hour(), intern(cause.reason()), Optional.empty(), count));
+            }
+        });
+        counts.details().forEach((detail, count) -> {
+            JobEvents job = byJob.get(detail.cause().job());
+            String reason = detail.cause().reason();
+            if (job != null && TrimmedSkips.REASONS.contains(reason) && unusualDetails < MAX_TOTAL_PAIRS) {
+                unusualDetails++;
+                job.unusual.add(
+                        new HourlyCount(counts.hour(), intern(reason), intern(Optional.of(detail.node())), count));
+            }
+        });
     }
 
     private void countDetail(SkipCounts.Detail detail, long count) {
@@ -187,10 +223,15 @@ final class TimelineCollector implements Consumer<JsonObject> {
                 node,
                 skipped.reason(),
                 intern(skipped.holder()),
-                intern(skipped.holderOwner()
-                        .map(owner -> OwnerToken.revoked(owner) ? OwnerToken.REVOKED : OwnerToken.runId(owner))),
+                holdersRun(skipped.holderOwner()),
                 intern(skipped.triggerId()),
-                skipped.intoRun());
+                skipped.intoRun(),
+                skipped.source().equals(SchedulePoller.SOURCE));
+    }
+
+    private Optional<String> holdersRun(Optional<String> ownerToken) {
+        return intern(
+                ownerToken.map(owner -> OwnerToken.revoked(owner) ? OwnerToken.REVOKED : OwnerToken.runId(owner)));
     }
 
     private String intern(String text) {
@@ -201,14 +242,22 @@ final class TimelineCollector implements Consumer<JsonObject> {
         return optionals.computeIfAbsent(text, same -> same);
     }
 
-    /** The timelines by job name. */
-    Map<String, JobTimeline> build(Instant until) {
+    /**
+     * The timelines by job name.
+     *
+     * @param runsSince the time from which no run event is missing, if there is one
+     */
+    Map<String, JobTimeline> build(Instant until, Optional<Instant> runsSince) {
+        Extent extent = new Extent(runsSince, oldestSkip.isBefore(until) ? oldestSkip : until);
+        Set<String> deploymentRuns = Set.copyOf(deployments);
         return byJob.entrySet().stream()
                 .collect(Collectors.toMap(
-                        Map.Entry::getKey, entry -> timeline(entry.getKey(), entry.getValue(), until)));
+                        Map.Entry::getKey,
+                        entry -> timeline(entry.getKey(), entry.getValue(), until, deploymentRuns, extent)));
     }
 
-    private JobTimeline timeline(String indexer, JobEvents job, Instant until) {
+    private JobTimeline timeline(
+            String indexer, JobEvents job, Instant until, Set<String> deploymentRuns, Extent extent) {
         return new JobTimeline(
                 indexer,
                 since,
@@ -218,9 +267,11 @@ final class TimelineCollector implements Consumer<JsonObject> {
                 inOrder(job.losses, Loss::at),
                 inOrder(job.waits, Wait::at),
                 inOrder(job.skips, Skip::at),
-                new CountedSkips(job.countedByHour, job.countedByReason, job.countedByNode),
+                new CountedSkips(job.countedByHour, job.countedByReason, job.countedByNode, job.unusual),
                 job.newestRuns,
-                job.newestSkips);
+                job.newestSkips,
+                deploymentRuns,
+                extent);
     }
 
     private static <T> List<T> inOrder(List<T> events, Function<T, Instant> at) {

@@ -70,6 +70,10 @@ final class TimelineJson {
                         timeline.newestSkips().stream().limit(mostSkips).collect(toJson()));
     }
 
+    JsonObject skipPeriods(int maxPerReason) {
+        return new SkipPeriods(evidence).json(maxPerReason);
+    }
+
     /** What the dashboard begins with, before events tell it more. */
     JsonObject past() {
         JsonArray skips = new JsonArray();

@@ -5,9 +5,11 @@ import io.github.indexercoordinator.config.JobPolicy;
 import io.github.indexercoordinator.config.Timetable;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Writes whether and when jobs are meant to run, as of one moment. Not thread-safe. */
@@ -30,10 +32,26 @@ public final class JobJson {
                 .put("nextExpectedAt", policy.enabled() ? next(Timetable.expectedOf(job)) : null);
     }
 
-    private @Nullable String next(Optional<Timetable> timetable) {
-        return timetable
-                .map(times -> nextSlots.computeIfAbsent(times, key -> key.next(now)))
+    /** The first time after the moment by which the job's settings call for a run; null if they never do. */
+    public @Nullable String firstDue(IndexerSettings job) {
+        if (!job.policy().enabled()) {
+            return null;
+        }
+        return Stream.of(
+                        Timetable.of(job).map(this::nextSlot),
+                        Timetable.expectedOf(job).map(this::nextSlot),
+                        job.policy().expectEvery().map(now::plus))
+                .flatMap(Optional::stream)
+                .min(Comparator.naturalOrder())
                 .map(Instant::toString)
                 .orElse(null);
+    }
+
+    private @Nullable String next(Optional<Timetable> timetable) {
+        return timetable.map(this::nextSlot).map(Instant::toString).orElse(null);
+    }
+
+    private Instant nextSlot(Timetable timetable) {
+        return nextSlots.computeIfAbsent(timetable, times -> times.next(now));
     }
 }

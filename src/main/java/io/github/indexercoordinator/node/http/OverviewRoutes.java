@@ -94,19 +94,21 @@ public final class OverviewRoutes implements HttpRoutes {
 
     private void overview(RoutingContext request) {
         Instant firstHour = clock.instant().truncatedTo(ChronoUnit.HOURS).minus(HOURS - 1, ChronoUnit.HOURS);
+        Optional<Instant> dueAfter = Parameters.time(request, "dueAfter", clock.instant());
         // A reload must not be answered with the history of the previous set of jobs.
         contentionCache
                 .get(
                         firstHour + " " + jobs.get().keySet().hashCode(),
                         () -> limiter.submit(() -> past.apply(firstHour)))
-                .map(known -> overview(known, request))
+                .map(known -> overview(known, dueAfter, request))
                 .onSuccess(request::json)
                 .onFailure(cause -> ErrorResponses.failHistoryRead(request, cause));
     }
 
-    private JsonObject overview(Contention known, RoutingContext request) {
+    private JsonObject overview(Contention known, Optional<Instant> dueAfter, RoutingContext request) {
         JsonArray all = new JsonArray();
         JobJson jobJson = new JobJson(clock.instant());
+        JobJson dueJson = dueAfter.map(JobJson::new).orElse(jobJson);
         jobs.get().values().stream().filter(job -> known.covers(job.id())).forEach(indexer -> {
             JsonObject past = known.past(indexer.id());
             List<JsonObject> events = past.getJsonArray("events").stream()
@@ -115,6 +117,7 @@ public final class OverviewRoutes implements HttpRoutes {
             RunDurations lengths = RunDurations.of(events, indexer);
             all.add(settings(indexer)
                     .mergeIn(jobJson.write(indexer))
+                    .put("firstDueAt", dueJson.firstDue(indexer))
                     .put(
                             "tooLongMs",
                             lengths.hungAfter().map(Duration::toMillis).orElse(null))

@@ -31,6 +31,15 @@ final class Sketch {
         timelines.count(new SkipCounts(START.plus(hour), Map.of(held, count), Map.of(detail, count), 0));
     }
 
+    /** An hour's counters of triggers that both web1 and web2 skipped. */
+    void countedOnBothNodes(Duration hour, String reason, long triggers) {
+        SkipCounts.Cause cause = new SkipCounts.Cause("price", reason);
+        Map<SkipCounts.Detail, Long> details = Map.of(
+                new SkipCounts.Detail(cause, "web1", Optional.empty()), triggers,
+                new SkipCounts.Detail(cause, "web2", Optional.empty()), triggers);
+        timelines.count(new SkipCounts(START.plus(hour), Map.of(cause, 2 * triggers), details, 0));
+    }
+
     /** A trigger that waits for its turn. */
     void waited(Duration at, String node) {
         tell("queued", at, node, event().put("reason", "held"));
@@ -122,7 +131,7 @@ final class Sketch {
         return new JsonObject();
     }
 
-    private void tell(String name, Duration at, String node, JsonObject fields) {
+    void tell(String name, Duration at, String node, JsonObject fields) {
         JsonObject event = fields.put("event", name)
                 .put("indexer", "price")
                 .put("node", node)
@@ -131,7 +140,11 @@ final class Sketch {
     }
 
     JobTimeline timeline() {
-        return Objects.requireNonNull(timelines.build(END).get("price"));
+        return timeline(Optional.of(START));
+    }
+
+    JobTimeline timeline(Optional<Instant> runsSince) {
+        return Objects.requireNonNull(timelines.build(END, runsSince).get("price"));
     }
 
     List<Verdict> verdicts() {
