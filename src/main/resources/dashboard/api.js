@@ -25,6 +25,8 @@ async function detail(answer) {
 const query = (parameters) => new URLSearchParams(Object.entries(parameters).filter(([, value]) => value !== null && value !== undefined && value !== "")).toString();
 
 export const overview = () => api("/api/overview");
+/** @param {number} start the earliest time that a job's `firstDueAt` may have */
+export const overviewDueFrom = (start) => api(`/api/overview?${query({ dueAfter: new Date(start - 1).toISOString() })}`);
 export const status = () => api("/api/status");
 export const locks = () => api("/api/locks");
 export const contention = (id) => api(`/api/contention?${query({ indexer: id })}`);

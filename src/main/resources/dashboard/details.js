@@ -1,30 +1,33 @@
 /* A job's dialog: its problems, output, actions, settings and runs, with the details of its lock folded away. */
 import { el, say } from "./dom.js";
-import * as ask from "./api.js";
 import { isAdvice, verdictList } from "./advice.js";
 import { canCancel } from "./cancel.js";
 import { durations } from "./charts.js";
+import { ContentionLoader } from "./contention.js";
 import { toRun } from "./links.js";
 import { Output } from "./output.js";
-import { runsTable } from "./runstable.js";
+import { drawRuns } from "./runstable.js";
 import { scheduleText } from "./schedule.js";
+import { SkipPeriods } from "./skips.js";
 import { canTrigger, isDisabled, leaseLeft, problemLines, renewedAgo, skipsToday, state, stateWords, waiters } from "./state.js";
 import { judged } from "./judge.js";
 import { backlog, revoked, whySkipped } from "./words.js";
 import { ago, at, dateAndTime, left, length, local, moment } from "./times.js";
 
-const RETRY_AFTER_MS = 3000;
 const NOT_STARTABLE = "refused, because no live node can start this job";
 
 export class Details {
   #chart;
   #output = null;
-  #outputSection = el("section");
+  #outputSection = el("section", { tabindex: -1 });
+  #skips = new SkipPeriods();
+  #contention;
 
   constructor(model, id, actions) {
     this.model = model;
     this.id = id;
     this.actions = actions;
+    this.#contention = new ContentionLoader(id, (report) => this.#showReport(report), (message) => this.#skips.showFailure(message));
     this.why = el("p", { class: "why" });
     this.facts = el("dl", { class: "facts" });
     this.lockFacts = el("dl", { class: "facts" });
@@ -39,11 +42,10 @@ export class Details {
     const { runs, usualMs } = model.indexers.get(id);
     this.#chart = durations(runs, usualMs);
     this.parts = [el("div", {}, this.why, this.remedy), this.#outputSection,
-      el("div", { class: "dialog-actions" }, this.trigger, this.pause, this.cancel, this.release),
-      this.facts, el("section", {}, el("h3", { text: "Last runs" }), this.runs),
+      el("div", { class: "dialog-actions", "data-focus-fallback": "button" }, this.trigger, this.pause, this.cancel, this.release),
+      this.facts, this.#skips.node, el("section", {}, el("h3", { text: "Last runs" }), this.runs),
       this.advice, this.#chart.node, el("details", {}, el("summary", { text: "Lock details" }), this.lockFacts)];
     this.draw();
-    this.#verdicts();
   }
 
   /** Follows the newest run, such as one that was triggered from this dialog. */
@@ -52,7 +54,7 @@ export class Details {
     if (this.#output?.run.runId === run.runId) return;
     this.#output?.close();
     this.#output = new Output(run, () => !run.outcome, (then) => this.actions.askToken(then));
-    const link = el("a", { href: toRun(run), text: `run started at ${dateAndTime(run.start)} on ${run.node}` });
+    const link = el("a", { href: toRun(run), "data-focus": "newest run", text: `run started at ${dateAndTime(run.start)} on ${run.node}` });
     this.#outputSection.replaceChildren(el("h3", {}, "Output of the ", link), this.#output.node);
   }
 
@@ -61,7 +63,7 @@ export class Details {
     const indexer = this.model.indexers.get(this.id);
     this.#drawOutput(indexer.runs[0]);
     this.tick();
-    this.runs.replaceChildren(runsTable(indexer.runs, this.model.now()));
+    drawRuns(this.runs, indexer.runs, this.model.now());
     this.trigger.hidden = !canTrigger(indexer);
     this.pause.hidden = indexer.removed;
     this.cancel.hidden = !canCancel(indexer);
@@ -72,6 +74,9 @@ export class Details {
   tick() {
     const indexer = this.model.indexers.get(this.id);
     this.#output?.tick();
+    // A report from during an outage is partial.
+    const storeChanges = [...this.model.stores.values()].map((store) => at(store.since) || 0);
+    this.#contention.update(Math.max(indexer.reportOutdatedAt, ...storeChanges));
     say(this.why, problemLines(indexer));
     say(this.remedy, indexer.problems.map((problem) => problem.remedy).join(" · "));
     drawFacts(this.facts, this.#facts(indexer));
@@ -113,16 +118,9 @@ export class Details {
     return all ? [["Waiting", all]] : [];
   }
 
-  async #verdicts() {
-    const answer = await ask.contention(this.id).catch((failure) => ({ failure }));
-    if (answer.failure && answer.failure.status !== 404) {
-      this.advice.hidden = false;
-      this.advice.replaceChildren(el("p", { class: "error note", text: `The recommendations could not be loaded: ${answer.failure.message}` }));
-      setTimeout(() => this.advice.checkVisibility() && this.#verdicts(), RETRY_AFTER_MS);
-      return;
-    }
-    const verdicts = answer.indexers?.find((each) => each.indexer === this.id)?.verdicts;
-    const advice = (verdicts ?? []).filter(isAdvice);
+  #showReport(report) {
+    this.#skips.show(report);
+    const advice = (report.indexers[0]?.verdicts ?? []).filter(isAdvice);
     this.advice.hidden = advice.length === 0;
     this.advice.replaceChildren(el("h3", { text: "Recommendations" }), verdictList(advice));
   }

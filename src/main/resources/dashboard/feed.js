@@ -10,7 +10,7 @@ function item(events, model) {
   const list = events.map((event) => judged(event, model));
   const event = list[0];
   const [tone, before, indexer, after] = list.length > 1 ? skipsLine(list) : line(event);
-  const name = event.runId ? el("a", { href: toRun(event), text: indexer }) : indexer;
+  const name = event.runId ? el("a", { href: toRun(event), "data-focus": `${event.event} ${event.runId}`, text: indexer }) : indexer;
   return el("li", { "data-tone": tone || null, "data-event": event.event },
     el("time", { datetime: event.at, text: moment(at(event.at)) }),
     el("span", { class: "what" }, before, indexer ? el("b", {}, name) : null, after));

@@ -1,14 +1,16 @@
-/* The list of indexers, what goes on first and the rest folded; redraws rows that changed, and ticks those that can be seen. */
+/* The list of jobs. Redraws the rows that changed, and ticks those that are visible. */
 import { byId, say } from "./dom.js";
+import { Filters } from "./filters.js";
+import { arrangeChildren } from "./focus.js";
+import { rank, RANKS } from "./order.js";
 import { Row } from "./row.js";
-import { has, isDisabled, rank, state } from "./state.js";
 
 const AT_LEAST = 40;
-const FILTER_ABOVE = 12;
 const names = new Intl.Collator();
 
 export class Indexers {
   #rows = new Map();
+  #filters = new Filters(() => this.arrange());
   #order = "";
   #whole = false; // somebody wants to see them all
 
@@ -17,8 +19,14 @@ export class Indexers {
     this.act = act;
     this.group = byId("row-group");
     this.seen = new IntersectionObserver((entries) => entries.forEach((entry) => { entry.target.row.visible = entry.isIntersecting; }), { rootMargin: "200px" });
-    byId("filter").addEventListener("input", () => this.arrange());
-    byId("more").addEventListener("click", () => { this.#whole = true; this.arrange(); });
+    byId("more").addEventListener("click", () => this.#showAll());
+  }
+
+  #showAll() {
+    const shown = this.group.children.length;
+    this.#whole = true;
+    this.arrange();
+    this.group.children[shown]?.querySelector(".name").focus({ preventScroll: true });
   }
 
   /** Redraws these rows; all of them when none are named. */
@@ -35,32 +43,19 @@ export class Indexers {
 
   /** Puts the rows in order, and leaves out what does not fit, or does nothing. */
   arrange() {
-    this.#count();
-    const words = byId("filter").value.trim().toLowerCase();
-    const ranks = new Map([...this.model.indexers.values()].map((indexer) => [indexer, rank(indexer)]));
-    const fitting = [...ranks.keys()].filter((indexer) => text(indexer).includes(words)).sort((a, b) => ranks.get(a) - ranks.get(b) || names.compare(a.id, b.id));
-    const busy = fitting.filter((indexer) => indexer.problems.length || !["ok", "idle", "disabled"].includes(state(indexer))).length;
-    const chosen = this.#whole || words ? fitting : fitting.slice(0, Math.max(AT_LEAST, busy));
-    byId("filter").hidden = this.model.indexers.size <= FILTER_ABOVE;
+    const now = this.model.now();
+    const ranks = new Map(this.#filters.apply([...this.model.indexers.values()]).map((indexer) => [indexer, rank(indexer, now)]));
+    const fitting = [...ranks.keys()].sort((a, b) => ranks.get(a) - ranks.get(b) || names.compare(a.id, b.id));
+    const focused = document.activeElement?.closest(".row")?.dataset.indexer;
+    const isUnfolded = (indexer, place) => place < AT_LEAST || ranks.get(indexer) < RANKS.ordinary || indexer.id === focused;
+    const chosen = this.#whole || this.#filters.isActive() ? fitting : fitting.filter(isUnfolded);
     byId("more").hidden = chosen.length === fitting.length;
     say(byId("more"), `Show all ${fitting.length} jobs`);
     byId("no-rows").hidden = fitting.length > 0 || this.model.indexers.size === 0;
     const order = chosen.map((indexer) => indexer.id).join("\n");
     if (order === this.#order) return;
     this.#order = order;
-    const focused = document.activeElement;
-    this.group.replaceChildren(...chosen.map((indexer) => this.#row(indexer).node));
-    if (this.group.contains(focused)) focused.focus({ preventScroll: true });
-  }
-
-  #count() {
-    const all = [...this.model.indexers.values()];
-    const count = (what, fits) => [all.filter(fits).length, what];
-    const is = (...states) => (indexer) => states.includes(state(indexer));
-    const counts = [...["failing", "hung", "overdue"].map((kind) => count(kind, (indexer) => has(indexer, kind))),
-      count("running", is("running", "foreign", "silent")), count("locked", is("locked")), count("waiting", is("waiting")), count("paused", is("paused")),
-      count("disabled", isDisabled)];
-    say(byId("counts"), `${all.length} total${counts.filter(([number]) => number).map(([number, what]) => ` · ${number} ${what}`).join("")}`);
+    arrangeChildren(this.group, chosen.map((indexer) => this.#row(indexer).node));
   }
 
   #row(indexer) {
@@ -74,5 +69,3 @@ export class Indexers {
     return row;
   }
 }
-
-const text = (indexer) => [indexer.id, indexer.description ?? "", ...indexer.groups, indexer.lock?.holder ?? ""].join(" ").toLowerCase();

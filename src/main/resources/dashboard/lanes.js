@@ -21,8 +21,6 @@ import { counts, kind } from "./words.js";
 export const GAP = 0.5;
 
 const names = new Intl.Collator();
-const list = new Intl.ListFormat("en");
-const MAX_NAMED = 10;
 
 /** @param {Run} run */
 export const isUnsuccessful = (run) => ["failed", "cut"].includes(kind(run));
@@ -107,7 +105,7 @@ function label({ name, rows, unsuccessful }, rowPx) {
   if (unsuccessful.length > 0) {
     const title = `${name}: ${counts(unsuccessful)}. Open the newest.`;
     const tone = unsuccessful.some((run) => kind(run) === "failed") ? "failed" : "cut";
-    item.append(el("a", { "href": toRun(unsuccessful[0]), title, "aria-label": title, "data-kind": tone, "text": `✕ ${unsuccessful.length}` }));
+    item.append(el("a", { "href": toRun(unsuccessful[0]), title, "aria-label": title, "data-kind": tone, "data-focus": name, "text": `✕ ${unsuccessful.length}` }));
   }
   return item;
 }
@@ -119,17 +117,4 @@ function label({ name, rows, unsuccessful }, rowPx) {
 export function summary(runs) {
   if (runs.length === 0) return "No recorded runs.";
   return `${runs.length.toLocaleString("en")} ${runs.length === 1 ? "run" : "runs"}: ${counts(runs)}.`;
-}
-
-/**
- * Names the jobs that have no band.
- * @param {Run[]} runs
- * @param {string[]} jobs
- */
-export function withoutRuns(runs, jobs) {
-  const ran = new Set(runs.map(runName));
-  const missing = jobs.filter((job) => !ran.has(job)).sort(names.compare);
-  if (missing.length === 0 || runs.length === 0) return "";
-  const more = missing.length > MAX_NAMED ? [`${missing.length - MAX_NAMED} more`] : [];
-  return `Jobs without a recorded run: ${list.format([...missing.slice(0, MAX_NAMED), ...more])}.`;
 }

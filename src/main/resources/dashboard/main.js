@@ -4,6 +4,7 @@ import * as ask from "./api.js";
 import { Actions } from "./actions.js";
 import { takeVerdicts } from "./advice.js";
 import { Connection } from "./connection.js";
+import { keepFocus, noteFocus } from "./focus.js";
 import { Indexers } from "./indexers.js";
 import { judged } from "./judge.js";
 import { Model } from "./model.js";
@@ -128,6 +129,7 @@ function later() {
 
 function draw() {
   drawing = 0;
+  noteFocus();
   indexers.draw(changed);
   navigation.draw(changed);
   changed.clear();
@@ -157,6 +159,7 @@ function drawAll() {
 function tick() {
   connection.tick();
   if (document.hidden || !loaded) return;
+  noteFocus();
   indexers.tick();
   navigation.tick();
   if (Date.now() - picturesAt > 2 * PICTURES_EVERY_MS) {
@@ -177,4 +180,5 @@ setInterval(look, STATUS_EVERY_MS);
 setInterval(loadLocks, LOCKS_EVERY_MS);
 setInterval(() => !document.hidden && loaded && load(), RELOAD_EVERY_MS);
 document.addEventListener("visibilitychange", look);
+keepFocus();
 stream.run();

@@ -1,4 +1,5 @@
 /* What the page knows. Filled from the overview, then from events; nothing here touches the document. */
+import { outdatesReport } from "./contention.js";
 import { at } from "./times.js";
 import { closeFollowed, fold, foldStored } from "./runs.js";
 
@@ -39,7 +40,7 @@ export class Model {
     const before = this.indexers;
     this.indexers = new Map();
     for (const each of answer.indexers) {
-      const known = before.get(each.indexer) ?? { lock: null, heardAt: 0, queued: [], runs: [], problems: [] };
+      const known = before.get(each.indexer) ?? { lock: null, heardAt: 0, reportOutdatedAt: at(answer.at), queued: [], runs: [], problems: [] };
       this.indexers.set(each.indexer, { ...known, ...each, id: each.indexer, removed: Boolean(each.removed), moved: 0 });
     }
     this.past(answer.indexers.flatMap((each) => each.events));
@@ -127,6 +128,7 @@ export class Model {
   #indexer(indexer, event, run) {
     const present = indexer.lock ?? {};
     indexer.heardAt = Date.now();
+    if (outdatesReport(event, indexer)) indexer.reportOutdatedAt = at(event.at) || 0;
     switch (event.event) {
       case "lock-won":
         indexer.lock = { ...present, held: true, holder: event.node, holderOwner: event.owner, remainingMs: event.ttlMs, intoRunMs: 0, lookedAt: Date.now(), waiting: null, unanswered: false, alive: true, stopping: false, state: "running", blockedBy: null };

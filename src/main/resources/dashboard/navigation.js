@@ -12,7 +12,7 @@ export class Navigation {
   #view = null;
   #started = false;
   /** Where the overview was left for a run's page. */
-  #left = { scrollY: 0, focused: document.activeElement };
+  #overviewScrollY = 0;
   #overview = required("overview");
   #runPage = required("run");
   #dialog = /** @type {HTMLDialogElement} */ (required("details"));
@@ -76,7 +76,7 @@ export class Navigation {
    */
   #showRun(job, runId) {
     this.#dialog.close();
-    if (!this.#overview.hidden) this.#left = { scrollY, focused: document.activeElement };
+    if (!this.#overview.hidden) this.#overviewScrollY = scrollY;
     const page = new RunPage(this.model, job, runId, (then) => this.actions.askToken(then));
     this.#view = page;
     this.#runPage.replaceChildren(...page.parts);
@@ -94,8 +94,7 @@ export class Navigation {
     this.#overview.hidden = false;
     document.title = TITLE;
     this.timeline.draw();
-    scrollTo(0, this.#left.scrollY);
-    if (this.#left.focused instanceof HTMLElement) this.#left.focused.focus({ preventScroll: true });
+    scrollTo(0, this.#overviewScrollY);
   }
 
   /** @param {string} job */

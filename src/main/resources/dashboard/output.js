@@ -53,7 +53,7 @@ export class Output {
     this.isRunning = isRunning;
     this.askToken = askToken;
     const tools = el("div", { class: "tools" }, this.#unlock, this.#download, this.#previous, this.#next, this.#position, this.#progress);
-    this.node = el("div", { class: "output-box" }, tools, this.#note, this.#part, this.#tailTitle, this.#tail);
+    this.node = el("div", { class: "output-box", tabindex: -1 }, tools, this.#note, this.#part, this.#tailTitle, this.#tail);
     this.reload();
   }
 
@@ -175,7 +175,7 @@ export class Output {
  * @param {string} name
  */
 function button(text, onclick, name) {
-  return el("button", { type: "button", class: `quiet ${name}`, hidden: true, onclick, text });
+  return el("button", { "type": "button", "class": `quiet ${name}`, "data-focus": name, "hidden": true, onclick, text });
 }
 
 /**
@@ -183,5 +183,5 @@ function button(text, onclick, name) {
  * @param {string} name
  */
 function textBox(label, name) {
-  return el("pre", { "class": `output mono ${name}`, "hidden": true, "tabindex": 0, "role": "region", "aria-label": label });
+  return el("pre", { "class": `output mono ${name}`, "data-focus": "output", "hidden": true, "tabindex": 0, "role": "region", "aria-label": label });
 }

@@ -48,7 +48,6 @@ export function drawProblems(model, act) {
   if (key === drawn) return;
   drawn = key;
   const list = required("attention-list");
-  const focused = list.contains(document.activeElement) ? document.activeElement?.getAttribute("data-key") : null;
   const problems = [...model.problems].sort((one, other) => rank(one) - rank(other));
   const unfolded = phone.matches ? UNFOLDED_ON_PHONE : UNFOLDED;
   const folded = problems.filter((problem, place) => problem.silencedUntil || place >= unfolded);
@@ -63,10 +62,6 @@ export function drawProblems(model, act) {
 
   const toggle = required("more-problems");
   toggle.hidden = problems.length + recommendations === 0;
-  if (focused) {
-    const button = [...list.querySelectorAll("button")].find(({ dataset }) => dataset.key === focused);
-    (button?.checkVisibility() ? button : toggle).focus();
-  }
   toggle.setAttribute("aria-expanded", String(expanded));
   say(toggle, expanded ? "Show less" : foldedText(folded, recommendations));
   toggle.onclick = () => {
@@ -113,12 +108,12 @@ function names(problems) {
 function item(problem, isJob, act) {
   const { kind, severity, subject, since, remedy, runId } = problem;
   const text = problemText(problem);
-  const headline = isJob && text.startsWith(subject) ? [jobLink(subject), text.slice(subject.length)] : [text];
+  const headline = isJob && text.startsWith(subject) ? [jobLink(subject, { "data-focus": `job ${kind} ${subject}` }), text.slice(subject.length)] : [text];
   const label = `${severity} · ${kind}${since ? ` since ${moment(at(since))}` : ""}`;
   const hidesOutput = runId && !problem.output && ["failing", "unexpected-output"].includes(kind) && !hasToken();
   const hint = hidesOutput ? el("span", { class: "sub problem-hint", text: " Enter the token to see the reason." }) : null;
   const tone = severity === "critical" ? "bad" : "warn";
-  const runLink = runId ? el("a", { class: "problem-run", href: toRun({ indexer: subject, runId }), text: "View run" }) : null;
+  const runLink = runId ? el("a", { "class": "problem-run", "href": toRun({ indexer: subject, runId }), "data-focus": `run ${kind} ${subject}`, "text": "View run" }) : null;
   return el(
     "li",
     { "data-tone": problem.silencedUntil ? "dim" : tone, "data-kind": kind, "data-subject": subject },
@@ -140,7 +135,7 @@ function silenceButton({ kind, subject, silencedUntil }, act) {
     "class": "quiet",
     "text": silencedUntil ? "End silence" : "Silence",
     "aria-label": silencedUntil ? `End silence of ${subject}` : `Silence ${subject}`,
-    "data-key": `${kind} ${subject}`,
+    "data-focus": `${kind} ${subject}`,
     "onclick": () => act(silencedUntil ? "end-silence" : "silence", subject),
   });
 }

@@ -4,7 +4,7 @@ import { canCancel } from "./cancel.js";
 import { jobLink } from "./links.js";
 import { nextText, scheduleText } from "./schedule.js";
 import { canTrigger, isDisabled, state, stateWords } from "./state.js";
-import { strip } from "./marks.js";
+import { lastDurationText, strip } from "./marks.js";
 import { backlog, outcome } from "./words.js";
 
 export class Row {
@@ -21,24 +21,26 @@ export class Row {
     this.schedule = el("span");
     this.next = el("span", { class: "sub" });
     this.strip = el("div");
+    this.duration = el("span", { class: "duration num" });
     this.description = el("div", { class: "sub description" });
-    const button = (name, text) => el("button", { type: "button", class: "quiet", "aria-label": `${text} ${this.id}`, onclick: () => act(name, this.id), text });
+    const button = (name, text, slot = name) => el("button", { type: "button", class: "quiet", "data-focus": `${slot} ${this.id}`, "aria-label": `${text} ${this.id}`, onclick: () => act(name, this.id), text });
     this.triggerButton = button("trigger", "Trigger");
-    this.cancelButton = button("cancel", "Cancel");
+    this.cancelButton = button("cancel", "Cancel", "trigger");
     this.pauseButton = button("pause", "Pause");
     this.resumeButton = button("pause", "Resume");
-    this.node = el("div", { role: "row", class: "row", "data-indexer": indexer.id },
+    this.node = el("div", { role: "row", class: "row", "data-indexer": indexer.id, "data-focus-fallback": ".name" },
       cell("name", "Job", jobLink(indexer.id, { class: "name" }), this.description),
       cell("state", "State", this.badge, this.tags, this.sub),
       cell("schedule", "Schedule", this.schedule, this.next),
-      cell("runs", "Last runs", this.strip),
+      cell("runs", "Last runs", this.strip, this.duration),
       cell("actions", "Actions", el("div", { class: "row-actions" }, this.triggerButton, this.cancelButton, this.pauseButton, this.resumeButton)));
   }
 
   /** All of it, where it has changed. */
   draw(indexer, model) {
     this.tick(indexer, model);
-    this.#once("strip", indexer.runs.map((run) => run.runId + outcome(run)).join(), () => this.strip.replaceChildren(strip(indexer.runs)));
+    this.#once("strip", indexer.runs.map((run) => run.runId + outcome(run) + run.durationMs).join(), () => this.strip.replaceChildren(strip(indexer.runs)));
+    say(this.duration, lastDurationText(indexer.runs));
     const last = indexer.runs[0];
     // The benchmark measures with this how soon an event becomes visible.
     mark(this.node, "data-changed-at", last ? last.end ?? last.start : null);
@@ -62,8 +64,10 @@ export class Row {
     const [badge, sub] = stateWords(indexer, model, now);
     say(this.badge, badge);
     say(this.sub, [sub, Number.isFinite(indexer.lock?.backlog) && `backlog ${backlog(indexer.lock)}`].filter(Boolean).join(" · "));
+    mark(this.sub, "title", present === "waiting" ? this.sub.textContent : null);
     // The list of problems has the details, so the row only names their kinds.
     const tags = [...new Set(indexer.problems.map((problem) => problem.kind))].filter((kind) => kind !== badge);
+    if (indexer.lock?.paused && present !== "paused" && !tags.includes("paused")) tags.unshift("paused");
     if (isDisabled(indexer) && present !== "disabled") tags.unshift("disabled");
     if (indexer.removed) tags.unshift("not in this configuration");
     this.#once("tags", tags.join(), () => this.tags.replaceChildren(...tags.map((text) => el("span", { class: "tag", text }))));

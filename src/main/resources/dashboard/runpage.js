@@ -104,7 +104,7 @@ export class RunPage {
   #showFailure({ status, message }) {
     const text = status === 404 ? message : `Run ${this.runId} could not be loaded: ${message}`;
     const retry = () => (status === 401 ? this.askToken(() => this.#load()) : this.#load());
-    const button = el("button", { type: "button", class: "quiet", onclick: retry, text: status === 401 ? "Enter the token" : "Try again" });
+    const button = el("button", { "type": "button", "class": "quiet", "data-focus": "retry", "onclick": retry, "text": status === 401 ? "Enter the token" : "Try again" });
     this.#body.replaceChildren(el("div", { class: "panel" }, el("p", { class: "error", role: "alert", text }), el("p", {}, button)));
     if (status !== 404) this.#retryLater(() => this.#load());
   }

@@ -3,8 +3,6 @@ import { problemText } from "./problems.js";
 import { ago, left, length, whole } from "./times.js";
 import { outcome, revoked } from "./words.js";
 
-const ORDER = ["silent", "revoked", "stopping", "unknown", "foreign", "locked", "running", "waiting", "paused", "failed", "idle", "disabled"];
-
 /** How much of the lease is left now; null when it has no end or nobody holds it. */
 export function leaseLeft(indexer, now = Date.now()) {
   const lock = indexer.lock;
@@ -12,7 +10,7 @@ export function leaseLeft(indexer, now = Date.now()) {
 }
 
 /** Whether a deployment holds the job's lock, or is waiting for it. */
-const awaitsDeployment = ({ lock }) => Boolean(lock?.blockedBy?.startsWith("exec --all"));
+export const awaitsDeployment = ({ lock }) => Boolean(lock?.blockedBy?.startsWith("exec --all"));
 
 /** The banner that stands for a deployment, in place of a state of every job. Empty if there is none. */
 export function deploymentText(model) {
@@ -39,7 +37,7 @@ export function state(indexer) {
   return indexer.runs[0]?.outcome === "succeeded" && indexer.problems.length === 0 ? "ok" : "idle";
 }
 
-const isFailing = (indexer) => indexer.lock?.state === "failing" || has(indexer, "failing");
+export const isFailing = (indexer) => indexer.lock?.state === "failing" || has(indexer, "failing");
 
 export const isDisabled = (indexer) => indexer.enabled === false;
 
@@ -64,9 +62,6 @@ export function intoRun(indexer, now = Date.now()) {
   const lock = indexer.lock;
   return lock?.held && !lock.blockedBy && Number.isFinite(lock.intoRunMs) ? lock.intoRunMs + (now - lock.lookedAt) : null;
 }
-
-/** What is wrong comes first, also while it is tried again. */
-export const rank = (indexer) => (indexer.problems.length ? -1 : ORDER.indexOf(state(indexer).replace("ok", "idle")));
 
 /** Whether the node reports a problem of this kind for the job. */
 export const has = (indexer, kind) => indexer.problems.some((problem) => problem.kind === kind);

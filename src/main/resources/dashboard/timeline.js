@@ -1,8 +1,10 @@
 /* All runs of a period, in one band per job or node. uPlot provides the time axis and the selection. */
 import uPlot from "./uplot.js";
 import { byId, colour, say } from "./dom.js";
+import { absentJobs } from "./absent.js";
+import * as ask from "./api.js";
 import { drawBands } from "./bands.js";
-import { bandsByJob, bandsByNode, drawLabels, GAP, isUnsuccessful, summary, withoutRuns } from "./lanes.js";
+import { bandsByJob, bandsByNode, drawLabels, GAP, isUnsuccessful, summary } from "./lanes.js";
 import { LAST_NIGHT, toRun } from "./links.js";
 import { fetchRunEvents } from "./runhistory.js";
 import { drawRunsTable } from "./runstable.js";
@@ -25,6 +27,7 @@ export class Timeline {
   #boxes = [];
   #chosen = null;
   #night = null; // the period that "last night" meant when it was selected
+  #nightJobs = []; // the jobs, with their first due time in that period
   #allJobs = false;
   #loads = 0;
   #loading = false;
@@ -91,6 +94,7 @@ export class Timeline {
       const answer = await fetchRunEvents(...this.range(), this.model.now());
       this.model.past(answer.events);
       ({ gap, caveat } = answer);
+      if (this.#night && !this.#fixed) this.#nightJobs = (await ask.overviewDueFrom(this.#night[0])).indexers;
     } catch (failure) {
       gap = `Runs may be missing, because the history could not be loaded: ${failure.message}`;
       setTimeout(() => load === this.#loads && this.#load(), RETRY_AFTER_MS);
@@ -148,7 +152,9 @@ export class Timeline {
     const complete = this.#night && !this.#fixed && !this.#loading && !this.#gap;
     const sentences = [(runs.length > 0 || !this.#gap) && summary(runs), this.#gap, period && this.#caveat].filter(Boolean);
     say(byId("timeline-summary"), period + (this.#loading || !this.#caughtUpAt ? "Loading…" : sentences.join(" ")));
-    say(byId("timeline-absent"), complete ? withoutRuns(runs, [...this.model.indexers.keys()]) : "");
+    const { due, others } = absentJobs(complete ? this.#nightJobs : [], runs, this.model.problems, to);
+    say(byId("absent-due"), due);
+    say(byId("absent-others"), others);
   }
 
   #options() {

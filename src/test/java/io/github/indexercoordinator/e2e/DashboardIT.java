@@ -242,15 +242,18 @@ final class DashboardIT {
     }
 
     @Test
-    void ofTwoHundredIndexersThoseStandFirstThatDoSomething() throws Exception {
+    void twoHundredJobsAreFoldedAndACountFindsTheRunningOne() throws Exception {
         String[] many = IntStream.range(0, 200).mapToObj(i -> "export-" + i).toArray(String[]::new);
         Node big = fleet.start("web2", Fleet.settings("3s", many));
-        big.request("export-123", "t-1");
+        big.request("export-99", "t-1");
         open(big.url());
-        page.awaitText("#row-group .row:first-child", "export-123");
+        page.click("[data-count=running]");
+        page.awaitText("#row-group .row:only-child", "export-99");
+        page.click("[data-count=total]");
         assertEquals(true, page.value("document.documentElement.scrollHeight < 3000"), "the page is too long");
         page.click("#more");
         page.await("document.querySelectorAll('#row-group .row').length === 200");
+        page.await("document.activeElement.matches('#row-group .row:nth-child(41) .name')");
     }
 
     @Test

@@ -109,7 +109,7 @@ final class DashboardRunPageIT {
     void lastNightNamesItsJobsAndLeadsToAFailureThatIsOver() throws Exception {
         open("");
         page.click("#last-night");
-        page.awaitText("#timeline-absent", "Jobs without a recorded run: ");
+        page.awaitText("#timeline-absent", "no recorded run: ");
         assertThat(page.text("#timeline-labels span").lines()).containsSubsequence("orders", "backup");
         assertThat(page.text("#timeline-summary")).contains("18:00:00 to ", " runs: ", " failed");
         assertThat(page.text("#timeline-summary"))
@@ -131,7 +131,7 @@ final class DashboardRunPageIT {
         assertThat(page.value("scrollY")).isNotEqualTo(0).isEqualTo(position);
 
         page.reload();
-        page.awaitText("#timeline-absent", "Jobs without a recorded run: ");
+        page.awaitText("#timeline-absent", "no recorded run: ");
         page.run("{ const by = document.getElementById('rows-by'); by.value = 'node';"
                 + " by.dispatchEvent(new Event('change')); null }");
         assertThat(page.text("#timeline-labels span").lines()).contains("web7").doesNotContain("orders");

@@ -1,0 +1,364 @@
+package io.github.indexercoordinator.e2e;
+
+import static io.github.indexercoordinator.testing.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.indexercoordinator.testing.BrowserPage;
+import io.github.indexercoordinator.testing.Chromium;
+import io.github.indexercoordinator.testing.RedisProcess;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/** Finding slow, paused and missing jobs among many. The tests share two nodes, and use separate jobs. */
+@Tag("gate")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class DashboardJobsIT {
+    private final RedisProcess redis = new RedisProcess();
+    private final Fleet fleet = Fleet.withLongTimeout(redis);
+    private Instant historyTime = Instant.now().minus(Duration.ofHours(2));
+
+    @SuppressWarnings("NullAway.Init") // set before the first test
+    private Chromium browser;
+
+    @SuppressWarnings("NullAway.Init") // set before the first test
+    private BrowserPage page;
+
+    @SuppressWarnings("NullAway.Init") // set before the first test
+    private Node node;
+
+    @BeforeAll
+    void start() throws Exception {
+        browser = Chromium.start();
+        page = browser.page();
+        redis.start();
+        writeRuns("slowed", "succeeded", 4000, 4100, 35_000);
+        writeRuns("quick", "succeeded", 12, 340, 45);
+        writeRuns("crashed", "succeeded", 60_000);
+        writeRuns("crashed", "failed", 20);
+        writeOldPause();
+        node = fleet.start(2, settings()).get(0);
+        pauseTwice();
+        open(node);
+        page.click("#token-button");
+        page.click("#ask [type=checkbox]");
+        page.type("not-a-secret");
+        page.press("Enter");
+        page.await("localStorage.length === 1");
+    }
+
+    private static String settings() {
+        int farMonth = Instant.now().atZone(ZoneOffset.UTC).plusMonths(6).getMonthValue();
+        return """
+                lock: { ttl: 30s, minInterval: 0s, killGrace: 200ms }
+                defaults: { command: ["true"], directory: /tmp }
+                jobs:
+                  slowed: {}
+                  quick: {}
+                  crashed: {}
+                  gaps: {}
+                  feed: {}
+                  mail: {}
+                  orders: {}
+                  report: {}
+                  stock: { group: erp }
+                  tax: { group: erp }
+                  archive: { schedule: '@hourly', enabled: false }
+                  upload: { expectSchedule: '@hourly' }
+                  verify: { after: [upload] }
+                  warmup: { expectEvery: 2h }
+                """
+                + IntStream.range(0, 12)
+                        .mapToObj(number -> "  audit-%d: { schedule: '0 0 1 %d *' }%n".formatted(number, farMonth))
+                        .collect(Collectors.joining());
+    }
+
+    private void writeRuns(String job, String outcome, int... durationsMs) throws Exception {
+        for (int duration : durationsMs) {
+            historyTime = historyTime.plusSeconds(120);
+            JsonObject event = JsonObject.of("event", "released", "indexer", job, "node", "web1", "outcome", outcome)
+                    .put("runId", UUID.randomUUID().toString())
+                    .put("at", historyTime.toString())
+                    .put("durationMs", duration);
+            fleet.probe().tell("XADD", "indexer:history", historyTime.toEpochMilli() + "-0", "event", event.encode());
+        }
+    }
+
+    /** Only the counters remain of a pause whose events were trimmed. */
+    private void writeOldPause() throws Exception {
+        String hour = Instant.now().minus(Duration.ofHours(9)).toString().split(":", 2)[0];
+        for (String name : List.of("web1", "web2")) {
+            fleet.probe()
+                    .tell(
+                            "HSET",
+                            "indexer:history:skips:" + hour + "Z",
+                            JsonArray.of("gaps", name, "paused", "").encode(),
+                            "25");
+        }
+    }
+
+    /** Before any page is open, because the node caches its report. */
+    private void pauseTwice() throws Exception {
+        for (int triggers : List.of(3, 2)) {
+            pause(node, "gaps");
+            for (int number = 0; number < triggers; number++) {
+                String id = UUID.randomUUID().toString();
+                node.request("gaps", id);
+                fleet.node("web2").request("gaps", id);
+            }
+            assertThat(node.intervene("DELETE", "/api/pauses/gaps")).contains("gaps");
+            run("gaps", 0);
+        }
+        String lastId = node.events().of("lock-won", "gaps").get(1).getString("triggerId");
+        for (int routine = 0; routine < 12; routine++) {
+            fleet.node("web2").request("gaps", lastId);
+        }
+        eventually(
+                "all skips are stored",
+                () -> fleet.probe().tell("XLEN", "indexer:history:skips").equals("22"));
+    }
+
+    @AfterAll
+    void stop() throws Exception {
+        if (browser != null) {
+            browser.close();
+            fleet.stop();
+            redis.close();
+        }
+    }
+
+    @Test
+    void rowShowsDurationsOnADesktopAndAPhone() throws Exception {
+        open(node);
+        assertThat(page.text(row("slowed"))).contains("took 35 s");
+        List<Integer> slowed = heights("slowed");
+        assertThat(slowed.get(2)).isGreaterThan(5 * slowed.get(1));
+        assertThat(heights("quick"))
+                .hasSize(3)
+                .containsOnly(heights("quick").get(0))
+                .allMatch(height -> height < slowed.get(2) / 2);
+        assertThat(heights("crashed").get(1)).isGreaterThan(slowed.get(2) / 2);
+
+        for (int width : List.of(390, 800, 1366)) {
+            page.size(width, 800);
+            page.await(element(row("slowed") + " .strip") + ".checkVisibility()");
+            page.await("document.documentElement.scrollWidth <= " + width);
+        }
+    }
+
+    @Test
+    void dialogListsPastPausesAndIsNotReloadedByRoutineEvents() throws Exception {
+        open(node);
+        // The node may have cached its report for an earlier test, and the page would reload such a report.
+        page.run("""
+                const realFetch = fetch;
+                globalThis.loads = 0;
+                globalThis.fetch = async (url, options) => {
+                  if (url.pathname !== '/api/contention' || !url.search) return realFetch(url, options);
+                  loads++;
+                  const report = await (await realFetch(url, options)).json();
+                  return Response.json({ ...report, until: new Date().toISOString() });
+                };
+                null""");
+        page.click(row("gaps") + " .name");
+        page.awaitText("#skips", "The job was paused");
+        assertThat(page.text("#skips li .muted").lines())
+                .containsExactly("2 triggers skipped", "3 triggers skipped", "at least 25 triggers skipped");
+        assertThat(page.text("#skips li .num").lines()).allMatch(time -> time.matches(".*\\d\\d:\\d\\d:\\d\\d"));
+        assertThat(page.text("#skips")).contains("between ", "The history before ");
+
+        advanceBrowserClock();
+        run("gaps", 0);
+        page.await("document.querySelectorAll('#details tbody tr').length === 3");
+        assertThat(page.value("loads")).isEqualTo(1);
+
+        pause(node, "gaps");
+        trigger("gaps");
+        assertThat(node.intervene("DELETE", "/api/pauses/gaps")).contains("gaps");
+        page.await("loads === 2");
+    }
+
+    @Test
+    void dialogSaysThatTheHistoryIsPartialWithoutRedis() throws Exception {
+        Node alone =
+                new Node(Fleet.configuration("solo", "redis: { topology: none }\n" + Fleet.settings("30s", "gaps")));
+        alone.deploy();
+        try {
+            alone.awaitReady();
+            pause(alone, "gaps");
+            alone.request("gaps", "t-1");
+            open(alone);
+            page.click(row("gaps") + " .name");
+            page.awaitText("#skips", "The history is partial.");
+            assertThat(page.text("#skips li")).contains("The job was paused", "1 trigger skipped");
+        } finally {
+            alone.stop();
+        }
+    }
+
+    @Test
+    void onlyLastingRunsAndWaitsMoveARow() throws Exception {
+        run("report", 1);
+        open(node);
+        page.awaitText("#attention-list", "report failed");
+        List<String> jobs = List.of("report", "audit-0", "stock", "tax");
+        assertThat(names()).containsSubsequence(jobs);
+
+        List.of("report", "stock", "tax").forEach(this::trigger);
+        page.awaitText(row("report") + " .badge", "running");
+        page.awaitText(row("tax") + " .badge", "waiting");
+        assertThat(names()).containsSubsequence(jobs);
+
+        advanceBrowserClock();
+        eventually("the long wait moves up", () -> names().indexOf("tax") < names().indexOf("audit-0"));
+    }
+
+    @Test
+    void countsAndTextFilterByState() throws Exception {
+        pause(node, "feed");
+        open(node);
+        page.awaitText("#counts", "1 paused");
+        focus("#filter");
+        page.type("Paused");
+        assertThat(names()).containsExactly("feed");
+        activate("[data-count=total]");
+        assertThat(names()).hasSize(26);
+
+        activate("[data-count=paused]");
+        assertThat(names()).containsExactly("feed");
+        assertThat(page.text("#counts [aria-pressed=true]")).isEqualTo("1 paused");
+
+        activate("[aria-label='Resume feed']");
+        page.awaitText("#counts [aria-pressed=true]", "0 paused");
+        assertThat(names()).isEmpty();
+        awaitFocus("[data-count=paused]");
+        page.press("Enter");
+        assertThat(names()).hasSize(26);
+        awaitFocus("[data-count=paused]");
+    }
+
+    @Test
+    void actionsPassTheFocusToTheButtonThatReplacesTheirs() throws Exception {
+        open(node);
+        activate("[aria-label='Pause mail']");
+        activate("#ask form button");
+        awaitFocus("[aria-label='Resume mail']");
+        page.press("Enter");
+        awaitFocus("[aria-label='Pause mail']");
+
+        activate("[aria-label='Trigger mail']");
+        trigger("mail");
+        page.awaitText(row("mail") + " .badge", "running");
+        page.press("Escape");
+        awaitFocus("[aria-label='Cancel mail']");
+        node.command("mail").exit(0);
+        awaitFocus("[aria-label='Trigger mail']");
+    }
+
+    @Test
+    void focusedPartsUpdateAndKeepTheFocus() throws Exception {
+        run("orders", 1);
+        open(node);
+        for (String link : List.of("[data-subject=orders] .problem-run", "#timeline-labels a[title^=orders]")) {
+            focus(link);
+            run("orders", 1);
+            List<JsonObject> runs = node.events().of("released", "orders");
+            awaitFocus(link + "[href$='" + runs.get(runs.size() - 1).getString("runId") + "']");
+        }
+
+        activate("[data-subject=orders] .problem-text a");
+        focus("#details tr:last-child a");
+        run("orders", 0);
+        page.awaitText("#details tbody", "succeeded");
+        awaitFocus("#details tr:last-child a");
+
+        focus("#details .output-download");
+        run("orders", 0);
+        page.await("document.querySelectorAll('#details tbody tr').length === 5");
+        awaitFocus("#details .output-download");
+
+        page.await(element("[data-subject=orders]") + " === null");
+        page.press("Escape");
+        awaitFocus("#overall *");
+    }
+
+    @Test
+    void lastNightNamesTheDueJobsFirst() throws Exception {
+        open(node);
+        page.click("#last-night");
+        page.awaitText("#timeline-absent", "recorded run");
+        assertThat(page.text("#timeline-absent").strip())
+                .startsWith("Due, but no recorded run: upload, verify, and warmup.")
+                .contains("Not due: archive, audit-0")
+                .endsWith("and 3 more.");
+    }
+
+    private void open(Node server) throws Exception {
+        String visit = "?" + UUID.randomUUID();
+        page.open(server.url() + "/" + visit);
+        page.awaitAcrossReloads("location.search === '" + visit + "' && document.body?.dataset.ready === 'true'");
+    }
+
+    private void advanceBrowserClock() {
+        page.run("{ const real = Date.now; Date.now = () => real() + 120000; null }");
+    }
+
+    private static void pause(Node server, String job) throws Exception {
+        assertThat(server.intervene("PUT", "/api/pauses/" + job)).contains("remainingMs");
+    }
+
+    private void trigger(String job) {
+        node.request(job, UUID.randomUUID().toString());
+    }
+
+    private void run(String job, int exitCode) throws Exception {
+        int before = fleet.count("released", job);
+        trigger(job);
+        node.command(job).exit(exitCode);
+        eventually(job + " has ended", () -> fleet.count("released", job) > before);
+    }
+
+    private List<String> names() {
+        return page.text("#row-group .name").lines().toList();
+    }
+
+    private List<Integer> heights(String job) {
+        Object heights = page.value(
+                "[...%s.querySelectorAll('rect:not(.mark-none)')].map((mark) => mark.getAttribute('height')).join('\\n')"
+                        .formatted(element(row(job))));
+        return String.valueOf(heights).lines().map(Integer::valueOf).toList();
+    }
+
+    private void focus(String selector) throws Exception {
+        page.await(element(selector) + "?.checkVisibility()");
+        page.run(element(selector) + ".focus()");
+    }
+
+    private void activate(String selector) throws Exception {
+        focus(selector);
+        page.press("Enter");
+    }
+
+    private void awaitFocus(String selector) throws Exception {
+        page.await("document.activeElement.matches(\"" + selector + "\") && document.activeElement.checkVisibility()");
+    }
+
+    private static String element(String selector) {
+        return "document.querySelector(\"" + selector + "\")";
+    }
+
+    private static String row(String job) {
+        return "[data-indexer=" + job + "]";
+    }
+}
