@@ -26,9 +26,12 @@ export function absentJobs(jobs, runs, problems, end) {
   // An expectEvery that is longer than the period can also have run out by its end.
   const overdue = problems.filter(({ kind, since }) => kind === "overdue" && at(since) < end).map(({ subject }) => subject);
   const scheduled = jobs.filter((job) => at(job.firstDueAt) < end).map((job) => job.indexer);
-  const expected = withFollowers([...ran, ...overdue, ...scheduled], jobs);
-  const due = jobs.filter((job) => expected.has(job.indexer) && !ran.has(job.indexer));
-  const others = jobs.filter((job) => !expected.has(job.indexer));
+  const missed = [...overdue, ...scheduled].filter((name) => !ran.has(name));
+  const ended = runs.filter((run) => (run.end ?? Infinity) < end).map(runName);
+  const absent = jobs.filter((job) => !ran.has(job.indexer));
+  const expected = withFollowers([...missed, ...ended], absent);
+  const due = absent.filter((job) => expected.has(job.indexer));
+  const others = absent.filter((job) => !expected.has(job.indexer));
   const unscheduled = others.filter((job) => job.enabled && !job.firstDueAt && job.after.length === 0);
   const notDue = others.filter((job) => !unscheduled.includes(job));
   const sentences = [

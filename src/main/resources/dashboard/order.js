@@ -16,6 +16,7 @@ import { at } from "./times.js";
  * @typedef {object} Job
  * @property {string} id
  * @property {string | null} [description]
+ * @property {number | null} [usualMs]
  * @property {string[]} groups
  * @property {{kind: string}[]} problems
  * @property {{at: string}[]} queued the queued events since the job's last start
@@ -35,6 +36,15 @@ export function rank(job, now) {
   if (job.lock?.paused) return RANKS.paused;
   if (busyFor(job, now) >= LASTING_MS) return RANKS.busy;
   return isDisabled(job) ? RANKS.disabled : RANKS.ordinary;
+}
+
+/**
+ * Whether the job is running or waiting, and nothing suggests that this will last.
+ * @param {Job} job
+ * @param {number} now the server's time
+ */
+export function isBrieflyBusy(job, now) {
+  return ["running", "waiting"].includes(state(job)) && Math.max(busyFor(job, now), job.usualMs ?? 0) < LASTING_MS;
 }
 
 /**

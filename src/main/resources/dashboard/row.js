@@ -2,6 +2,7 @@
 import { el, mark, say } from "./dom.js";
 import { canCancel } from "./cancel.js";
 import { jobLink } from "./links.js";
+import { isBrieflyBusy } from "./order.js";
 import { nextText, scheduleText } from "./schedule.js";
 import { canTrigger, isDisabled, state, stateWords } from "./state.js";
 import { lastDurationText, strip } from "./marks.js";
@@ -64,7 +65,9 @@ export class Row {
     const [badge, sub] = stateWords(indexer, model, now);
     say(this.badge, badge);
     say(this.sub, [sub, Number.isFinite(indexer.lock?.backlog) && `backlog ${backlog(indexer.lock)}`].filter(Boolean).join(" · "));
-    mark(this.sub, "title", present === "waiting" ? this.sub.textContent : null);
+    const isBrief = isBrieflyBusy(indexer, model.now()) && !Number.isFinite(indexer.lock?.backlog);
+    this.sub.classList.toggle("brief", isBrief);
+    mark(this.sub, "title", isBrief ? this.sub.textContent : null);
     // The list of problems has the details, so the row only names their kinds.
     const tags = [...new Set(indexer.problems.map((problem) => problem.kind))].filter((kind) => kind !== badge);
     if (indexer.lock?.paused && present !== "paused" && !tags.includes("paused")) tags.unshift("paused");

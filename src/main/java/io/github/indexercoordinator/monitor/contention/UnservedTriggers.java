@@ -143,9 +143,10 @@ final class UnservedTriggers {
     }
 
     private boolean decidedElsewhere(Skip skip) {
-        if (skip.triggerId().isPresent()) {
-            return decidedIds.contains(skip.triggerId().get());
+        if (skip.triggerId().filter(decidedIds::contains).isPresent()) {
+            return true;
         }
+        // Cron on each server sends its own trigger, with a different id or none.
         return !decidedAt
                 .subSet(skip.at().minus(TriggerBurst.WINDOW), skip.at().plus(TriggerBurst.WINDOW))
                 .isEmpty();
