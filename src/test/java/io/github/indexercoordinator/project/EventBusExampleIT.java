@@ -6,6 +6,7 @@ import static io.github.indexercoordinator.testing.Eventually.pollSlowly;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.EmbeddedNode;
 import io.github.indexercoordinator.testing.ClassArchive;
 import io.github.indexercoordinator.testing.MarkdownPage;
@@ -159,6 +160,7 @@ final class EventBusExampleIT {
                 .toList();
     }
 
+    @CanIgnoreReturnValue
     private Process startExample(Map<String, String> settings) throws Exception {
         String java = Path.of(System.getProperty("java.home"), "bin/java").toString();
         ProcessBuilder example =
