@@ -18,6 +18,7 @@ const LAYERS = ["#ask", "#details", "#run", "body"];
 
 /** @type {Map<Element | null, Position>} */
 const positions = new Map();
+let usesKeyboard = false;
 
 /** @param {Element} element */
 const layerOf = (element) => element.closest(LAYERS.join());
@@ -41,9 +42,15 @@ function usable(parent, selectors) {
 export function keepFocus() {
   document.addEventListener("focusin", noteFocus);
   document.addEventListener("focusout", ({ target }) => queueMicrotask(() => forgetIfLeft(target)));
-  for (const input of ["keydown", "pointerdown"]) document.addEventListener(input, () => remember(document.activeElement), true);
+  for (const input of ["keydown", "pointerdown"]) document.addEventListener(input, noteInput, true);
   const changes = { subtree: true, childList: true, attributeFilter: ["hidden", "disabled", "open"] };
   new MutationObserver(restore).observe(document.body, changes);
+}
+
+/** @param {Event} input */
+function noteInput({ type }) {
+  usesKeyboard = type === "keydown";
+  remember(document.activeElement);
 }
 
 /** Call before a redraw, because an inactive window receives no focus events. */
@@ -108,20 +115,26 @@ function substituteFor({ ancestors }) {
   return undefined;
 }
 
+/** The focused element, also if the current redraw has just hidden it, which removes its focus at once. */
+export function focusedElement() {
+  if (document.activeElement !== document.body) return document.activeElement;
+  return positions.get(document.body)?.element ?? null;
+}
+
 /**
  * Like replaceChildren, but never detaches the child that has the focus, which a screen reader would announce again.
  * @param {Element} parent
  * @param {Element[]} children
  */
 export function arrangeChildren(parent, children) {
-  const place = children.findIndex((child) => child.parentNode === parent && child.contains(document.activeElement));
+  const place = children.findIndex((child) => child.parentNode === parent && child.contains(focusedElement()));
   if (place < 0) {
     parent.replaceChildren(...children);
     return;
   }
   const focused = children[place];
   const { top, bottom } = focused.getBoundingClientRect();
-  const staysInView = bottom > 0 && top < innerHeight && focused.matches(":has(:focus-visible)");
+  const staysInView = usesKeyboard && bottom > 0 && top < innerHeight;
   for (const child of [...parent.children]) {
     if (child !== focused) child.remove();
   }

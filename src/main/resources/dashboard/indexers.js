@@ -1,7 +1,7 @@
 /* The list of jobs. Redraws the rows that changed, and ticks those that are visible. */
 import { byId, say } from "./dom.js";
 import { Filters } from "./filters.js";
-import { arrangeChildren } from "./focus.js";
+import { arrangeChildren, focusedElement } from "./focus.js";
 import { rank, RANKS } from "./order.js";
 import { Row } from "./row.js";
 
@@ -46,7 +46,7 @@ export class Indexers {
     const now = this.model.now();
     const ranks = new Map(this.#filters.apply([...this.model.indexers.values()]).map((indexer) => [indexer, rank(indexer, now)]));
     const fitting = [...ranks.keys()].sort((a, b) => ranks.get(a) - ranks.get(b) || names.compare(a.id, b.id));
-    const focused = document.activeElement?.closest(".row")?.dataset.indexer;
+    const focused = focusedElement()?.closest(".row")?.dataset.indexer;
     const isUnfolded = (indexer, place) => place < AT_LEAST || ranks.get(indexer) < RANKS.ordinary || indexer.id === focused;
     const chosen = this.#whole || this.#filters.isActive() ? fitting : fitting.filter(isUnfolded);
     byId("more").hidden = chosen.length === fitting.length;

@@ -251,9 +251,11 @@ final class DashboardJobsIT {
     @Test
     void actionsPassTheFocusToTheButtonThatReplacesTheirs() throws Exception {
         open(node);
+        page.size(1366, 400);
         activate("[aria-label='Pause mail']");
         activate("#ask form button");
         awaitFocus("[aria-label='Resume mail']");
+        page.await("document.activeElement.getBoundingClientRect().top >= 0");
         page.press("Enter");
         awaitFocus("[aria-label='Pause mail']");
 
