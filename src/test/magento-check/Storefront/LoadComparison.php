@@ -105,7 +105,8 @@ final class LoadComparison
         $this->indexDelays[$name] = [...$this->indexDelays[$name] ?? [], ...$delays];
         $side->stop();
         $stale = $this->cache->staleAmong($visitors->pagesOf($feed->changed));
-        return ['renders' => $trial->renders, 'CPU s in total' => array_sum($cpu)] + $cpu + $this->purgeDelays($trial) + [
+        $cost = ['renders' => $trial->renders, 'CPU s in total' => array_sum($cpu)] + $cpu;
+        return $cost + $this->purgeDelays($trial) + [
             'median s until indexed' => Rounds::median($delays),
             'stale pages' => count($stale),
             'CPU s of the feed (not in total)' => $trial->feedSeconds,

@@ -43,7 +43,7 @@ final class SkipPeriodsTest {
         sketch.skipped(ofSeconds(60), "web1", "paused");
         sketch.skipped(ofSeconds(61), "web2", "paused");
         sketch.skipped(ofSeconds(62), "web2", "paused");
-        sketch.skipped(ofSeconds(120), "web1", "paused");
+        sketch.skipped(ofMinutes(2), "web1", "paused");
 
         assertThat(periods()).containsExactly("SKIPPED paused 00:01-00:02 x3");
     }
