@@ -57,6 +57,9 @@ final class UnendedCollisions
             if ((new PendingRebuilds($this->shop))->hasBegun($id)) {
                 continue;
             }
+            if ($this->shop->database->flag($this->flagOf($id)) !== $record) {
+                continue; // Our own rebuild has just ended, and has written the new stamp.
+            }
             if ($hasEnded) {
                 $this->repairOrReport($id, $record, $outdated);
             }

@@ -232,6 +232,28 @@ final class BoundedRepairsIT extends ManualReindexFixture {
     }
 
     @Test
+    void repairThatEndsDuringAScheduledRunIsNotTakenForTheEndOfTheTwin() throws Exception {
+        shop.set("shared-rules", "on");
+        invalidate(RULE);
+        Paused ours = oursAt(RULE);
+        Paused manual = manualAt(TWIN, TWIN);
+        resume(ours);
+        sql("UPDATE m2_mview_state SET status = 'idle'");
+        scheduledRun();
+        Paused repair = pauseAt("resume-" + RULE, this::startRebuild);
+        shop.set("faulty-caller", "PendingRebuilds::hasBegun");
+        Paused review = pauseAt("caller", () -> start(PhpScript.UPDATE_VIEWS));
+        shop.set("faulty-caller", "");
+
+        resume(repair);
+        resume(review);
+
+        assertThat(rebuildsUntilQuiet()).doesNotContain(RULE);
+        resume(manual);
+        assertThat(rebuildsUntilQuiet()).containsExactly(RULE, PRICE, SEARCH);
+    }
+
+    @Test
     void dependentThatIsBuiltManuallyBeforeTheTurnOfItsSourceIsRebuilt() throws Exception {
         invalidate("catalog_product_attribute", INVENTORY, SEARCH);
         Paused ours = pauseAt(
