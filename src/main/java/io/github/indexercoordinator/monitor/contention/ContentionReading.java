@@ -26,12 +26,13 @@ public record ContentionReading(Collection<String> indexers, History history, In
         TimelineCollector timelines = new TimelineCollector(indexers, since);
         Instant until = clock.instant();
         AtomicLong events = new AtomicLong();
-        Future<History.Coverage> replayed = history.replay(since, event -> {
+        // The counters come first: a skip that is counted after the replay would seem to have been trimmed.
+        Future<?> counted = SkipCounts.read(history, since, until, SkipCounts.MAX_DETAILS, timelines::count);
+        Future<History.Coverage> replayed = counted.transform(done -> history.replay(since, event -> {
             events.incrementAndGet();
             timelines.accept(event.json());
-        });
-        Future<?> counted = SkipCounts.read(history, since, until, SkipCounts.MAX_DETAILS, timelines::count);
-        return Future.join(replayed, counted).transform(both -> replayed).compose(coverage -> {
+        }));
+        return replayed.compose(coverage -> {
             if (coverage.outage().isPresent()) {
                 String partial = "%s: only this node's recent events (%,d) are available"
                         .formatted(coverage.outage().get().reason(), events.get());

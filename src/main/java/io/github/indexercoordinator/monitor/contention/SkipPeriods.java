@@ -99,12 +99,20 @@ final class SkipPeriods {
             return true;
         }
         // The history may lack a run between the two.
-        if (next.kind() == Kind.QUEUED && timeline.extent().runsSince().isEmpty()) {
-            return next.holdersRun().isPresent() && next.holdersRun().equals(previous.holdersRun());
+        if (next.kind() != Kind.QUEUED || timeline.extent().runsSince().isPresent()) {
+            return interval.isEmpty() || areConsecutive(previous, next);
         }
+        if (next.holdersRun().isPresent() && next.holdersRun().equals(previous.holdersRun())) {
+            return true;
+        }
+        // A deployment blocks every node, also before it holds the locks.
+        return next.reason().equals(QueueReason.DEPLOYMENT.label()) && areConsecutive(previous, next);
+    }
+
+    private boolean areConsecutive(Unserved previous, Unserved next) {
         Duration gap = Duration.between(previous.at(), next.at());
-        return interval.map(usual -> gap.compareTo(usual.plus(usual.dividedBy(2))) <= 0)
-                .orElse(true);
+        return interval.filter(usual -> gap.compareTo(usual.plus(usual.dividedBy(2))) <= 0)
+                .isPresent();
     }
 
     /** A wait can be cancelled, so the next run ends it only if that run is for one of its triggers. */

@@ -132,6 +132,15 @@ final class SkipPeriodsTest {
     }
 
     @Test
+    void withoutRedisEachDeploymentIsOnePeriod() {
+        runsSince = Optional.empty();
+        onBothNodes("skipped", "duplicate", 1, 2, 3, 4, 5, 6);
+        onBothNodes("queued", "deployment", 7, 8, 9, 20, 21);
+
+        assertThat(periods()).containsExactly("QUEUED deployment 00:20-00:21 x2", "QUEUED deployment 00:07-00:09 x3");
+    }
+
+    @Test
     void hourlyCountersSupplyPausesThatTheStreamHasLost() {
         sketch.countedOnBothNodes(ofHours(1), "paused", 10);
         sketch.countedOnBothNodes(ofHours(2), "paused", 5);
