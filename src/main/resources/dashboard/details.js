@@ -77,6 +77,7 @@ export class Details {
     // A report from during an outage is partial.
     const storeChanges = [...this.model.stores.values()].map((store) => at(store.since) || 0);
     this.#contention.update(Math.max(indexer.reportOutdatedAt, ...storeChanges));
+    this.#skips.update(indexer);
     say(this.why, problemLines(indexer));
     say(this.remedy, indexer.problems.map((problem) => problem.remedy).join(" · "));
     drawFacts(this.facts, this.#facts(indexer));

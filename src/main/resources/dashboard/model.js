@@ -1,5 +1,5 @@
 /* What the page knows. Filled from the overview, then from events; nothing here touches the document. */
-import { outdatesReport } from "./contention.js";
+import { outdatesReport, reportedFrom } from "./contention.js";
 import { at } from "./times.js";
 import { closeFollowed, fold, foldStored } from "./runs.js";
 
@@ -128,7 +128,10 @@ export class Model {
   #indexer(indexer, event, run) {
     const present = indexer.lock ?? {};
     indexer.heardAt = Date.now();
-    if (outdatesReport(event, indexer)) indexer.reportOutdatedAt = at(event.at) || 0;
+    if (outdatesReport(event, indexer)) {
+      indexer.reportOutdatedAt = reportedFrom(event);
+      if (event.event === "skipped") indexer.lastUnusualSkip = event;
+    }
     switch (event.event) {
       case "lock-won":
         indexer.lock = { ...present, held: true, holder: event.node, holderOwner: event.owner, remainingMs: event.ttlMs, intoRunMs: 0, lookedAt: Date.now(), waiting: null, unanswered: false, alive: true, stopping: false, state: "running", blockedBy: null };

@@ -19,7 +19,7 @@ import { at } from "./times.js";
  * @property {number | null} [usualMs]
  * @property {string[]} groups
  * @property {{kind: string}[]} problems
- * @property {{at: string}[]} queued the queued events since the job's last start
+ * @property {{at: string, reason?: string}[]} queued the queued events since the job's last start
  * @property {Lock | null} lock
  */
 

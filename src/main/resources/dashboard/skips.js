@@ -1,6 +1,7 @@
 /* The part of a job's dialog that explains the gaps between its runs. */
 import { el, mark, say } from "./dom.js";
 import { at, local, moment } from "./times.js";
+import { whySkipped } from "./words.js";
 
 /**
  * @typedef {object} Period
@@ -20,6 +21,16 @@ import { at, local, moment } from "./times.js";
  */
 
 /** @typedef {{since: string, until: string, partial: string[], indexers: JobReport[]}} Report /api/contention for one job */
+
+/**
+ * @typedef {object} Activity
+ * @property {boolean} [enabled]
+ * @property {import("./runpage.js").Run[]} runs
+ * @property {number} reportOutdatedAt a report that ends before this time may lack a period
+ * @property {import("./contention.js").JobEvent} [lastUnusualSkip]
+ */
+
+/** @typedef {import("./schedule.js").Job & Activity} Job */
 
 const UNFOLDED_PER_REASON = 5;
 
@@ -52,6 +63,10 @@ const QUEUED = {
 export class SkipPeriods {
   /** @type {Period[]} */
   #periods = [];
+  /** @type {Report | null} */
+  #report = null;
+  /** @type {Job | null} */
+  #job = null;
   #expanded = false;
   #list = el("ol", { class: "skip-periods" });
   #note = el("p", { class: "sub", text: "Loading…" });
@@ -62,12 +77,20 @@ export class SkipPeriods {
   show(report) {
     this.#periods = report.indexers[0]?.skipPeriods ?? [];
     this.#note.className = "sub";
-    say(this.#note, coverageText(report));
+    this.#report = report;
+    this.#drawNote();
     this.#draw();
+  }
+
+  /** @param {Job} job */
+  update(job) {
+    this.#job = job;
+    this.#drawNote();
   }
 
   /** @param {string} message */
   showFailure(message) {
+    this.#report = null;
     this.#note.className = "error note";
     say(this.#note, `The skips and recommendations could not be loaded: ${message}`);
   }
@@ -75,6 +98,10 @@ export class SkipPeriods {
   #toggle() {
     this.#expanded = !this.#expanded;
     this.#draw();
+  }
+
+  #drawNote() {
+    if (this.#report && this.#job) say(this.#note, noteText(this.#report, this.#job));
   }
 
   #draw() {
@@ -108,20 +135,43 @@ function timeText({ from, to, approximate }) {
   return first === last ? first : `${first} to ${last}`;
 }
 
-/** @param {Report} report */
-function coverageText({ since, until, partial, indexers }) {
+/**
+ * @param {Report} report
+ * @param {Job} job
+ */
+function noteText({ since, until, partial, indexers }, job) {
   const { skipPeriods, skipPeriodsOmitted, skipPeriodsCompleteSince } = indexers[0] ?? {};
   if (!skipPeriods) return "The node that responded does not report past skips of this job.";
   const sentences = [];
-  if (skipPeriods.length === 0) sentences.push("None recorded.");
+  if (job.reportOutdatedAt > at(until)) {
+    sentences.push(updatingText(job, at(until)));
+  } else {
+    if (skipPeriods.length === 0) sentences.push("None recorded.");
+    if (skipPeriodsCompleteSince) sentences.push(`Covers the 24 hours until ${moment(at(until))}.`);
+  }
   if (skipPeriodsOmitted) sentences.push(`Older periods not listed: ${skipPeriodsOmitted.toLocaleString("en")}.`);
+  if (mayUseExec(job)) sentences.push("Skipped and delayed calls of exec are not recorded, even during a pause.");
+  if (job.enabled === false) sentences.push("The schedule slots of a disabled job are not recorded.");
   if (!skipPeriodsCompleteSince) {
     sentences.push(`The history is partial. ${local(partial.join("; ")).replace(/^./, (first) => first.toUpperCase())}.`);
-    return sentences.join(" ");
-  }
-  sentences.push(`Covers the 24 hours until ${moment(at(until))}.`);
-  if (at(skipPeriodsCompleteSince) > at(since)) {
+  } else if (at(skipPeriodsCompleteSince) > at(since)) {
     sentences.push(`The history before ${moment(at(skipPeriodsCompleteSince))} is partial, so earlier periods may be missing or approximate.`);
   }
   return sentences.join(" ");
+}
+
+/**
+ * A node with a long history caches its report for many seconds, so the live event explains the gap until then.
+ * @param {Job} job
+ * @param {number} coveredUntil
+ */
+function updatingText({ lastUnusualSkip: skip }, coveredUntil) {
+  if (!skip || at(skip.at) <= coveredUntil) return "Updating…";
+  return `Skipped at ${moment(at(skip.at))}: ${whySkipped(skip)}. Updating…`;
+}
+
+/** @param {Job} job */
+function mayUseExec({ runs, lock, expectSchedules = [] }) {
+  if (runs.length > 0) return runs.some(({ source }) => source?.startsWith("exec"));
+  return lock?.startable === false || expectSchedules.length > 0;
 }

@@ -20,6 +20,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Finding slow, paused and missing jobs among many. The tests share two nodes, and use separate jobs. */
 @Tag("gate")
@@ -69,6 +71,7 @@ final class DashboardJobsIT {
                   crashed: {}
                   gaps: {}
                   feed: {}
+                  prices: {}
                   mail: {}
                   orders: {}
                   report: {}
@@ -108,7 +111,6 @@ final class DashboardJobsIT {
         }
     }
 
-    /** Before any page is open, because the node caches its report. */
     private void pauseTwice() throws Exception {
         for (int triggers : List.of(3, 2)) {
             pause(node, "gaps");
@@ -160,17 +162,7 @@ final class DashboardJobsIT {
     @Test
     void dialogListsPastPausesAndIsNotReloadedByRoutineEvents() throws Exception {
         open(node);
-        // The node may have cached its report for an earlier test, and the page would reload such a report.
-        page.run("""
-                const realFetch = fetch;
-                globalThis.loads = 0;
-                globalThis.fetch = async (url, options) => {
-                  if (url.pathname !== '/api/contention' || !url.search) return realFetch(url, options);
-                  loads++;
-                  const report = await (await realFetch(url, options)).json();
-                  return Response.json({ ...report, until: new Date().toISOString() });
-                };
-                null""");
+        countAndBypassCachedReports();
         page.click(row("gaps") + " .name");
         page.awaitText("#skips", "The job was paused");
         assertThat(page.text("#skips li .muted").lines())
@@ -178,15 +170,62 @@ final class DashboardJobsIT {
         assertThat(page.text("#skips li .num").lines()).allMatch(time -> time.matches(".*\\d\\d:\\d\\d:\\d\\d"));
         assertThat(page.text("#skips")).contains("between ", "The history before ");
 
-        advanceBrowserClock();
+        page.awaitText("#skips", "Covers the 24 hours");
+        page.run("loads = 0; null");
+        skipReloadInterval();
         run("gaps", 0);
         page.await("document.querySelectorAll('#details tbody tr').length === 3");
-        assertThat(page.value("loads")).isEqualTo(1);
+        assertThat(page.value("loads")).isEqualTo(0);
+    }
 
-        pause(node, "gaps");
-        trigger("gaps");
-        assertThat(node.intervene("DELETE", "/api/pauses/gaps")).contains("gaps");
-        page.await("loads === 2");
+    @Test
+    void openDialogExplainsANewGapAtOnceAndThenListsItsPeriod() throws Exception {
+        open(node);
+        countAndBypassCachedReports();
+        page.run("globalThis.frozenTime = Date.now(); Date.now = () => frozenTime; null");
+        page.click(row("prices") + " .name");
+        page.awaitText("#skips", "None recorded.");
+
+        pause(node, "prices");
+        trigger("prices");
+        assertThat(node.intervene("DELETE", "/api/pauses/prices")).contains("prices");
+        run("prices", 0);
+        page.awaitText("#details tbody", "succeeded");
+        assertThat(page.text("#skips")).contains("Updating", "paused").doesNotContain("None recorded");
+
+        eventually(
+                "the skip is stored",
+                () -> fleet.probe()
+                        .tell("XRANGE", "indexer:history:skips", "-", "+")
+                        .contains("prices"));
+        page.run("frozenTime += 3000; null");
+        page.awaitText("#skips", "1 trigger skipped");
+    }
+
+    @Test
+    void missedSlotAndBriefDeploymentOutdateTheReportButALostRaceDoesNot() throws Exception {
+        open(node);
+        page.run("""
+                import(new URL('contention.js', document.querySelector('script[type=module]').src)).then(({ outdatesReport }) => {
+                  const at = new Date().toISOString();
+                  const job = { runs: [{ triggerId: 'slot-1' }], queued: [{ at, reason: 'deployment' }] };
+                  const skip = { event: 'skipped', reason: 'held', holder: 'web1', source: 'schedule', intoRunMs: 4900 };
+                  const events = [{ ...skip, triggerId: 'slot-2' }, { event: 'lock-won', at }, { ...skip, triggerId: 'slot-1' }];
+                  globalThis.outdated = events.map((event) => outdatesReport(event, job)).join();
+                });
+                null""");
+        page.await("'outdated' in globalThis");
+        assertThat(page.value("outdated")).isEqualTo("true,true,false");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"upload, calls of exec are not recorded", "archive, slots of a disabled job are not recorded"})
+    void dialogNamesTheGapsThatItCannotList(String job, String caveat) throws Exception {
+        open(node);
+        countAndBypassCachedReports();
+        page.click(row(job) + " .name");
+        page.awaitText("#skips", "None recorded.");
+        assertThat(page.text("#skips")).contains(caveat);
     }
 
     @Test
@@ -220,7 +259,17 @@ final class DashboardJobsIT {
         page.awaitText(row("tax") + " .badge", "waiting");
         assertThat(names()).containsSubsequence(jobs);
 
-        advanceBrowserClock();
+        // Advancing the browser's clock would not do: each load of the overview corrects it.
+        page.run("""
+                const realFetch = fetch;
+                globalThis.fetch = async (url, options) => {
+                  if (url.pathname !== '/api/status') return realFetch(url, options);
+                  const status = await (await realFetch(url, options)).json();
+                  const { waiting } = status.indexers.find(({ indexer }) => indexer === 'tax');
+                  if (waiting) waiting.since = new Date(Date.now() - 120000).toISOString();
+                  return Response.json(status);
+                };
+                null""");
         eventually("the long wait moves up", () -> names().indexOf("tax") < names().indexOf("audit-0"));
     }
 
@@ -233,7 +282,7 @@ final class DashboardJobsIT {
         page.type("Paused");
         assertThat(names()).containsExactly("feed");
         activate("[data-count=total]");
-        assertThat(names()).hasSize(26);
+        assertThat(names()).hasSize(27);
 
         activate("[data-count=paused]");
         assertThat(names()).containsExactly("feed");
@@ -244,7 +293,7 @@ final class DashboardJobsIT {
         assertThat(names()).isEmpty();
         awaitFocus("[data-count=paused]");
         page.press("Enter");
-        assertThat(names()).hasSize(26);
+        assertThat(names()).hasSize(27);
         awaitFocus("[data-count=paused]");
     }
 
@@ -312,8 +361,23 @@ final class DashboardJobsIT {
         page.awaitAcrossReloads("location.search === '" + visit + "' && document.body?.dataset.ready === 'true'");
     }
 
-    private void advanceBrowserClock() {
-        page.run("{ const real = Date.now; Date.now = () => real() + 120000; null }");
+    /** The node caches a report for each period, and longer on a slow machine. */
+    private void countAndBypassCachedReports() {
+        page.run("""
+                const realFetch = fetch;
+                globalThis.loads = 0;
+                globalThis.fetch = (url, options) => {
+                  if (url.pathname === '/api/contention' && url.search) {
+                    loads++;
+                    url.searchParams.set('since', new Date(new Date() - 86400000).toISOString());
+                  }
+                  return realFetch(url, options);
+                };
+                null""");
+    }
+
+    private void skipReloadInterval() {
+        page.run("{ const real = Date.now; Date.now = () => real() + 3000; null }");
     }
 
     private static void pause(Node server, String job) throws Exception {
