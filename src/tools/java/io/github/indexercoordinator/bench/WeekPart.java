@@ -137,9 +137,6 @@ final class WeekPart implements Bench.Part {
                 long bytes = (Long) BenchNodes.ask(redis, "MEMORY", "USAGE", stream, "SAMPLES", "0");
                 report.row("The full stream `" + stream + "`", "%.1f MB".formatted(bytes / 1e6));
             }
-            String info = BenchNodes.ask(redis, "INFO", "memory").toString();
-            long used = Long.parseLong(info.replaceFirst("(?s).*used_memory:(\\d+).*", "$1"));
-            report.row("All of Redis, with a week of skip counters", "%.1f MB".formatted(used / 1e6));
         }
     }
 
