@@ -101,7 +101,9 @@ function freeIn(indexer, now) {
 function progress(indexer, now) {
   const into = intoRun(indexer, now);
   if (into === null) return "";
-  return `for ${whole(into)}${indexer.usualMs ? `, usually ${length(indexer.usualMs)}` : ""}`;
+  // After a tag, such as "failing", a bare "for" would seem to be that tag's age.
+  const hasTag = indexer.problems.length > 0 || indexer.lock.paused || isDisabled(indexer);
+  return `${hasTag ? "running " : ""}for ${whole(into)}${indexer.usualMs ? `, usually ${length(indexer.usualMs)}` : ""}`;
 }
 
 function lastRunWords(run, now) {

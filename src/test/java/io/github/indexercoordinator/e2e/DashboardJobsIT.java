@@ -160,6 +160,21 @@ final class DashboardJobsIT {
     }
 
     @Test
+    void dialogShowsTheResultsOnAPhoneWithoutScrolling() throws Exception {
+        open(node);
+        page.size(390, 800);
+        try {
+            page.click(row("slowed") + " .name");
+            page.awaitText("#details td:nth-child(5)", "succeeded");
+            assertThat(page.value("""
+                    document.querySelector('#details td:nth-child(5)').getBoundingClientRect().right
+                      <= document.querySelector('#details table').parentElement.getBoundingClientRect().right""")).isEqualTo(true);
+        } finally {
+            page.size(1366, 800);
+        }
+    }
+
+    @Test
     void dialogListsPastPausesAndIsNotReloadedByRoutineEvents() throws Exception {
         open(node);
         countAndBypassCachedReports();
@@ -256,6 +271,7 @@ final class DashboardJobsIT {
 
         List.of("report", "stock", "tax").forEach(this::trigger);
         page.awaitText(row("report") + " .badge", "running");
+        page.awaitText(row("report") + " .cell-state .sub", "running for ");
         page.awaitText(row("tax") + " .badge", "waiting");
         assertThat(names()).containsSubsequence(jobs);
 
