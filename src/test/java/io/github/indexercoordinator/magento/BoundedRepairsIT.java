@@ -215,12 +215,7 @@ final class BoundedRepairsIT extends ManualReindexFixture {
 
     @Test
     void rebuildOfATwinThatOutlastsTheRepairIsRepairedAgain() throws Exception {
-        shop.set("shared-rules", "on");
-        invalidate(RULE);
-        Paused ours = oursAt(RULE);
-        Paused manual = manualAt(TWIN, TWIN);
-        resume(ours);
-        sql("UPDATE m2_mview_state SET status = 'idle'"); // Magento resumes the views of both indexers.
+        Paused manual = twinOutlastsOurRebuild();
         assertThat(rebuildsUntilQuiet()).containsExactly(RULE, PRICE, SEARCH);
 
         resume(manual);
@@ -233,12 +228,7 @@ final class BoundedRepairsIT extends ManualReindexFixture {
 
     @Test
     void repairThatEndsDuringAScheduledRunIsNotTakenForTheEndOfTheTwin() throws Exception {
-        shop.set("shared-rules", "on");
-        invalidate(RULE);
-        Paused ours = oursAt(RULE);
-        Paused manual = manualAt(TWIN, TWIN);
-        resume(ours);
-        sql("UPDATE m2_mview_state SET status = 'idle'");
+        Paused manual = twinOutlastsOurRebuild();
         scheduledRun();
         Paused repair = pauseAt("resume-" + RULE, this::startRebuild);
         shop.set("faulty-caller", "PendingRebuilds::hasBegun");
@@ -251,6 +241,17 @@ final class BoundedRepairsIT extends ManualReindexFixture {
         assertThat(rebuildsUntilQuiet()).doesNotContain(RULE);
         resume(manual);
         assertThat(rebuildsUntilQuiet()).containsExactly(RULE, PRICE, SEARCH);
+    }
+
+    /** Returns the manual rebuild, which is still running. */
+    private Paused twinOutlastsOurRebuild() throws Exception {
+        shop.set("shared-rules", "on");
+        invalidate(RULE);
+        Paused ours = oursAt(RULE);
+        Paused manual = manualAt(TWIN, TWIN);
+        resume(ours);
+        sql("UPDATE m2_mview_state SET status = 'idle'"); // Magento resumes the views of both indexers.
+        return manual;
     }
 
     @Test
