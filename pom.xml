@@ -36,6 +36,8 @@
     <greenmail.version>2.1.19</greenmail.version>
     <hikari.version>7.1.0</hikari.version>
     <japicmp.version>0.27.0</japicmp.version>
+    <!-- Where JarText looks. At the top of the jar, our files would collide with an embedding application's. -->
+    <jar.files>io/github/indexercoordinator/config/host/files</jar.files>
     <jazzer.version>0.30.0</jazzer.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>5.14.5</junit.version>
@@ -352,11 +354,21 @@
       <resource>
         <filtering>false</filtering>
         <directory>src/main/resources</directory>
+        <includes>
+          <include>META-INF/**</include>
+        </includes>
+      </resource>
+      <resource>
+        <targetPath>${jar.files}</targetPath>
+        <filtering>false</filtering>
+        <directory>src/main/resources</directory>
         <excludes>
+          <exclude>META-INF/**</exclude>
           <exclude>version.properties</exclude>
         </excludes>
       </resource>
       <resource>
+        <targetPath>${jar.files}</targetPath>
         <filtering>true</filtering>
         <directory>src/main/resources</directory>
         <includes>
@@ -364,7 +376,7 @@
         </includes>
       </resource>
       <resource>
-        <targetPath>magento-locks</targetPath>
+        <targetPath>${jar.files}/magento-locks</targetPath>
         <filtering>false</filtering>
         <directory>src/main/php</directory>
       </resource>
@@ -659,10 +671,10 @@
         <artifactId>maven-jar-plugin</artifactId>
         <version>${maven-jar-plugin.version}</version>
         <configuration>
-          <excludes>
-            <!-- Only the executable jar may take over Logback's configuration. -->
-            <exclude>${logback.configurator}</exclude>
-          </excludes>
+          <includes>
+            <!-- Leaves out what earlier builds have left in target/classes, and Logback's configurator, which is only for the executable jar. -->
+            <include>io/github/indexercoordinator/**</include>
+          </includes>
         </configuration>
       </plugin>
       <plugin>
@@ -733,6 +745,11 @@
             <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
               <resource>${logback.configurator}</resource>
               <file>${project.build.outputDirectory}/${logback.configurator}</file>
+            </transformer>
+            <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+              <!-- Launchers of every release read the guard at this path. -->
+              <resource>guard/guard.sh</resource>
+              <file>${project.basedir}/src/main/resources/guard/guard.sh</file>
             </transformer>
           </transformers>
         </configuration>

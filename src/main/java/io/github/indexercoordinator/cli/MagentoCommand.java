@@ -1,13 +1,12 @@
 package io.github.indexercoordinator.cli;
 
-import static java.util.Objects.requireNonNull;
-
 import io.github.indexercoordinator.cli.client.CommandFailure;
 import io.github.indexercoordinator.cli.client.ExitCode;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Configuration.DoorSettings;
 import io.github.indexercoordinator.config.ConfigurationException;
 import io.github.indexercoordinator.config.host.CallerLocale;
+import io.github.indexercoordinator.config.host.JarText;
 import io.github.indexercoordinator.config.host.ThisUser;
 import java.io.IOException;
 import java.io.InputStream;
@@ -60,8 +59,8 @@ final class MagentoCommand extends Subcommand {
         for (String file : FILES) {
             Path target = place.resolve(file);
             Files.createDirectories(target.getParent());
-            try (InputStream text = MagentoCommand.class.getResourceAsStream("/magento-locks/" + file)) {
-                Files.copy(requireNonNull(text), target, StandardCopyOption.REPLACE_EXISTING);
+            try (InputStream text = JarText.open("/magento-locks/" + file)) {
+                Files.copy(text, target, StandardCopyOption.REPLACE_EXISTING);
             }
         }
         say("copied the module to " + place);

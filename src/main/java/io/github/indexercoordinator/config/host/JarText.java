@@ -14,16 +14,22 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Texts in other languages that the jar has with it. */
+/**
+ * Reads the files of {@code src/main/resources}. The build puts them below this class's package, because a merged jar
+ * also has the files of the application that embeds the node, such as its own {@code sql/schema.sql}.
+ */
 public final class JarText {
-    private static final String OWN_PATH = "/" + JarText.class.getName().replace('.', '/') + ".class";
+    /** Relative to the package, so that it is still found after a build tool has relocated the package. */
+    private static final String FILES = "files";
+
+    private static final String OWN_FILE = JarText.class.getSimpleName() + ".class";
 
     private JarText() {}
 
     /**
      * A whole file.
      *
-     * @param path from the top of the class path, {@code /guard/guard.sh}
+     * @param path from the top of the resources, {@code /guard/guard.sh}
      * @throws IllegalStateException if it is not there
      */
     public static String read(String path) {
@@ -37,32 +43,31 @@ public final class JarText {
     }
 
     /**
-     * Opens a file of the jar that contains this class. A class path lookup could find a file of the same name in an
-     * application that embeds the node, such as its own {@code /sql/schema.sql}.
+     * Opens a file.
      *
      * @throws FileNotFoundException if the jar has no such file
      */
     public static InputStream open(String path) throws IOException {
-        return url(path).openStream();
+        return url(FILES + path).openStream();
     }
 
     /**
      * The files in a folder and its subfolders, sorted, and relative to it.
      *
-     * @param folder from the top of the class path, with a slash at both ends
+     * @param folder from the top of the resources, with a slash at both ends
      */
     public static List<String> list(String folder) {
         try {
-            if (url(OWN_PATH).openConnection() instanceof JarURLConnection jar) {
-                String start =
-                        ("/" + jar.getEntryName()).replace(OWN_PATH, folder).substring(1);
+            // A jar need not have entries for its folders.
+            if (url(OWN_FILE).openConnection() instanceof JarURLConnection jar) {
+                String start = jar.getEntryName().replace(OWN_FILE, FILES + folder);
                 return jar.getJarFile().stream()
                         .filter(entry -> !entry.isDirectory() && entry.getName().startsWith(start))
                         .map(entry -> entry.getName().substring(start.length()))
                         .sorted()
                         .toList();
             }
-            Path directory = Path.of(URI.create(url(folder).toString()));
+            Path directory = Path.of(URI.create(url(FILES + folder).toString()));
             try (Stream<Path> files = Files.walk(directory)) {
                 return files.filter(Files::isRegularFile)
                         .map(file -> directory.relativize(file).toString().replace(File.separatorChar, '/'))
@@ -74,9 +79,11 @@ public final class JarText {
         }
     }
 
-    private static URL url(String path) throws IOException {
-        String ownUrl = String.valueOf(JarText.class.getResource(OWN_PATH));
-        return URI.create(ownUrl.substring(0, ownUrl.lastIndexOf(OWN_PATH)) + path)
-                .toURL();
+    private static URL url(String relativePath) throws FileNotFoundException {
+        URL url = JarText.class.getResource(relativePath);
+        if (url == null) {
+            throw new FileNotFoundException(relativePath + " is missing from the jar");
+        }
+        return url;
     }
 }
