@@ -490,6 +490,12 @@ paths:
       responses:
         "200": { description: OK }
         "503": { description: The node is not live. }
+    options:
+      operationId: checkLiveWithOptions
+      summary: The same check with HAProxy's default method
+      responses:
+        "200": { description: OK }
+        "503": { description: The node is not live. }
 
   /health/ready:
     get:
@@ -507,6 +513,12 @@ paths:
     head:
       operationId: checkReadyWithoutBody
       summary: The same check without a response body
+      responses:
+        "200": { description: OK }
+        "503": { description: The node is not ready. }
+    options:
+      operationId: checkReadyWithOptions
+      summary: The same check with HAProxy's default method
       responses:
         "200": { description: OK }
         "503": { description: The node is not ready. }
@@ -564,7 +576,7 @@ components:
       description: >-
         The setting http.token, or the file http-token in the node's state directory. With the token, a proxy can name
         its user in the header Coordinator-User. Such a request needs the host of http.publicUrl, and its origin
-        unless the method is GET or HEAD.
+        unless the method is GET, HEAD or OPTIONS.
   parameters:
     Subject:
       name: subject

@@ -28,12 +28,15 @@ public record HealthRoutes(Readiness readiness) implements HttpRoutes {
 
     @Override
     public void mount(Router router) {
+        // OPTIONS is the default method of HAProxy's checks.
         // A store that is down is no reason to restart the process, so it affects only readiness.
         router.get("/health/live")
                 .method(HttpMethod.HEAD)
+                .method(HttpMethod.OPTIONS)
                 .handler(request -> respond(request, "live", readiness.whyNotLive()));
         router.get("/health/ready")
                 .method(HttpMethod.HEAD)
+                .method(HttpMethod.OPTIONS)
                 .handler(request -> respond(request, "ready", readiness.whyNotReady()));
     }
 

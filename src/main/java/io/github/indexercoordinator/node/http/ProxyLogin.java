@@ -26,7 +26,7 @@ record ProxyLogin(Optional<URI> publicUrl, TokenRule tokenRule) implements HttpR
     private static final Logger LOG = LoggerFactory.getLogger(ProxyLogin.class);
     private static final String HEADER = "Coordinator-User";
     private static final String USER = "proxy.user";
-    private static final Set<HttpMethod> READING = Set.of(HttpMethod.GET, HttpMethod.HEAD);
+    private static final Set<HttpMethod> READING = Set.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.OPTIONS);
 
     @Override
     public void mount(Router router) {

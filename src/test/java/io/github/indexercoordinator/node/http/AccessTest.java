@@ -140,6 +140,17 @@ class AccessTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"/health/live, 200", "/health/ready, 503"})
+    void defaultCheckOfHaproxyGivesTheHealth(String path, int status) throws Exception {
+        TestNode node = new TestNode(vertx);
+        node.missing = List.of("no lock store responds");
+
+        RawHttp.Answer answer = node.start().exchange("OPTIONS " + path + " HTTP/1.0\r\n\r\n");
+
+        assertThat(answer.status()).isEqualTo(status);
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "http://{host}, 200",
         "https://{host}, 200",
