@@ -25,6 +25,9 @@ import org.slf4j.event.KeyValuePair;
  * {@code error}; of messages at ERROR also the {@code stack}. Usable from a logback file, with the format as property.
  */
 public class LineEncoder extends EncoderBase<ILoggingEvent> {
+    /** The stack of this logger's warnings is that of the blocked thread. */
+    private static final String BLOCKED_THREADS = "io.vertx.core.impl.BlockedThreadChecker";
+
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern(
                     "yyyy-MM-dd'T'HH:mm:ss.SSS'Z'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
@@ -96,7 +99,7 @@ public class LineEncoder extends EncoderBase<ILoggingEvent> {
             return;
         }
         fields.add(field("error", chain(error)));
-        if (event.getLevel().isGreaterOrEqual(Level.ERROR)) {
+        if (event.getLevel().isGreaterOrEqual(Level.ERROR) || BLOCKED_THREADS.equals(event.getLoggerName())) {
             fields.add(field("stack", ThrowableProxyUtil.asString(error)));
         }
     }

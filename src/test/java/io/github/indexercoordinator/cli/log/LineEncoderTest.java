@@ -1,11 +1,16 @@
 package io.github.indexercoordinator.cli.log;
 
+import static io.github.indexercoordinator.testing.Eventually.answer;
+import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.LoggingEvent;
+import io.github.indexercoordinator.testing.LogCapture;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -77,6 +82,29 @@ class LineEncoderTest {
         String line = line("json", event("m", Level.ERROR, new IOException("gone")));
         assertEquals(1, line.lines().count());
         assertTrue(new JsonObject(line).getString("stack").contains("errorLevelHasTheStackToo"));
+    }
+
+    @Test
+    void warningAboutABlockedThreadHasThatThreadsStack() {
+        Vertx vertx = Vertx.vertx(new VertxOptions()
+                .setBlockedThreadCheckInterval(10)
+                .setMaxWorkerExecuteTime(1)
+                .setWarningExceptionTime(1));
+        try (LogCapture log = new LogCapture("ROOT")) {
+            answer(vertx.executeBlocking(() -> blockUntilTheStackIsLogged(log)));
+        } finally {
+            answer(vertx.close());
+        }
+    }
+
+    private static boolean blockUntilTheStackIsLogged(LogCapture log) throws Exception {
+        LineEncoder encoder = new LineEncoder();
+        eventually(
+                "a line names this method",
+                () -> log.events().stream()
+                        .map(event -> new String(encoder.encode(event), StandardCharsets.UTF_8))
+                        .anyMatch(line -> line.contains("blockUntilTheStackIsLogged")));
+        return true;
     }
 
     private static String line(String format, LoggingEvent event, KeyValuePair... pairs) {
