@@ -48,43 +48,46 @@ public final class IndexerVerticle extends VerticleBase {
 
     /** Has every indexer of this JVM end its run without waiting longer. */
     public static void stopNow(EventBus eventBus) {
-        eventBus.publish(STOP_NOW, "");
+        publishLocally(eventBus, STOP_NOW, "");
     }
 
     /** Reports to the jobs of this JVM that it must exit, so that they stop waiting for database statements. */
     public static void exiting(EventBus eventBus) {
-        eventBus.publish(EXITING, "", new DeliveryOptions().setLocalOnly(true));
+        publishLocally(eventBus, EXITING, "");
     }
 
     /** Reports to the jobs of this JVM that this store has connected, so they may have missed events. */
     public static void reconnected(EventBus eventBus, String store) {
-        eventBus.publish(MISSED, store, new DeliveryOptions().setLocalOnly(true));
+        publishLocally(eventBus, MISSED, store);
     }
 
     /** Reports to the jobs of this JVM that this store is unreachable. */
     public static void storeDown(EventBus eventBus, String store) {
-        eventBus.publish(STORE_DOWN, store, new DeliveryOptions().setLocalOnly(true));
+        publishLocally(eventBus, STORE_DOWN, store);
     }
 
     /** Reports to the jobs of this JVM that a run is known to be dead, and that its locks have been freed. */
     public static void lockExpired(EventBus eventBus, String job, String ownerToken) {
-        eventBus.publish(
-                EXPIRED, JsonObject.of("job", job, "owner", ownerToken), new DeliveryOptions().setLocalOnly(true));
+        publishLocally(eventBus, EXPIRED, JsonObject.of("job", job, "owner", ownerToken));
     }
 
     /** Has the jobs of this JVM read their ledgers, because an operator has changed some. */
     public static void ledgersChanged(EventBus eventBus) {
-        eventBus.publish(CHANGED, "");
+        publishLocally(eventBus, CHANGED, "");
     }
 
     /** Has one job of this JVM read its ledger, because it has changed without an event. */
     public static void ledgerChanged(EventBus eventBus, String job) {
-        eventBus.publish(CHANGED + "." + job, "", new DeliveryOptions().setLocalOnly(true));
+        publishLocally(eventBus, CHANGED + "." + job, "");
     }
 
     /** Tells an indexer of this JVM an event of some node that concerns one of its locks. */
     public static void heard(EventBus eventBus, String indexer, JsonObject event) {
-        eventBus.publish(heardAddress(indexer), event);
+        publishLocally(eventBus, heardAddress(indexer), event);
+    }
+
+    private static void publishLocally(EventBus eventBus, String address, Object body) {
+        eventBus.publish(address, body, new DeliveryOptions().setLocalOnly(true));
     }
 
     private static String heardAddress(String indexer) {

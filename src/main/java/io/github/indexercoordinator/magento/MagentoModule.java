@@ -37,6 +37,7 @@ import io.github.indexercoordinator.trigger.TriggerIntake;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -280,7 +281,8 @@ public final class MagentoModule {
         if (configuration.get().magento().isEmpty()) {
             return RunPlans.ONE_COMMAND;
         }
-        Runnable reported = () -> vertx.eventBus().publish(ShopMonitor.REPORTED, "");
+        Runnable reported =
+                () -> vertx.eventBus().publish(ShopMonitor.REPORTED, "", new DeliveryOptions().setLocalOnly(true));
         RunPlans plans =
                 new MagentoPlans(this::jobs, database, PhpScript::canRunIn, reported, clock, new SecureRandom());
         return fileCaches

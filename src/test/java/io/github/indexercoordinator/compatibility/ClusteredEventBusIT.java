@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.github.indexercoordinator.EmbeddedNode;
 import io.github.indexercoordinator.JobHandler;
 import io.github.indexercoordinator.compatibility.TestStores.Setup;
+import io.github.indexercoordinator.indexer.IndexerVerticle;
 import io.github.indexercoordinator.testing.Ports;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -92,6 +93,24 @@ final class ClusteredEventBusIT {
         eventually("the second copy of the published trigger is skipped", () -> count(onPlain, "skipped") == 1);
         assertThat(runs).containsExactlyInAnyOrder("report", "export", "feed", "fleet");
         assertThat(fleetOnPlain).isEmpty();
+    }
+
+    @Test
+    void internalMessagesStayOnTheirMember() throws Exception {
+        EventBus own = join().eventBus();
+        EventBus other = join().eventBus();
+        List<String> received = new CopyOnWriteArrayList<>();
+        for (String address : List.of("indexer.stop-now", "indexer.ledgers-changed", "indexer.report.heard", "last")) {
+            answer(other.consumer(address, message -> received.add(address)).completion());
+        }
+
+        IndexerVerticle.stopNow(own);
+        IndexerVerticle.ledgersChanged(own);
+        IndexerVerticle.heard(own, "report", new JsonObject());
+        own.publish("last", "");
+
+        eventually("the last message has arrived", () -> received.contains("last"));
+        assertThat(received).containsExactly("last");
     }
 
     private Vertx node(String name) throws Exception {
