@@ -25,16 +25,17 @@
 # outlived the command, which "lingering" announces shortly before. All words fit into the pipe, so no reader can block the guard.
 # "exited CODE [ended] [children]" is the result so far, once the command has exited by itself. It does not mean that the run
 # is over. It lets the reader keep the result if the guard dies, as a shell does when it cannot fork for its search.
+# Without FIFOs, a TERM to the guard also adds "ended" after the command has exited, because the command probably received it too.
 
 unset INDEXER_GUARD
 g_run=$1 g_grace=$2 g_cgroup=$3 g_fifos=$4 g_part='' g_over='' g_ends=0 g_tick=1 g_now=0 g_stop=0 g_kill=0 g_child=''
-g_warned='' g_code='' g_signal=''
+g_warned='' g_term='' g_code='' g_signal=''
 shift 4
 
 # A terminal's stop and hang-up, or a reader that went away, must not end or hold the one who has to end the command.
 trap '' PIPE TSTP TTIN TTOU INT HUP
 # TERM comes from whoever ends everything here: it is the end of the lease, not of the guard.
-trap 'g_over=1' TERM
+trap 'g_over=1 g_term=1' TERM
 # Ends a read of ash as soon as the command has ended; bash finishes its read first.
 trap : CHLD
 
@@ -157,9 +158,17 @@ g_send() { # signal $1 to all that was found outside the group: nobody hears TER
     done
 }
 
+g_report() { # the word $1 with the exit code $2
+    if [ -n "$g_term" ] && [ -z "$g_fifos" ]; then
+        echo "$1 $2 ended${g_how# ended}" >&9
+    else
+        echo "$1 $2$g_how" >&9
+    fi
+}
+
 g_ask() { # the group first, for that needs neither search nor fork; what is stopped hears TERM only when it goes on
     g_last=$((g_now + g_grace))
-    [ -z "$g_code" ] || echo "exited $g_code$g_how" >&9
+    [ -z "$g_code" ] || g_report exited "$g_code"
     kill -s TERM -- "-$g_child"
     kill -s CONT -- "-$g_child"
     ! g_find || { g_send TERM && g_send CONT; }
@@ -239,7 +248,7 @@ if g_running; then
 else
     wait "$g_child"
     g_code=$?
-    echo "exited $g_code" >&9
+    g_report exited "$g_code"
 fi
 g_patience=$((g_now + ${g_linger:?}))
 # Until it has a session of its own the child is a shell that might lose a TERM.
@@ -272,4 +281,4 @@ while :; do
 done
 [ -z "$g_cgroup" ] || rmdir -- "$g_cgroup"
 [ -n "$g_code" ] || wait "$g_child"
-echo "empty ${g_code:-$?}$g_how" >&9
+g_report empty "${g_code:-$?}"

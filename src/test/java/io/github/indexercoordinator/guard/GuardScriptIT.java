@@ -28,6 +28,8 @@ final class GuardScriptIT {
     private static final long KILL = STOP + 1_000;
     private static final long GIVE_UP = KILL + 1_000;
     private static final String EXIT_WHEN_READY = " & until [ -e ready ]; do sleep 0.02; done";
+    /** For a scan, whose session the guard leads. */
+    private static final String TERM_TO_GUARD = "kill -TERM $(cut -d ' ' -f 6 /proc/$$/stat)";
 
     private StandaloneGuard guard;
     private Path folder;
@@ -72,6 +74,43 @@ final class GuardScriptIT {
         guard.setClock(STOP);
 
         assertThat(guard.awaitLastWord()).isEqualTo("empty 0 ended");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 143})
+    void termAfterTheCommandHasExitedInterruptsTheRun(int code) throws Exception {
+        guard.beforeEachScan(TERM_TO_GUARD);
+
+        run("exit " + code);
+
+        assertThat(guard.awaitLastWord()).isEqualTo("empty " + code + " ended");
+    }
+
+    @Test
+    void termThatKillsTheAwaitedChildrenInterruptsTheRun() throws Exception {
+        guard.setWaitForChildren(NEVER);
+        guard.beforeEachScan("[ $scan != 2 ] || { kill -KILL $(cat child); " + TERM_TO_GUARD + "; }");
+
+        run("sleep 600 & echo $! >child");
+
+        assertThat(guard.awaitLastWord()).startsWith("empty 0 ended");
+    }
+
+    @Test
+    void termAfterTheCommandOfExecHasExitedKeepsItsResult() throws Exception {
+        guard.serveExec();
+        guard.beforeEachScan(TERM_TO_GUARD);
+
+        run("exit 3");
+
+        assertThat(guard.awaitLastWord()).isEqualTo("empty 3");
+    }
+
+    @Test
+    void commandThatSignalsItsOwnGroupKeepsItsResult() throws Exception {
+        run("kill -TERM 0");
+
+        assertThat(guard.awaitLastWord()).isEqualTo("empty 143");
     }
 
     @Test

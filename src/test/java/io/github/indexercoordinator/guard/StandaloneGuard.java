@@ -32,6 +32,7 @@ final class StandaloneGuard implements AutoCloseable {
     private long grace = NEVER;
     private long waitForChildren;
     private String cgroup = "";
+    private String fifos = "";
     private @Nullable Process process;
 
     /** Uses the folder for its own files, and as the command's working directory. */
@@ -61,6 +62,11 @@ final class StandaloneGuard implements AutoCloseable {
 
     void setWaitForChildren(long centiseconds) {
         waitForChildren = centiseconds;
+    }
+
+    /** Starts the guard as the launcher does for {@code exec}. The command's standard output goes to the words. */
+    void serveExec() {
+        fifos = "open";
     }
 
     /** Passes an ordinary directory as the run's cgroup. The test does the kernel's part. */
@@ -96,7 +102,7 @@ final class StandaloneGuard implements AutoCloseable {
         GuardTools tools = GuardTools.find();
         List<String> line = new ArrayList<>(tools.guard());
         line.addAll(List.of("eval \"$INDEXER_GUARD\"", GuardLauncher.GUARD_NAME, runId));
-        line.addAll(List.of(Long.toString(grace), cgroup, ""));
+        line.addAll(List.of(Long.toString(grace), cgroup, fifos));
         line.addAll(tools.child());
         line.addAll(List.of("sh", "-c", command));
         ProcessBuilder builder = new ProcessBuilder(line)
@@ -118,6 +124,7 @@ final class StandaloneGuard implements AutoCloseable {
                 "g_linger=" + waitForChildren,
                 "g_wrappers=" + tools.child().size(),
                 "g_setup=",
+                fifos.isEmpty() ? "" : "exec 8<&0 9>&1",
                 script.replace(BOOT_CLOCK, "uptime"));
     }
 
