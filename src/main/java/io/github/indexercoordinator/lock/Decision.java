@@ -48,11 +48,7 @@ public final class Decision {
      * @param duplicateWindow how long a trigger id counts as a duplicate
      * @param atMostOnce whether runs that this node starts are never repeated
      */
-    public record Terms(String node, boolean queuesWhenBusy, Duration duplicateWindow, boolean atMostOnce) {
-        public Terms(String node, boolean queuesWhenBusy, Duration duplicateWindow) {
-            this(node, queuesWhenBusy, duplicateWindow, /* atMostOnce= */ false);
-        }
-    }
+    public record Terms(String node, boolean queuesWhenBusy, Duration duplicateWindow, boolean atMostOnce) {}
 
     /**
      * A decision and its effect.

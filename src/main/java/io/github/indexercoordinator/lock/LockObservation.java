@@ -22,10 +22,6 @@ public record LockObservation(
         long earliestClockMicros,
         Duration readAt,
         List<String> missingStores) {
-    public LockObservation(boolean jobTaken, boolean groupTaken, long clockMicros, Duration readAt) {
-        this(jobTaken, /* unrecordedHolder= */ false, groupTaken, clockMicros, clockMicros, readAt, List.of());
-    }
-
     /** The same as if a group's lock were taken, so that triggers are stored instead of run. */
     public LockObservation blocked() {
         return new LockObservation(

@@ -29,17 +29,6 @@ public record LockTerms(
         yieldsTo = List.copyOf(yieldsTo);
     }
 
-    /** Terms that yield to no other lock. */
-    public LockTerms(
-            List<String> names,
-            Duration ttl,
-            Duration heartbeat,
-            Duration stopTime,
-            boolean waitsForExternalLocks,
-            EventFactory events) {
-        this(names, List.of(), ttl, heartbeat, stopTime, waitsForExternalLocks, Optional.empty(), events);
-    }
-
     boolean requires(LockStore store) {
         return requiredStore.filter(store.name()::equals).isPresent();
     }

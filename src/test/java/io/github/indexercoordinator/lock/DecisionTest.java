@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.lock;
 
+import static io.github.indexercoordinator.testing.LockInputs.observation;
+import static io.github.indexercoordinator.testing.LockInputs.repeatableTerms;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -24,8 +26,8 @@ final class DecisionTest {
     private static final long SECOND = 1_000_000;
     private static final long NOW = 1_000 * SECOND;
     private static final Duration ASKED = Duration.ofSeconds(50);
-    private static final Terms QUEUE = new Terms("web1", true, Duration.ofHours(12));
-    private static final Terms SKIP = new Terms("web1", false, Duration.ofHours(12));
+    private static final Terms QUEUE = repeatableTerms("web1", true, Duration.ofHours(12));
+    private static final Terms SKIP = repeatableTerms("web1", false, Duration.ofHours(12));
 
     private static TriggerRequest ask(String id) {
         return new TriggerRequest(Optional.of(id).filter(text -> !text.isEmpty()), "test", ASKED);
@@ -43,7 +45,7 @@ final class DecisionTest {
     }
 
     private static Answer decide(Ledger ledger, boolean own, boolean other, Terms terms, TriggerRequest... asks) {
-        return Decision.decide(ledger, List.of(asks), new LockObservation(own, other, NOW, ASKED), terms, "mine");
+        return Decision.decide(ledger, List.of(asks), observation(own, other, NOW, ASKED), terms, "mine");
     }
 
     @Test
@@ -140,8 +142,7 @@ final class DecisionTest {
     }
 
     private static RunInfo nextRun(Ledger ledger) {
-        Answer next = Decision.decide(
-                ledger, List.of(), new LockObservation(false, false, NOW + SECOND, ASKED), QUEUE, "next");
+        Answer next = Decision.decide(ledger, List.of(), observation(false, false, NOW + SECOND, ASKED), QUEUE, "next");
         assertThat(next.kind()).isEqualTo(Kind.GRANTED);
         return next.ledger().last().info();
     }
@@ -186,7 +187,7 @@ final class DecisionTest {
         TriggerRequest second = new TriggerRequest(Optional.of("second"), "test", nextTick);
         Ledger done = completed(decide(Ledger.NONE, false, false, QUEUE, first).ledger());
 
-        LockObservation afterTick = new LockObservation(false, false, NOW + 10_000, nextTick);
+        LockObservation afterTick = observation(false, false, NOW + 10_000, nextTick);
         Answer answer = Decision.decide(done, List.of(second), afterTick, QUEUE, "next");
 
         assertThat(answer.perTrigger()).containsExactly(Kind.GRANTED);
@@ -242,15 +243,14 @@ final class DecisionTest {
     @Test
     void execNeedsFreeLocksAndNothingElse() {
         Ledger paused = Ledger.NONE.paused(new Pause(1, NOW + SECOND, "ops", "", 0));
-        Answer answer =
-                Decision.exec(paused, new LockObservation(false, false, NOW, ASKED), RunInfo.exec("web1"), "mine");
+        Answer answer = Decision.exec(paused, observation(false, false, NOW, ASKED), RunInfo.exec("web1"), "mine");
         assertEquals(Kind.GRANTED, answer.kind());
         assertTrue(!answer.ledger().hasPendingRun());
     }
 
     @Test
     void execAnswersNoTriggerAndIsNotRepeated() {
-        LockObservation free = new LockObservation(false, false, NOW - 9 * SECOND, ASKED.minusSeconds(9));
+        LockObservation free = observation(false, false, NOW - 9 * SECOND, ASKED.minusSeconds(9));
         Ledger held =
                 Decision.exec(Ledger.NONE, free, RunInfo.exec("web2"), "other").ledger();
         Answer first = decide(held, true, false, SKIP, ask("t"));
@@ -292,7 +292,7 @@ final class DecisionTest {
 
     @Test
     void resumeContinuesOnlyAnUnfinishedRunThatNothingHasFollowed() {
-        LockObservation free = new LockObservation(false, false, NOW, ASKED);
+        LockObservation free = observation(false, false, NOW, ASKED);
         Ledger held =
                 Decision.exec(Ledger.NONE, free, RunInfo.exec("web1"), "mine").ledger();
         assertThat(Decision.resume(held, free, "mine")).isEqualTo(new Answer(Kind.GRANTED, held, true, List.of()));
@@ -300,8 +300,8 @@ final class DecisionTest {
         Ledger ended = held.ended(held.last().execEnded(RunOutcome.SUCCEEDED, 1), false);
         assertThat(List.of(
                         Decision.resume(held, free, "other"),
-                        Decision.resume(held, new LockObservation(true, false, NOW, ASKED), "mine"),
-                        Decision.resume(held, new LockObservation(false, true, NOW, ASKED), "mine"),
+                        Decision.resume(held, observation(true, false, NOW, ASKED), "mine"),
+                        Decision.resume(held, observation(false, true, NOW, ASKED), "mine"),
                         Decision.resume(ended, free, "mine"),
                         Decision.resume(afterExec(held, RunInfo.exec("web2")), free, "mine"),
                         Decision.resume(Ledger.NONE, free, "mine")))
@@ -339,7 +339,7 @@ final class DecisionTest {
     @Test
     void newRunsHaveLargerFencingTokensEvenIfTheClockWasSetBack() {
         Ledger future = completed(begun(-9));
-        LockObservation free = new LockObservation(false, false, NOW, ASKED);
+        LockObservation free = observation(false, false, NOW, ASKED);
 
         assertThat(List.of(
                         decide(future, false, false, QUEUE, ask("t")),
@@ -360,7 +360,7 @@ final class DecisionTest {
 
     @Test
     void idIsADuplicateOnlyWithinItsWindow() {
-        Terms window = new Terms("web1", true, Duration.ofSeconds(9));
+        Terms window = repeatableTerms("web1", true, Duration.ofSeconds(9));
         Map<String, Long> nineSecondsOld = Map.of(TriggerRequest.key("t"), NOW - 9 * SECOND);
         Map<String, Long> younger = Map.of(TriggerRequest.key("t"), NOW - 9 * SECOND + 1);
         Ledger done = completed(begun(5));
@@ -430,7 +430,7 @@ final class DecisionTest {
         Answer retry = Decision.decide(
                 planned,
                 List.of(followUp(FollowUp.retryOf(failed.fence()), "t")),
-                new LockObservation(false, false, NOW + SECOND, ASKED),
+                observation(false, false, NOW + SECOND, ASKED),
                 QUEUE,
                 "next");
 
@@ -440,7 +440,7 @@ final class DecisionTest {
 
     @Test
     void slotThatAnExecHasTakenStartsNoRun() {
-        LockObservation free = new LockObservation(false, false, NOW - 9 * SECOND, ASKED.minusSeconds(9));
+        LockObservation free = observation(false, false, NOW - 9 * SECOND, ASKED.minusSeconds(9));
         Ledger held = new SlotCall("slot", free.readAt(), "")
                 .decide(Ledger.NONE, free, RunInfo.exec("web2"), "exec")
                 .ledger();
@@ -453,7 +453,7 @@ final class DecisionTest {
 
     @Test
     void execWaitsForTheJobsLockAndForItsGroups() {
-        assertThat(List.of(new LockObservation(true, false, NOW, ASKED), new LockObservation(false, true, NOW, ASKED)))
+        assertThat(List.of(observation(true, false, NOW, ASKED), observation(false, true, NOW, ASKED)))
                 .map(locks -> Decision.exec(Ledger.NONE, locks, RunInfo.exec("web1"), "mine"))
                 .containsOnly(new Answer(Kind.WAITS, Ledger.NONE, false, List.of()));
     }
@@ -462,7 +462,7 @@ final class DecisionTest {
     void runThatMayStartOnlyOnceIsAbandonedInsteadOfRepeated() {
         Terms once = new Terms("web1", true, Duration.ofHours(12), /* atMostOnce= */ true);
         Ledger dead = decide(Ledger.NONE, false, false, once, ask("t")).ledger();
-        LockObservation free = new LockObservation(false, false, NOW + SECOND, ASKED);
+        LockObservation free = observation(false, false, NOW + SECOND, ASKED);
 
         Answer poll = Decision.decide(dead, List.of(), free, QUEUE, "next");
         Answer exec = Decision.exec(dead, free, RunInfo.exec("web2"), "next");
@@ -503,7 +503,7 @@ final class DecisionTest {
     @Test
     void queuedRunKeepsItsTriggerAfterADeadExecOrARetractedGrant() {
         Ledger queued = completed(decide(begun(9), true, false, QUEUE, ask("t")).ledger());
-        LockObservation free = new LockObservation(false, false, NOW, ASKED);
+        LockObservation free = observation(false, false, NOW, ASKED);
         Ledger deadExec =
                 Decision.exec(queued, free, RunInfo.exec("web2"), "exec").ledger();
 
@@ -514,7 +514,7 @@ final class DecisionTest {
 
     @Test
     void deploymentKeepsTheFailureOfThePreviousOne() {
-        LockObservation free = new LockObservation(false, false, NOW, ASKED);
+        LockObservation free = observation(false, false, NOW, ASKED);
         RunInfo deployment = RunInfo.exec("web1", RunKind.DEPLOYMENT).withStart(1);
         Ledger first = Decision.exec(Ledger.NONE, free, deployment, "first").ledger();
         Ledger failed = first.ended(first.last().execFailed(1, 2), false);
@@ -524,7 +524,7 @@ final class DecisionTest {
     }
 
     private static Ledger afterExec(Ledger ledger, RunInfo info) {
-        Ledger held = Decision.exec(ledger, new LockObservation(false, false, NOW + SECOND, ASKED), info, "exec")
+        Ledger held = Decision.exec(ledger, observation(false, false, NOW + SECOND, ASKED), info, "exec")
                 .ledger();
         return held.ended(held.last().execEnded(RunOutcome.SUCCEEDED, 2), false);
     }

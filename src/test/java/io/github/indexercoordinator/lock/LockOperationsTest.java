@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.lock;
 
+import static io.github.indexercoordinator.testing.LockInputs.observation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.event.RunOutcome;
@@ -34,7 +35,7 @@ final class LockOperationsTest {
     @Test
     void freeingTheLockOfAnEndedExecKeepsItsResult() {
         String token = "shell:1:0000000000000001";
-        LockObservation free = new LockObservation(false, false, 1_000_000, Duration.ZERO);
+        LockObservation free = observation(false, false, 1_000_000, Duration.ZERO);
         Ledger held = Decision.exec(Ledger.NONE, free, RunInfo.exec("shell", "").withStart(500), token)
                 .ledger();
         SilenceableStore store = new SilenceableStore("redis", () -> 1_000_000);

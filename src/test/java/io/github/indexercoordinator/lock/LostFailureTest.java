@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.lock;
 
+import static io.github.indexercoordinator.testing.LockInputs.observation;
+import static io.github.indexercoordinator.testing.LockInputs.repeatableTerms;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.event.RunOutcome;
@@ -15,8 +17,8 @@ final class LostFailureTest {
         return Decision.decide(
                         ledger,
                         List.of(new TriggerRequest(Optional.of("t" + seconds), "test", now)),
-                        new LockObservation(/* jobTaken= */ false, /* groupTaken= */ false, seconds * 1_000_000, now),
-                        new Decision.Terms("web1", /* queue= */ false, Duration.ofDays(1)),
+                        observation(/* jobTaken= */ false, /* groupTaken= */ false, seconds * 1_000_000, now),
+                        repeatableTerms("web1", /* queuesWhenBusy= */ false, Duration.ofDays(1)),
                         "web1:1:%016d".formatted(seconds))
                 .ledger();
     }

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.lock;
 
+import static io.github.indexercoordinator.testing.LockInputs.observation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.event.RunOutcome;
@@ -20,7 +21,7 @@ final class TrackedRunTest {
         Ledger granted = Decision.decide(
                         Ledger.NONE,
                         List.of(new TriggerRequest(Optional.empty(), "test", Duration.ZERO)),
-                        new LockObservation(false, false, clock, Duration.ZERO),
+                        observation(false, false, clock, Duration.ZERO),
                         new Decision.Terms(node, false, Duration.ZERO, /* atMostOnce= */ true),
                         node + ":1:" + node.repeat(16))
                 .ledger();

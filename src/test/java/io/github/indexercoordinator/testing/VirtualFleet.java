@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.testing;
 
+import static io.github.indexercoordinator.testing.LockInputs.observation;
+
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
@@ -189,7 +191,7 @@ public final class VirtualFleet {
     /** Records a successful socket lock of this program on the job, or an {@code exec} if the program is empty. */
     public void lockBriefly(String job, String program) {
         LockStatus status = operations().status(job).result();
-        LockObservation free = new LockObservation(false, false, status.clockMicros(), time.now());
+        LockObservation free = observation(false, false, status.clockMicros(), time.now());
         RunInfo info = RunInfo.exec("shell", program).withStart(wallClock.millis());
         String token = "shell:1:%016d".formatted(tokens.incrementAndGet());
         Ledger held = Decision.exec(status.ledger(), free, info, token).ledger();

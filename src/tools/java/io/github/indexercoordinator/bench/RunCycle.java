@@ -1,5 +1,8 @@
 package io.github.indexercoordinator.bench;
 
+import static io.github.indexercoordinator.testing.LockInputs.repeatableTerms;
+import static io.github.indexercoordinator.testing.LockInputs.singleLock;
+
 import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.indexer.RunEvents;
@@ -55,8 +58,8 @@ final class RunCycle implements Cycle {
 
         Slot(String name) {
             events = new RunEvents(List.of(name), TTL, new EventJson("web1"), InstantSource.system());
-            contest = new LockTerms(List.of(name), TTL, TTL.dividedBy(3), Duration.ofSeconds(1), true, events);
-            Decision.Terms terms = new Decision.Terms("web1", true, Duration.ofHours(12));
+            contest = singleLock(name, TTL, events);
+            Decision.Terms terms = repeatableTerms("web1", true, Duration.ofHours(12));
             race = new Race(
                     contest,
                     stores,
