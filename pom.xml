@@ -966,6 +966,24 @@
                   <outputDirectory>${project.build.directory}/vertx-5.0</outputDirectory>
                 </configuration>
               </execution>
+              <execution>
+                <!-- Spring Boot 3.5 manages this version. -->
+                <id>old-opentelemetry</id>
+                <goals>
+                  <goal>copy</goal>
+                </goals>
+                <phase>pre-integration-test</phase>
+                <configuration>
+                  <artifactItems>
+                    <artifactItem>
+                      <groupId>io.opentelemetry</groupId>
+                      <artifactId>opentelemetry-api</artifactId>
+                      <version>1.49.0</version>
+                    </artifactItem>
+                  </artifactItems>
+                  <outputDirectory>${project.build.directory}/opentelemetry-1.49</outputDirectory>
+                </configuration>
+              </execution>
             </executions>
           </plugin>
           <plugin>

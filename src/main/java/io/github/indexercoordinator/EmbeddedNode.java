@@ -147,7 +147,9 @@ public final class EmbeddedNode {
                 .<JsonObject>request(
                         EventBusTriggerVerticle.ADDRESS,
                         trigger,
-                        new DeliveryOptions().setSendTimeout(MAX_TRIGGER_WAIT.toMillis()))
+                        new DeliveryOptions()
+                                .setSendTimeout(MAX_TRIGGER_WAIT.toMillis())
+                                .setLocalOnly(true))
                 .onComplete(reply -> undecided.remove(decision))
                 .onSuccess(reply -> decision.tryComplete(reply.body()))
                 .onFailure(decision::tryFail);
@@ -177,7 +179,8 @@ public final class EmbeddedNode {
      * Stops the node, and closes the {@code Vertx} instance only if the node created it. Jobs that outlast {@code
      * stop.wait} are interrupted.
      *
-     * <p>May be called more than once. {@link Vertx#close} stops the node in the same way.
+     * <p>May be called more than once. {@link Vertx#close} also stops the node, but it can close the clients of
+     * running jobs first. A job that fails while Vert.x or the JVM is shutting down counts as interrupted.
      *
      * @return completes when all jobs have exited and their locks are released. A handler that is still running {@code
      *     killGrace} after its interruption is not waited for, and its lock is left to expire.

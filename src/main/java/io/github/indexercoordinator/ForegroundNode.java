@@ -18,6 +18,7 @@ import io.github.indexercoordinator.config.host.Version;
 import io.github.indexercoordinator.indexer.IndexerVerticle;
 import io.github.indexercoordinator.magento.MagentoInstallations;
 import io.github.indexercoordinator.node.HostResources;
+import io.github.indexercoordinator.node.NodeExposure;
 import io.github.indexercoordinator.node.NodeVerticle;
 import io.github.indexercoordinator.node.NodeVertx;
 import io.github.indexercoordinator.node.Reloader;
@@ -132,6 +133,7 @@ final class ForegroundNode implements NodeRunner {
                     MagentoInstallations.ofProcess().insisting());
             NodeVerticle node = new NodeVerticle(configuration, host, token, discovery);
             node.storeRunsIn(StateFolder.usual(System.getenv(), Path.of(System.getProperty("user.home"))));
+            NodeExposure.markStandalone(node);
             work(vertx, node, configuration);
         } finally {
             close(vertx);

@@ -9,14 +9,21 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import io.github.indexercoordinator.testing.LogCapture;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.WorkerExecutor;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a framework sees of an embedded node: a blocking stop, and a log without key-value pairs. */
 final class EmbeddedLifecycleIT {
@@ -95,6 +102,22 @@ final class EmbeddedLifecycleIT {
                                 .doesNotContain("hunter2");
                     });
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"indexers", "fleet"})
+    void workerPoolOfTheApplicationKeepsItsSize(String name) {
+        int threads = 16;
+        start(EmbeddedNode.builder(vertx).job("brief", context -> {}));
+        WorkerExecutor pool = vertx.createSharedWorkerExecutor(name, threads);
+        CyclicBarrier allRunning = new CyclicBarrier(threads);
+
+        List<Future<Integer>> tasks = Stream.generate(
+                        () -> pool.executeBlocking(() -> allRunning.await(20, TimeUnit.SECONDS), /* ordered= */ false))
+                .limit(threads)
+                .toList();
+
+        assertThat(answer(Future.all(tasks)).list()).doesNotHaveDuplicates();
     }
 
     private static EmbeddedNode start(EmbeddedNode.Builder builder) {

@@ -15,6 +15,7 @@ public final class Application {
                     }
                 })
                 .start().await();
+        Runtime.getRuntime().addShutdownHook(new Thread(node::stop));
         System.out.println("trigger " + node.trigger("report").await().getString("event"));
     }
 }

@@ -6,6 +6,8 @@ import io.vertx.core.json.JsonObject;
 import java.util.UUID;
 
 public final class PriceVerticle extends VerticleBase {
+    private volatile EmbeddedNode node;
+
     @Override
     public Future<?> start() {
         // Subscribe first, because a run can end before the reply to its trigger arrives.
@@ -16,7 +18,8 @@ public final class PriceVerticle extends VerticleBase {
                 .job("price", run -> run.log("indexing prices"))
                 .set("jobs.price.whenBusy", "queue") // A change during a run needs another run.
                 .start()
-                .compose(node -> reindex(UUID.randomUUID().toString()));
+                .andThen(started -> node = started.result())
+                .compose(started -> reindex(UUID.randomUUID().toString()));
     }
 
     public Future<?> reindex(String changeId) {
@@ -37,9 +40,15 @@ public final class PriceVerticle extends VerticleBase {
 
     public static void main(String[] args) {
         Vertx vertx = Vertx.vertx();
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> vertx.close().await())); // Also stops the node.
+        PriceVerticle prices = new PriceVerticle();
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+            if (prices.node != null) {
+                prices.node.stop(); // First, because running jobs may still need Vert.x and its clients.
+            }
+            vertx.close().await();
+        }));
         try {
-            vertx.deployVerticle(new PriceVerticle()).await();
+            vertx.deployVerticle(prices).await();
         } catch (Exception e) {
             e.printStackTrace();
             System.exit(1);

@@ -166,12 +166,16 @@ public final class JobWorker {
     }
 
     private void accept(Trigger trigger, Consumer<JsonObject> reply) {
-        if (phase == NodePhase.STOPPING) {
+        if (phase == NodePhase.STOPPING || wouldLoseStoredTrigger()) {
             triggers.reject(trigger, SkipReason.DRAINING, reply);
         } else {
             triggers.add(trigger, setup.job(), reply);
             raceInTurn();
         }
+    }
+
+    private boolean wouldLoseStoredTrigger() {
+        return !resources.hasSharedStore() && resources.hostIsClosing().getAsBoolean();
     }
 
     /** Only a race that could start a run waits for the job's turn in its group. */
@@ -344,7 +348,8 @@ public final class JobWorker {
                 resources,
                 events(),
                 timers,
-                context);
+                context,
+                this::draining);
         run = started;
         started.execute(() -> announce(granted, started))
                 .andThen(over -> onRunReleased())
@@ -630,7 +635,7 @@ public final class JobWorker {
     }
 
     private boolean draining() {
-        return phase != NodePhase.RUNNING;
+        return phase != NodePhase.RUNNING || resources.hostIsClosing().getAsBoolean();
     }
 
     private boolean hasPendingWork() {

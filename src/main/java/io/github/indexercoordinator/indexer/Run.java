@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
@@ -53,6 +54,9 @@ final class Run implements Lease.Listener {
 
     private static final Duration CLEANUP_PATIENCE = Duration.ofSeconds(3);
 
+    /** A TERM to every process of a service can reach the guard before it reaches the node. */
+    private static final Duration NODE_STOP_PATIENCE = Duration.ofSeconds(1);
+
     private final RunStart start;
     private final String id;
     private final IndexerSettings settings;
@@ -64,6 +68,7 @@ final class Run implements Lease.Listener {
     private final LeasedWork work;
     private final RunOutput output;
     private final Duration startedAt;
+    private final BooleanSupplier nodeIsStopping;
 
     /** The indexers that the plan's cleanup has repaired. Completes without any when the run stops waiting for it. */
     private final Promise<List<String>> cleanup = Promise.promise();
@@ -100,7 +105,8 @@ final class Run implements Lease.Listener {
             RunResources resources,
             RunEvents events,
             Timers timers,
-            Executor context) {
+            Executor context,
+            BooleanSupplier nodeIsStopping) {
         this.start = start;
         id = start.id();
         this.settings = settings;
@@ -108,6 +114,7 @@ final class Run implements Lease.Listener {
         this.events = events;
         this.memory = memory;
         this.timers = timers;
+        this.nodeIsStopping = nodeIsStopping;
         host = new WorkHost(
                 resources.stores(), resources.database(), timers, resources.clock(), resources.random(), context);
         work = new LeasedWork(lockTerms, grant, memory, settings.killGrace(), host, this);
@@ -341,16 +348,26 @@ final class Run implements Lease.Listener {
             output.log(Level.WARN).log(OUTPUT_CUT);
             resources.outputs().markPartial(id, OUTPUT_CUT);
         }
+        if (stopOutcome == null && handlerFailedInShutdown(ending)) {
+            stopOutcome = RunOutcome.INTERRUPTED;
+        }
         if (stopOutcome == null && ending.byItself()) {
             return host.onContext(plan.ended(ending.exitCode()))
                     .compose(next -> afterStatements(next, ending.exitCode()))
                     .map(Optional::of);
         }
-        if (stopOutcome == null) { // no stop was requested and the lease is intact, so the guard has died
+        if (stopOutcome == null) { // no stop was requested and the lease is intact, so the guard was killed
             guardFailed = true;
             stopOutcome = RunOutcome.INTERRUPTED;
         }
         return Future.succeededFuture(Optional.empty());
+    }
+
+    /** The application may have closed a pool or a client that the job was using. */
+    private boolean handlerFailedInShutdown(GuardedProcess.Ending ending) {
+        return !settings.hasCommand()
+                && ending.exitCode() != 0
+                && resources.hostIsClosing().getAsBoolean();
     }
 
     /** A statement of a killed command must not overlap the next step. If it might, the run fails instead. */
@@ -396,13 +413,23 @@ final class Run implements Lease.Listener {
         boolean repeated = finished;
         finished = true;
         timeout.cancel();
-        return work.finish()
+        return excuseGuardIfNodeStops()
+                .compose(decided -> work.finish())
                 .compose(safe -> !repeated && work.wasCutOff() ? cleanUp() : Future.succeededFuture())
                 .compose(cleaned -> repeated ? Future.succeededFuture(indexes) : readIndexChanges())
                 .compose(changes -> {
                     indexes = changes;
                     return release();
                 });
+    }
+
+    /** A guard that is stopped together with its node has not failed, so the run is handed off without a limit. */
+    private Future<Void> excuseGuardIfNodeStops() {
+        if (!guardFailed) {
+            return Future.succeededFuture();
+        }
+        Duration patience = nodeIsStopping.getAsBoolean() ? Duration.ZERO : withinLease(NODE_STOP_PATIENCE);
+        return waitFor(patience).andThen(waited -> guardFailed = !nodeIsStopping.getAsBoolean());
     }
 
     /** The one failure path: for a command that cannot start, an unconfirmed exit, and an exception in any step. */
@@ -433,7 +460,8 @@ final class Run implements Lease.Listener {
         output.keep(message);
         result = Optional.of(RunResult.notStarted(message));
         if (stopOutcome == null) {
-            guardFailed = failure.worthRepeating();
+            // The signal that stops the node can also kill the process that was becoming the guard.
+            guardFailed = failure.worthRepeating() || nodeIsStopping.getAsBoolean();
             stopOutcome = guardFailed ? RunOutcome.INTERRUPTED : RunOutcome.FAILED;
         }
     }
@@ -466,15 +494,18 @@ final class Run implements Lease.Listener {
         return answer.future();
     }
 
-    /** A slow answer must leave time to release the locks before the lease expires. */
+    /** Shortens a wait, so that it leaves time to release the locks before the lease expires. */
+    private Duration withinLease(Duration patience) {
+        Duration maxWait = Collections.min(List.of(patience, work.remaining().dividedBy(2)));
+        return maxWait.isNegative() ? Duration.ZERO : maxWait;
+    }
+
     private <T> void completeInTime(Promise<T> answer, Future<T> asked, T fallback, Duration patience) {
         if (asked.succeeded()) {
             answer.tryComplete(asked.result());
             return;
         }
-        Duration maxWait = Collections.min(List.of(patience, work.remaining().dividedBy(2)));
-        Timers.Timer limit =
-                timers.after(maxWait.isNegative() ? Duration.ZERO : maxWait, () -> answer.tryComplete(fallback));
+        Timers.Timer limit = timers.after(withinLease(patience), () -> answer.tryComplete(fallback));
         host.onContext(asked).onComplete(reply -> {
             limit.cancel();
             answer.tryComplete(reply.succeeded() ? reply.result() : fallback);

@@ -8,10 +8,12 @@ import io.github.indexercoordinator.guard.CommandLauncher;
 import io.github.indexercoordinator.guard.HandlerHost;
 import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.store.link.DatabaseSessions;
+import io.github.indexercoordinator.store.memory.MemoryLockStore;
 import io.github.indexercoordinator.time.BootClock;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -33,6 +35,7 @@ import java.util.random.RandomGenerator;
  * @param redactor hides secrets in output
  * @param database where commands may leave statements running; empty if none is known
  * @param plans chooses the commands of a run
+ * @param hostIsClosing whether the JVM or its {@code Vertx} is shutting down, even if the node has not been stopped
  */
 public record RunResources(
         String node,
@@ -54,10 +57,16 @@ public record RunResources(
         Optional<DatabaseSessions> database,
         RunPlans plans,
         RunTracker tracker,
-        JobPeers peers) {
+        JobPeers peers,
+        BooleanSupplier hostIsClosing) {
     /** Which jobs this node may run. */
     NodeProfile profile() {
         return HandlerHost.profile(node, launcher);
+    }
+
+    /** Whether a stored trigger outlives this process. */
+    boolean hasSharedStore() {
+        return stores.members().stream().noneMatch(store -> store.name().equals(MemoryLockStore.NAME));
     }
 
     /** Whether the job's handler is still running here, although its run has ended. */

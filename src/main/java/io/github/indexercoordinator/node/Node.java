@@ -85,6 +85,7 @@ final class Node implements StoreHealth.Listener {
 
     private final LiveConfiguration live;
     private final HostResources host;
+    private final HostShutdown hostShutdown;
     private final NodeMetrics metrics;
     final PingVerticle pings;
     private final FailedRuns failedRuns;
@@ -100,10 +101,12 @@ final class Node implements StoreHealth.Listener {
             MeterRegistry meters,
             Supplier<JobRegistry> jobs,
             Optional<Path> stateDirectory,
-            Consumer<RecentEvents.EncodedEvent> listener) {
+            Consumer<RecentEvents.EncodedEvent> listener,
+            RunTraces traces) {
         this.live = live;
         this.host = host;
         this.meters = meters;
+        hostShutdown = new HostShutdown(vertx);
         Configuration configuration = live.current();
         NodeProfile profile = HandlerHost.profile(configuration.node(), host.launcher());
         json = new EventJson(configuration.node());
@@ -119,7 +122,6 @@ final class Node implements StoreHealth.Listener {
         takeover =
                 stateDirectory.flatMap(state -> EarlyTakeover.of(state, vertx.eventBus(), live, stores, host.clock()));
         metrics = new NodeMetrics(meters, heartbeatIntervals(), host.wallClock(), System::nanoTime);
-        RunTraces traces = new RunTraces(host.wallClock());
         movedStores =
                 new MovedStores(stores.nameWatches(socket.map(LocalSocket::stores), this::subscription, host.clock()));
         fleet = new NodeMonitoring(
@@ -180,7 +182,7 @@ final class Node implements StoreHealth.Listener {
         List<Vertx> instances = new ArrayList<>(List.of(vertx));
         socket.map(LocalSocket::vertx).ifPresent(instances::add);
         liveness = new NodeLiveness(instances, triggers.scheduler()::timeWithoutTick);
-        readiness = new NodeReadiness(stores, triggers.subscriptions(), liveness);
+        readiness = new NodeReadiness(stores, triggers.subscriptions(), liveness, hostShutdown);
 
         live.onChange(next -> {
             stores.ledgers().invalidateAll(); // Also drops the entries of removed jobs.
@@ -221,7 +223,8 @@ final class Node implements StoreHealth.Listener {
                 stores.sessions(),
                 magento.plans(),
                 takeover.map(EarlyTakeover::tracker).orElse(RunTracker.NONE),
-                peers);
+                peers,
+                hostShutdown::hasBegun);
     }
 
     private NodeState state() {

@@ -28,6 +28,11 @@ public record NodeExposure(boolean http, Optional<MeterRegistry> applicationMete
         node.logsProblems = true;
     }
 
+    /** Declares that no application shares the JVM of a node that is not deployed yet. */
+    public static void markStandalone(NodeVerticle node) {
+        node.ownsJvm = true;
+    }
+
     /** Returns the answer of {@code /health/ready}, without blocking. */
     public static boolean isReady(NodeVerticle node) {
         return node.isReady();

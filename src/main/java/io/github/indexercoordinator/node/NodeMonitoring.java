@@ -96,7 +96,7 @@ final class NodeMonitoring {
     static DeploymentOptions deployment() {
         return new DeploymentOptions()
                 .setThreadingModel(ThreadingModel.WORKER)
-                .setWorkerPoolName("fleet")
+                .setWorkerPoolName("indexer-coordinator-fleet")
                 .setWorkerPoolSize(2);
     }
 

@@ -11,13 +11,19 @@ final class NodeReadiness implements Readiness {
     private final StoreConnections stores;
     private final List<RedisTriggerVerticle> subscriptions;
     private final NodeLiveness liveness;
+    private final HostShutdown hostShutdown;
     private volatile NodePhase phase = NodePhase.RUNNING;
     private volatile boolean started;
 
-    NodeReadiness(StoreConnections stores, List<RedisTriggerVerticle> subscriptions, NodeLiveness liveness) {
+    NodeReadiness(
+            StoreConnections stores,
+            List<RedisTriggerVerticle> subscriptions,
+            NodeLiveness liveness,
+            HostShutdown hostShutdown) {
         this.stores = stores;
         this.subscriptions = subscriptions;
         this.liveness = liveness;
+        this.hostShutdown = hostShutdown;
     }
 
     /** Records that the node has published its first heartbeat, or has given up waiting for that. */
@@ -41,6 +47,9 @@ final class NodeReadiness implements Readiness {
 
     @Override
     public NodePhase phase() {
+        if (phase == NodePhase.RUNNING && hostShutdown.hasBegun()) {
+            return NodePhase.DRAINING;
+        }
         return phase;
     }
 

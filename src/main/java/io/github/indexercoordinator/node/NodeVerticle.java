@@ -12,6 +12,8 @@ import io.github.indexercoordinator.indexer.NodePhase;
 import io.github.indexercoordinator.monitor.fleet.EnvPhpProblem;
 import io.github.indexercoordinator.monitor.fleet.ReloadProblems;
 import io.github.indexercoordinator.monitor.fleet.RemovedJob;
+import io.github.indexercoordinator.monitor.metrics.GlobalTelemetry;
+import io.github.indexercoordinator.monitor.metrics.RunTraces;
 import io.github.indexercoordinator.node.doctor.ZoneChecks;
 import io.github.indexercoordinator.node.http.HttpVerticle;
 import io.github.indexercoordinator.node.takeover.EarlyTakeover;
@@ -54,6 +56,7 @@ public final class NodeVerticle extends VerticleBase {
 
     volatile NodeExposure exposure = NodeExposure.HTTP_ONLY;
     volatile boolean logsProblems;
+    volatile boolean ownsJvm;
 
     private final LiveConfiguration configuration;
     private final Optional<ConfigurationLoader> discovery;
@@ -183,7 +186,8 @@ public final class NodeVerticle extends VerticleBase {
                 exposure.openMeters(host),
                 () -> Objects.requireNonNull(registry),
                 stateDirectory,
-                exposure::publish);
+                exposure::publish,
+                new RunTraces(host.wallClock(), () -> ownsJvm || GlobalTelemetry.isProvided()));
         parts = node;
         stopping = null;
         registerReloadProblems(node);
@@ -297,7 +301,7 @@ public final class NodeVerticle extends VerticleBase {
     private DeploymentOptions workers() {
         return new DeploymentOptions()
                 .setThreadingModel(ThreadingModel.WORKER)
-                .setWorkerPoolName("indexers")
+                .setWorkerPoolName("indexer-coordinator-jobs")
                 .setWorkerPoolSize(MOST_INDEXER_THREADS);
     }
 

@@ -65,6 +65,23 @@ final class ReadmeExampleIT {
     }
 
     @Test
+    void cronMailsTheRefusalOfRedis() throws Exception {
+        UserShell.assumeRedisCli();
+        MarkdownPage example = MarkdownPage.read(Path.of("README.md")).section("Try two nodes");
+        try (Site site = new Site("refusal");
+                UserShell shell = new UserShell(site)) {
+            site.startRedis();
+            assertThat(site.redis().ask("CONFIG", "SET", "requirepass", "not-a-secret"))
+                    .isEqualTo("OK");
+
+            Command cron = shell.start(replace(example.codeBlocks("crontab").get(0), "* * * * * ", ""));
+
+            assertThat(cron.exitCode()).isNotZero();
+            assertThat(cron.output()).contains("NOAUTH");
+        }
+    }
+
+    @Test
     void cronCallsTheLauncherBesideThePlainJarWithoutAJvm() throws Exception {
         assumeTrue(HostPrograms.succeeds("perl", "-e1"), "needs Perl");
         MarkdownPage example = MarkdownPage.read(Path.of("README.md")).section("Try two nodes");

@@ -203,7 +203,8 @@ final class FallbackFleet {
                             () -> reportingBothStores.stream()
                                     .map(NodeProfile::withoutHandlers)
                                     .toList(),
-                            job -> Optional.of("mysql").filter(store -> needingMysql.contains(job))));
+                            job -> Optional.of("mysql").filter(store -> needingMysql.contains(job))),
+                    /* hostIsClosing= */ () -> false);
         }
     }
 }

@@ -286,7 +286,8 @@ final class InternalErrorTest {
                 Optional.empty(),
                 faulty(RunPlans.class, (run, job) -> faulty(RunPlan.class, RunPlans.ONE_COMMAND.of(run, job))),
                 RunTracker.NONE,
-                peers);
+                peers,
+                /* hostIsClosing= */ () -> false);
     }
 
     private String newToken() {

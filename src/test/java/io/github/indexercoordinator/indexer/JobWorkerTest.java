@@ -76,7 +76,8 @@ final class JobWorkerTest {
                 Optional.empty(),
                 RunPlans.ONE_COMMAND,
                 RunTracker.NONE,
-                JobPeers.none());
+                JobPeers.none(),
+                /* hostIsClosing= */ () -> false);
     }
 
     @Test

@@ -53,6 +53,7 @@ final class ArchitectureTest {
             entry("EmbeddedNode", "completes a trigger's future on the caller's context"),
             entry("HandlerLauncher", "keeps a job's callbacks off the event loops that send heartbeats"),
             entry("node.EventRouter", "receives Redis's reply after the publishing worker is undeployed"),
+            entry("node.HostShutdown", "detects that Vert.x has begun to close"),
             entry("node.NodeLiveness", "detects an event loop that has terminated"),
             entry("node.NodeVerticle", "stops the jobs in a close hook, before Vert.x closes"),
             entry("node.socket.DoorVerticle", "reads the client's user from the socket's Netty channel"),

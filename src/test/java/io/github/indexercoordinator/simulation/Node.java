@@ -325,7 +325,8 @@ final class Node {
                 database(),
                 RunPlans.ONE_COMMAND,
                 RunTracker.NONE,
-                peers());
+                peers(),
+                /* hostIsClosing= */ () -> false);
     }
 
     private Optional<DatabaseSessions> database() {

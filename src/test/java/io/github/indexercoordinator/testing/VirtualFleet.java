@@ -315,7 +315,8 @@ public final class VirtualFleet {
                             () -> Future.succeededFuture(profiles()),
                             job -> youngerNodeMayRun.apply(node),
                             VirtualFleet.this::profiles,
-                            List::of));
+                            List::of),
+                    /* hostIsClosing= */ () -> false);
         }
     }
 }

@@ -65,6 +65,7 @@ final class Contender implements AutoCloseable {
                     Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                     "-XX:+UseSerialGC",
                     "-XX:TieredStopAtLevel=1",
+                    "-XX:-UsePerfData",
                     "-Xmx256m",
                     "-cp",
                     System.getProperty("java.class.path"),

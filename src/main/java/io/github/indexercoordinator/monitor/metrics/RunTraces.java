@@ -15,7 +15,6 @@ import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.SpanBuilder;
 import io.opentelemetry.api.trace.SpanKind;
 import io.opentelemetry.api.trace.StatusCode;
-import io.opentelemetry.api.trace.Tracer;
 import io.opentelemetry.context.Context;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
@@ -25,19 +24,20 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Makes one trace of each trigger on this node: {@code trigger}, and in it {@code race} until the decision, {@code run} while the command
  * works, {@code release} until the lock is free. A run that no trigger of this node led to (takeover, handoff, queued) has a trace of its
- * own without a race. Does nothing unless OpenTelemetry's Java agent is attached. From any thread.
+ * own without a race. Does nothing without OpenTelemetry's Java agent or an SDK. From any thread.
  */
 public final class RunTraces implements EventPublisher, TriggerRouter.Observer {
     private static final List<String> TOLD = List.of("reason", "holder", "remainingMs", "intoRunMs");
 
-    private final Tracer tracer = GlobalOpenTelemetry.getTracer("io.github.indexercoordinator");
     private final InstantSource clock;
+    private final BooleanSupplier enabled;
     /** By indexer. Their spans are made when they are over. */
     private final Map<String, Run> runs = new HashMap<>();
 
@@ -51,13 +51,20 @@ public final class RunTraces implements EventPublisher, TriggerRouter.Observer {
         }
     }
 
-    /** @param clock the times that events carry too */
-    public RunTraces(InstantSource clock) {
+    /**
+     * @param clock the times that events carry too
+     * @param enabled whether {@link GlobalOpenTelemetry} may be used yet
+     */
+    public RunTraces(InstantSource clock, BooleanSupplier enabled) {
         this.clock = clock;
+        this.enabled = enabled;
     }
 
     @Override
     public Consumer<JsonObject> onTrigger(Trigger trigger) {
+        if (!enabled.getAsBoolean()) {
+            return decision -> {};
+        }
         Instant at = clock.instant();
         Span root = span(Context.root(), "trigger", trigger.job(), at)
                 .setSpanKind(SpanKind.CONSUMER)
@@ -88,7 +95,7 @@ public final class RunTraces implements EventPublisher, TriggerRouter.Observer {
 
     @Override
     public synchronized void publish(CoordinatorEvent event, boolean publishedByStore) {
-        if (event instanceof LockWon won) {
+        if (event instanceof LockWon won && enabled.getAsBoolean()) {
             Optional.ofNullable(runs.put(won.indexerId(), new Run(won)))
                     .ifPresent(unreleased -> ended(unreleased, RunOutcome.of("left to run out"), won.at())
                             .end(won.at()));
@@ -137,7 +144,8 @@ public final class RunTraces implements EventPublisher, TriggerRouter.Observer {
     }
 
     private SpanBuilder span(Context parent, String name, String indexer, Instant at) {
-        return tracer.spanBuilder(name)
+        return GlobalOpenTelemetry.getTracer("io.github.indexercoordinator")
+                .spanBuilder(name)
                 .setParent(parent)
                 .setAttribute("indexer.id", indexer)
                 .setStartTimestamp(at);

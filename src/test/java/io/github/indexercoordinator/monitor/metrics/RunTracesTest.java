@@ -16,7 +16,7 @@ class RunTracesTest {
     @RegisterExtension
     private static final OpenTelemetryExtension TELEMETRY = OpenTelemetryExtension.create();
 
-    private final RunTraces traces = new RunTraces(() -> SampleEvents.AT);
+    private final RunTraces traces = new RunTraces(() -> SampleEvents.AT, GlobalTelemetry::isProvided);
 
     @Test
     void aRunThatWasLeftToRunOutEndsWhenTheNextOneBegins() {

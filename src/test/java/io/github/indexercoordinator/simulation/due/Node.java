@@ -128,7 +128,8 @@ final class Node {
                         () -> history.liveNodes().stream()
                                 .map(node -> NodeProfile.withoutHandlers(node.host.name))
                                 .toList(),
-                        this::nodesWithAllStores));
+                        this::nodesWithAllStores),
+                /* hostIsClosing= */ () -> false);
     }
 
     private List<NodeProfile> nodesWithAllStores() {
