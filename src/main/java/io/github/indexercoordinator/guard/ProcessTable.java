@@ -83,7 +83,7 @@ public final class ProcessTable {
         Set<Long> all = pids();
         Set<Long> found = new HashSet<>();
         if (cgroup.isPresent() && Files.exists(cgroup.get())) {
-            Files.readAllLines(cgroup.get().resolve("cgroup.procs")).forEach(line -> found.add(Long.parseLong(line)));
+            found.addAll(inCgroup(cgroup.get()));
         }
         candidates.apply(sessions).stream()
                 .filter(pid -> marks(pid).contains(mark))
@@ -99,6 +99,19 @@ public final class ProcessTable {
                 .filter(this::lives)
                 .forEach(found::add);
         return found;
+    }
+
+    /** The guard can remove the cgroup during this read. The kernel allows that only once the cgroup is empty. */
+    private static List<Long> inCgroup(Path cgroup) throws IOException {
+        Path members = cgroup.resolve("cgroup.procs");
+        try {
+            return Files.readAllLines(members).stream().map(Long::valueOf).toList();
+        } catch (IOException unreadable) {
+            if (Files.notExists(members)) {
+                return List.of();
+            }
+            throw unreadable;
+        }
     }
 
     /** Whether any process has these consecutive arguments. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.indexercoordinator.testing.VirtualTime;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -15,6 +16,22 @@ final class RunProcessesTest {
     void unreadableProcessListFailsTheScan(@TempDir Path folder) {
         RunProcesses processes =
                 new RunProcesses(folder.resolve("missing"), "run", Optional.empty(), new VirtualTime());
+
+        assertThatThrownBy(processes::connections).isInstanceOf(UncheckedIOException.class);
+    }
+
+    /** The kernel removes a cgroup's files before its directory. */
+    @Test
+    void cgroupThatIsBeingRemovedIsEmpty(@TempDir Path cgroup) {
+        RunProcesses processes = new RunProcesses(Path.of("/proc"), "run", Optional.of(cgroup), new VirtualTime());
+
+        assertThat(processes.connections()).isEmpty();
+    }
+
+    @Test
+    void unreadableCgroupFailsTheScan(@TempDir Path cgroup) throws Exception {
+        Files.createDirectory(cgroup.resolve("cgroup.procs"));
+        RunProcesses processes = new RunProcesses(Path.of("/proc"), "run", Optional.of(cgroup), new VirtualTime());
 
         assertThatThrownBy(processes::connections).isInstanceOf(UncheckedIOException.class);
     }
