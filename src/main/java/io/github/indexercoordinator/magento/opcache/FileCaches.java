@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,9 @@ import org.slf4j.LoggerFactory;
 public final class FileCaches {
     private static final Logger LOG = LoggerFactory.getLogger(FileCaches.class);
     private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+    /** A stop has only a few seconds for everything that follows the end of its jobs. */
+    private static final Duration STOP_PATIENCE = Duration.ofSeconds(1);
 
     /** The first PHP process writes most of a cache, and must leave room for the node's own files. */
     private static final long NEW_CACHE_BYTES = 100_000_000;
@@ -163,9 +167,23 @@ public final class FileCaches {
                 .compose(discarded -> deleteObsolete());
     }
 
-    /** Call it when all runs have ended. Never fails. */
+    /** Call it when all runs have ended. Leaves the rest of a slow cleanup to the next node process. Never fails. */
     public Future<Void> close() {
-        return knowsLeftovers ? discardAll() : Future.succeededFuture();
+        if (!knowsLeftovers) {
+            return Future.succeededFuture();
+        }
+        return Future.fromCompletionStage(discardAll()
+                .map(true)
+                .toCompletionStage()
+                .toCompletableFuture()
+                .completeOnTimeout(false, STOP_PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+                .thenAccept(isDeleted -> {
+                    if (!isDeleted) {
+                        LOG.info(
+                                "deleting the file cache in {} is slow; the rest is deleted after the next start",
+                                root);
+                    }
+                }));
     }
 
     private synchronized Cache assign(Use use, Path release) throws IOException {

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.magento.opcache;
 
+import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +20,7 @@ final class FileCachesTest {
     private final FileCaches caches;
     private final FileCaches.Use run;
     private volatile long spareBytes = Long.MAX_VALUE;
+    private volatile CompletableFuture<Boolean> diskResponds = CompletableFuture.completedFuture(true);
 
     FileCachesTest(@TempDir Path folder) throws Exception {
         this.folder = folder;
@@ -27,6 +31,7 @@ final class FileCachesTest {
     }
 
     private void requireSpace(Path directory, long bytes) throws IOException {
+        diskResponds.join();
         if (bytes > spareBytes) {
             throw new IOException("no room for " + bytes + " bytes in " + directory);
         }
@@ -99,6 +104,24 @@ final class FileCachesTest {
 
         assertThat(left).doesNotExist();
         assertThat(source).exists();
+    }
+
+    @Test
+    @Tag("gate")
+    void stopDoesNotWaitForASlowCleanup() throws Exception {
+        Path cache = filledCache();
+        diskResponds = new CompletableFuture<>();
+        try {
+            assertThat(prepare(run)).isEmpty();
+            run.close().await(30, SECONDS);
+
+            // A node has 4 s for everything that follows the end of its jobs.
+            caches.close().await(4, SECONDS);
+            assertThat(cache).isNotEmptyDirectory();
+        } finally {
+            diskResponds.complete(true);
+        }
+        eventually("the cleanup continues while the process lives", () -> !Files.exists(cache));
     }
 
     @Test
