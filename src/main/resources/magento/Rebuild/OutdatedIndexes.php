@@ -95,7 +95,7 @@ final class OutdatedIndexes
     private function invalidate(string $id, RepairCounts $counts, array $standing): void
     {
         $this->add((new IndexGraph($this->shop))->dependentsOf($id), new OutdatedRecord($counts, $standing));
-        (new RequiredRebuilds($this->shop))->add([$id], 'a manual reindex may have left it outdated');
+        (new RequiredRebuilds($this->shop))->add([$id], 'a rebuild by another process may have left it outdated');
         (new PendingRebuilds($this->shop))->noteErasedMark($id);
         DueRepair::record($this->shop, $id, $counts);
     }
