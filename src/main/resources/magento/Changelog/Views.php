@@ -24,7 +24,10 @@ final class Views
     public const PRODUCT_VIEWS = [
         ...self::STOCKS, self::CATEGORIES, self::RULES, self::ATTRIBUTES, self::PRICE, self::SEARCH,
     ];
-    /** What each view reads, although Magento does not declare it. Their indexers have the same ids. */
+    /**
+     * What each view reads, although Magento does not declare it. Their indexers have the same ids.
+     * IndexReaders.java has the same table.
+     */
     public const UNDECLARED_SOURCES = [
         self::RULES => [Products::CATEGORY_TREE, self::CATEGORIES, Products::INVENTORY],
         self::ATTRIBUTES => [self::CATEGORIES],

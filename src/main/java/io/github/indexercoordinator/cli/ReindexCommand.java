@@ -76,7 +76,7 @@ final class ReindexCommand extends Subcommand implements Callable<Integer> {
                                     clock,
                                     new TriggerReport(progress, request, /* json= */ false, /* quiet= */ true))
                             .verdicts(caller)));
-            return (noWait ? reindex.start() : reindex.run()).value();
+            return (noWait ? reindex.start() : reindex.run(caller)).value();
         }
     }
 }

@@ -113,6 +113,15 @@ public final class MagentoModule {
         /** The indexes that a run of this job rebuilds if they are invalid. */
         Set<String> rebuiltBy(String job);
 
+        /**
+         * By due job that must not start yet, the job for which it waits, because one of them rebuilds a source of the
+         * other's index. Fails if a lock cannot be read.
+         *
+         * @param unfinished the indexes that count as invalid, whatever their state is
+         * @param caller the owner token of the run that waits for this call, so that no job can wait for it
+         */
+        Future<Map<String, String>> waitingJobs(List<String> due, List<String> unfinished, Optional<String> caller);
+
         /** By index whose application lock is held, a description of the holder. Never fails. */
         Future<Map<String, String>> lockHolders();
 

@@ -3,11 +3,14 @@ package io.github.indexercoordinator.magento;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.Installation;
 import io.github.indexercoordinator.config.StandardIndexers;
+import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.magento.MagentoModule.Indexes.Status;
 import io.github.indexercoordinator.magento.install.ShopDatabase;
 import io.github.indexercoordinator.magento.plan.ApplicationLocks;
 import io.github.indexercoordinator.magento.plan.HeldLocks;
 import io.github.indexercoordinator.magento.plan.IndexerState;
+import io.github.indexercoordinator.magento.plan.RebuildOrder;
+import io.github.indexercoordinator.magento.plan.RebuildWaits;
 import io.github.indexercoordinator.magento.plan.ShopJobs;
 import io.github.indexercoordinator.magento.plan.StatesInDatabase;
 import io.github.indexercoordinator.magento.watch.OverlapProblems;
@@ -15,6 +18,7 @@ import io.github.indexercoordinator.magento.watch.ShopReport;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.vertx.core.Future;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -29,9 +33,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Reads and invalidates the shop's indexes in {@code indexer_state}, and relates them to the jobs. */
-record ShopIndexes(ShopJobs jobs, ShopDatabase database) implements MagentoModule.Indexes {
+record ShopIndexes(ShopJobs jobs, ShopDatabase database, RebuildWaits waits) implements MagentoModule.Indexes {
     /** The report comes from the database, and its names end up in statements. */
     private static final Pattern ID = Pattern.compile("[A-Za-z0-9_.-]+");
+
+    /** The command either starts a due job or fails, so the wait for one needs no time limit. */
+    private static final String WHOLE_CALL = "call";
+
+    ShopIndexes(ShopJobs jobs, ShopDatabase database) {
+        this(jobs, database, new RebuildWaits());
+    }
 
     @Override
     public List<String> names() {
@@ -76,6 +87,26 @@ record ShopIndexes(ShopJobs jobs, ShopDatabase database) implements MagentoModul
         boolean rebuildsInvalid = jobs.all().stream()
                 .anyMatch(settings -> settings.id().equals(job) && ShopJobs.rebuildsItsIndexer(settings));
         return rebuildsInvalid ? jobs.related(job) : Set.of(job);
+    }
+
+    @Override
+    public Future<Map<String, String>> waitingJobs(List<String> due, List<String> unfinished, Optional<String> caller) {
+        return new StatesInDatabase(database)
+                .readIndexers(jobs.indexers())
+                .compose(stored -> jobs.rebuildLocks().map(locks -> {
+                    caller.ifPresent(token -> locks.values().removeIf(lock -> isHeldBy(token, lock)));
+                    Map<String, IndexerState> states = new HashMap<>(stored);
+                    unfinished.forEach(index -> states.put(index, new IndexerState("invalid", "")));
+                    RebuildOrder order = new RebuildOrder(RebuildOrder.Shop.of(jobs), locks, states, waits);
+                    due.stream().sorted(order.sourcesFirst()).forEachOrdered(job -> order.admit(job, WHOLE_CALL));
+                    return order.finish();
+                }));
+    }
+
+    private static boolean isHeldBy(String ownerToken, LockStatus lock) {
+        return lock.holder()
+                .filter(holder -> holder.ownerToken().equals(ownerToken))
+                .isPresent();
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.github.indexercoordinator.guard.CommandLauncher;
 import io.github.indexercoordinator.guard.CommandStartException;
 import io.github.indexercoordinator.guard.GuardLauncher;
 import io.github.indexercoordinator.guard.GuardTools;
+import io.github.indexercoordinator.magento.watch.ShopMonitor;
 import io.github.indexercoordinator.monitor.poll.FleetMonitor;
 import io.github.indexercoordinator.node.HostResources;
 import io.github.indexercoordinator.node.NodeVerticle;
@@ -139,6 +140,11 @@ final class Node {
     /** Asks for a run without waiting for the decision. */
     void publish(String payload) {
         vertx.eventBus().publish("indexer.trigger", payload);
+    }
+
+    /** Makes the node check Magento's indexers now, as it does after a scheduled run of {@code index_cron}. */
+    void pollShop() {
+        vertx.eventBus().publish(ShopMonitor.REPORTED, "");
     }
 
     /** The answer of its HTTP interface. */

@@ -22,10 +22,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -57,6 +60,7 @@ public final class ReindexSession {
     private final Map<String, Long> followedRuns = new HashMap<>();
 
     private final Map<String, Integer> completedRuns = new HashMap<>();
+    private final Set<String> announcedWaits = new HashSet<>();
     private final DeferredRebuilds deferred;
     private boolean unreadable;
     private boolean disabled;
@@ -74,15 +78,18 @@ public final class ReindexSession {
         deferred = new DeferredRebuilds(session, scope, progress);
     }
 
-    /** Invalidates the indexes, and returns once the nodes have confirmed the triggers. */
+    /**
+     * Invalidates the indexes, and returns once the nodes have confirmed the triggers. The nodes themselves trigger the
+     * jobs that must wait for another rebuild.
+     */
     public ExitCode start() throws Exception {
+        List<String> jobs = new ArrayList<>(idsOf(scope.jobsFor(scope.all())));
+        jobs.removeAll(readWaitingJobs(jobs, scope.all(), Optional.empty()).keySet());
         invalidate();
-        Map<String, Verdict> verdicts = trigger(
-                        scope.jobsFor(scope.all()).stream()
-                                .map(IndexerSettings::id)
-                                .toList(),
-                        Optional.empty())
-                .join();
+        Map<String, Verdict> verdicts = Map.of();
+        if (!jobs.isEmpty()) {
+            verdicts = trigger(jobs, Optional.empty()).join();
+        }
         ExitCode code = failureAmong(verdicts).orElse(ExitCode.DONE);
         if (code == ExitCode.DONE) {
             progress.say("invalidated; the nodes rebuild " + String.join(" ", scope.all()));
@@ -92,14 +99,18 @@ public final class ReindexSession {
         return code;
     }
 
-    /** Invalidates the indexes, and returns once they are rebuilt or a run has failed. */
-    public ExitCode run() throws Exception {
+    /**
+     * Invalidates the indexes, and returns once they are rebuilt or a run has failed.
+     *
+     * @param caller the owner token of the run or {@code exec} that waits for this call
+     */
+    public ExitCode run(Optional<String> caller) throws Exception {
         Thread interrupted = new Thread(() -> explainWhatRemains(/* paused= */ false));
         invalidate();
         Runtime.getRuntime().addShutdownHook(interrupted);
         ExitCode code = ExitCode.INTERNAL;
         try {
-            code = rebuild();
+            code = rebuild(caller);
             return code;
         } finally {
             Runtime.getRuntime().removeShutdownHook(interrupted);
@@ -114,7 +125,7 @@ public final class ReindexSession {
         askShop(session, () -> scope.shop().invalidate(scope.all(), Status.VALID, Status.WORKING));
     }
 
-    private ExitCode rebuild() throws Exception {
+    private ExitCode rebuild(Optional<String> caller) throws Exception {
         readLocks(scope.locks())
                 .forEach(lock -> lock.holder().ifPresent(holder -> earlierRuns.put(lock.name(), holder.ownerToken())));
         // A run may also have ended between the invalidation and this read.
@@ -124,7 +135,7 @@ public final class ReindexSession {
         }
         while (true) {
             try {
-                Optional<ExitCode> result = advance();
+                Optional<ExitCode> result = advance(caller);
                 if (result.isPresent()) {
                     return result.get();
                 }
@@ -136,7 +147,7 @@ public final class ReindexSession {
     }
 
     /** Runs the jobs that have work and can start, or else waits a moment. Empty until the call is complete. */
-    private Optional<ExitCode> advance() throws Exception {
+    private Optional<ExitCode> advance(Optional<String> caller) throws Exception {
         Map<String, Status> states = poll();
         if (states.size() == scope.all().size() && states.values().stream().allMatch(Status.VALID::equals)) {
             return conclude();
@@ -174,11 +185,41 @@ public final class ReindexSession {
                 jobs.add(job.id());
             }
         }
+        if (!jobs.isEmpty()) {
+            jobs.removeAll(waitingAmong(jobs, states, caller));
+        }
         if (jobs.isEmpty()) {
             Thread.sleep(WAIT_INTERVAL.toMillis());
             return Optional.empty();
         }
         return runAndFollow(jobs);
+    }
+
+    /** Those of the jobs that must wait for the rebuild of a source or a dependent in a different group. */
+    private List<String> waitingAmong(List<String> jobs, Map<String, Status> states, Optional<String> caller)
+            throws Exception {
+        List<String> unfinished = scope.all().stream()
+                .filter(index -> states.get(index) != Status.VALID)
+                .toList();
+        Set<String> due = new LinkedHashSet<>(idsOf(scope.jobsFor(unfinished)));
+        due.addAll(jobs);
+        Map<String, String> obstacles = readWaitingJobs(List.copyOf(due), unfinished, caller);
+        List<String> waiting = jobs.stream().filter(obstacles::containsKey).toList();
+        for (String job : waiting) {
+            if (announcedWaits.add(job)) {
+                progress.say(job + ": waiting for " + obstacles.get(job));
+            }
+        }
+        return waiting;
+    }
+
+    private Map<String, String> readWaitingJobs(List<String> due, List<String> unfinished, Optional<String> caller)
+            throws Exception {
+        return session.ask(servers -> scope.shop().waitingJobs(due, unfinished, caller));
+    }
+
+    private static List<String> idsOf(List<IndexerSettings> jobs) {
+        return jobs.stream().map(IndexerSettings::id).toList();
     }
 
     private boolean mayRunAgainAfter(int runs) throws Exception {

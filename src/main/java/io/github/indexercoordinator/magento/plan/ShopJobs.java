@@ -14,6 +14,7 @@ import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -125,6 +126,17 @@ public record ShopJobs(Configuration configuration, Function<String, Future<Lock
         return all().stream()
                 .filter(job -> job.whenBehind() > 0 && !job.updatesViews())
                 .collect(Collectors.toMap(IndexerSettings::id, IndexerSettings::whenBehind));
+    }
+
+    /** The own lock of each job that {@linkplain #rebuildsItsIndexer rebuilds its indexer}. */
+    public Future<Map<IndexerSettings, LockStatus>> rebuildLocks() {
+        Map<IndexerSettings, Future<LockStatus>> reads = new LinkedHashMap<>();
+        all().stream().filter(ShopJobs::rebuildsItsIndexer).forEach(job -> reads.put(job, locks.apply(job.id())));
+        return Future.all(List.copyOf(reads.values())).map(done -> {
+            Map<IndexerSettings, LockStatus> found = new LinkedHashMap<>();
+            reads.forEach((job, read) -> found.put(job, read.result()));
+            return found;
+        });
     }
 
     /** The last runs of those jobs that are known to be idle. Never fails. */

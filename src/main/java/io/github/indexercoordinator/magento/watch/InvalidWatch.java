@@ -7,6 +7,8 @@ import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.magento.plan.IndexerState;
 import io.github.indexercoordinator.magento.plan.IndexerStates;
+import io.github.indexercoordinator.magento.plan.RebuildOrder;
+import io.github.indexercoordinator.magento.plan.RebuildWaits;
 import io.github.indexercoordinator.magento.plan.ShopJobs;
 import io.github.indexercoordinator.magento.plan.StaleMarkRule;
 import io.github.indexercoordinator.trigger.Trigger;
@@ -21,8 +23,10 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -30,14 +34,15 @@ import java.util.function.Function;
 /**
  * Asks for the reindex of what Magento says needs one, in place of its cron. Every node looks, under the same id in the same minute. One
  * run reindexes all that is invalid in its groups, so of each group only the first is asked for, and none while somebody works there.
+ * Groups whose indexes read each other follow the {@link RebuildOrder}.
  */
 final class InvalidWatch {
     private static final TriggerSlot SLOT = new TriggerSlot(Duration.ofMinutes(1));
 
     private final List<IndexerSettings> indexers;
-    private final List<String> followers;
     private final IndexerStates states;
-    private final Function<String, Set<String>> related;
+    private final RebuildOrder.Shop shop;
+    private final RebuildWaits waits;
     private final Function<String, Future<LockStatus>> locks;
     private final Function<Trigger, Future<JsonObject>> asked;
     private final InstantSource wallClock;
@@ -45,27 +50,25 @@ final class InvalidWatch {
     /**
      * A watch over those of these entries that are indexers of Magento's.
      *
-     * @param followers those that a run of the catalog does not rebuild, and that queue behind it instead
-     * @param related the indexers that are built with one, or are excluded from running beside it
+     * @param waits the same instance for each poll
      * @param locks how a lock stands, by its name
      * @param asked takes a trigger, and says what is decided on it
      */
     InvalidWatch(
             Collection<IndexerSettings> indexers,
-            List<String> followers,
+            RebuildOrder.Shop shop,
             IndexerStates states,
-            Function<String, Set<String>> related,
+            RebuildWaits waits,
             Function<String, Future<LockStatus>> locks,
             Function<Trigger, Future<JsonObject>> asked,
             InstantSource wallClock) {
         this.indexers = indexers.stream()
                 .filter(ShopJobs::rebuildsItsIndexer)
                 .filter(job -> job.policy().enabled())
-                .sorted(Comparator.comparing(job -> followers.indexOf(job.id())))
                 .toList();
-        this.followers = followers;
+        this.shop = shop;
         this.states = states;
-        this.related = related;
+        this.waits = waits;
         this.locks = locks;
         this.asked = asked;
         this.wallClock = wallClock;
@@ -74,43 +77,57 @@ final class InvalidWatch {
     Future<?> look() {
         Set<String> ids = new HashSet<>();
         indexers.forEach(indexer -> ids.add(indexer.id()));
-        return states.of(ids).compose(known -> {
-            Map<String, IndexerState> wrong = new HashMap<>(known.orElse(Map.of()));
+        return states.of(ids).compose(known -> known.map(this::look).orElseGet(Future::succeededFuture));
+    }
+
+    private Future<Void> look(Map<String, IndexerState> known) {
+        // The locks as they were before this poll triggered a job that needs them.
+        Map<String, Future<LockStatus>> reads = new HashMap<>();
+        indexers.forEach(job -> job.lockNames().forEach(name -> reads.computeIfAbsent(name, locks)));
+        return Future.all(List.copyOf(reads.values())).compose(all -> {
+            Map<String, LockStatus> read = new HashMap<>();
+            reads.forEach((name, lock) -> read.put(name, lock.result()));
+            Map<IndexerSettings, LockStatus> own = new LinkedHashMap<>();
+            indexers.forEach(job -> own.put(job, read.get(job.id())));
+            RebuildOrder order = new RebuildOrder(shop, own, known, waits);
+            order.expectQueuedRuns();
+            Map<String, IndexerState> wrong = new HashMap<>(known);
             wrong.values().removeIf(state -> !state.invalid() && !state.working());
-            return known.isEmpty() ? Future.succeededFuture() : ask(0, wrong, new HashSet<>(), new HashMap<>());
+            Poll poll = new Poll(wrong, read, order, new HashSet<>());
+            Future<Void> done = Future.succeededFuture();
+            for (IndexerSettings job : indexers.stream()
+                    .sorted(Comparator.comparing(IndexerSettings::id, order.takingTurns()))
+                    .toList()) {
+                done = done.compose(previous -> consider(job, poll));
+            }
+            return done.andThen(considered -> order.finish());
         });
     }
 
-    /**
-     * @param busy groups in which there is somebody at work, or soon will be
-     * @param read the locks as they were before this poll triggered a job that needs them
-     */
-    private Future<?> ask(
-            int index, Map<String, IndexerState> wrong, Set<String> busy, Map<String, Future<LockStatus>> read) {
-        if (index == indexers.size()) {
+    /** @param busy the locks of jobs that are running, have been triggered, or wait for their turn */
+    private record Poll(
+            Map<String, IndexerState> wrong, Map<String, LockStatus> locks, RebuildOrder order, Set<String> busy) {
+        LockStatus lock(String name) {
+            return Objects.requireNonNull(locks.get(name));
+        }
+    }
+
+    private Future<Void> consider(IndexerSettings indexer, Poll poll) {
+        boolean isFollower = shop.followers().contains(indexer.id());
+        if (isFollower) {
+            poll.busy().remove(IndexerSettings.lockName(StandardIndexers.CATALOG_GROUP));
+        }
+        if (!Collections.disjoint(poll.busy(), indexer.lockNames())) {
             return Future.succeededFuture();
         }
-        IndexerSettings indexer = indexers.get(index);
-        if (followers.contains(indexer.id())) {
-            busy.remove(IndexerSettings.lockName(StandardIndexers.CATALOG_GROUP));
-        }
-        Future<Boolean> taken = Collections.disjoint(busy, indexer.lockNames())
-                ? Future.all(indexer.lockNames().stream()
-                                .map(name -> read.computeIfAbsent(name, locks))
-                                .toList())
-                        .compose(all -> ask(indexer, wrong, all.<LockStatus>list()))
-                : Future.succeededFuture(false);
-        return taken.compose(came -> {
-            if (came) {
-                busy.addAll(indexer.lockNames());
-                if (!followers.contains(indexer.id())
-                        && holdsBackFollowers(
-                                indexer,
-                                read.computeIfAbsent(indexer.id(), locks).result())) {
-                    busy.addAll(followers);
+        return ask(indexer, poll).compose(isBusy -> {
+            if (isBusy) {
+                poll.busy().addAll(indexer.lockNames());
+                if (!isFollower && holdsBackFollowers(indexer, poll.lock(indexer.id()))) {
+                    poll.busy().addAll(shop.followers());
                 }
             }
-            return ask(index + 1, wrong, busy, read);
+            return Future.succeededFuture();
         });
     }
 
@@ -122,15 +139,16 @@ final class InvalidWatch {
     }
 
     /** Whether its groups are busy now. */
-    private Future<Boolean> ask(IndexerSettings indexer, Map<String, IndexerState> wrong, List<LockStatus> held) {
-        if (held.stream().anyMatch(lock -> lock.holder().isPresent())) {
+    private Future<Boolean> ask(IndexerSettings indexer, Poll poll) {
+        if (indexer.lockNames().stream()
+                .anyMatch(name -> poll.lock(name).holder().isPresent())) {
             return Future.succeededFuture(true);
         }
-        RunInfo last = held.get(0).ledger().last().info();
+        RunInfo last = poll.lock(indexer.id()).ledger().last().info();
         Future<Boolean> due = last.outcome().deferred()
-                ? isDueAfterDeferral(indexer.id(), wrong, last)
-                : Future.succeededFuture(needed(indexer.id(), wrong, last));
-        return due.compose(isDue -> isDue ? trigger(indexer) : Future.succeededFuture(false));
+                ? isDueAfterDeferral(indexer.id(), poll.wrong(), last)
+                : Future.succeededFuture(needed(indexer.id(), poll.wrong(), last));
+        return due.compose(isDue -> isDue ? triggerInTurn(indexer, poll.order()) : Future.succeededFuture(false));
     }
 
     /**
@@ -146,11 +164,16 @@ final class InvalidWatch {
         if (isNew && deferred.reason() != RunInfo.Reason.TAKEOVER) {
             return Future.succeededFuture(true);
         }
-        return states.heldLocks().map(held -> held.among(related.apply(indexer)).isEmpty());
+        return states.heldLocks()
+                .map(held -> held.among(shop.related().apply(indexer)).isEmpty());
     }
 
-    private Future<Boolean> trigger(IndexerSettings indexer) {
-        Trigger trigger = Trigger.from(TriggerOrigin.REINDEX_REQUIRED, indexer.id(), SLOT.id(wallClock.instant()));
+    private Future<Boolean> triggerInTurn(IndexerSettings indexer, RebuildOrder order) {
+        String minute = SLOT.id(wallClock.instant());
+        if (!order.admit(indexer.id(), minute)) {
+            return Future.succeededFuture(true);
+        }
+        Trigger trigger = Trigger.from(TriggerOrigin.REINDEX_REQUIRED, indexer.id(), minute);
         return asked.apply(trigger).map(decision -> !"paused".equals(decision.getString("reason")));
     }
 
@@ -160,7 +183,7 @@ final class InvalidWatch {
         return Optional.ofNullable(wrong.get(indexer))
                         .filter(IndexerState::invalid)
                         .isPresent()
-                || related.apply(indexer).stream()
+                || shop.related().apply(indexer).stream()
                         .flatMap(id -> Optional.ofNullable(wrong.get(id)).stream())
                         .anyMatch(rule::isStale);
     }

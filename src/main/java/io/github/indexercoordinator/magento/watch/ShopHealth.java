@@ -4,6 +4,8 @@ import io.github.indexercoordinator.config.Configuration.MagentoSettings;
 import io.github.indexercoordinator.lock.RunInfo.Failures;
 import io.github.indexercoordinator.magento.install.ShopDatabase;
 import io.github.indexercoordinator.magento.plan.IndexerState;
+import io.github.indexercoordinator.magento.plan.RebuildOrder;
+import io.github.indexercoordinator.magento.plan.RebuildWaits;
 import io.github.indexercoordinator.magento.plan.ShopJobs;
 import io.github.indexercoordinator.magento.plan.StatesInDatabase;
 import io.github.indexercoordinator.monitor.fleet.Problem;
@@ -28,6 +30,9 @@ import java.util.TreeSet;
 public record ShopHealth(ShopJobs jobs, Optional<ShopDatabase> database, Duration markGrace) {
 
     private static final Duration INVALID_GRACE = Duration.ofMinutes(10);
+    /** A job that has waited for a run starts only with one of the next polls. */
+    private static final Duration TURN_GRACE = Duration.ofMinutes(3);
+
     private static final int FAILED_REBUILDS = 3;
     /** MySQL's errors for a denied statement and for a missing table. */
     private static final Set<String> SETUP_ERRORS = Set.of("1142", "1146");
@@ -97,7 +102,7 @@ public record ShopHealth(ShopJobs jobs, Optional<ShopDatabase> database, Duratio
                 found.add(unlessExplained(stuck(id, ViewBacklog.Fault.WORKING_ALONE), mark, now.minus(markGrace)));
             }
             if (indexer.invalid() || indexer.working()) {
-                found.add(invalidIndex(id, indexer, locks, now.minus(INVALID_GRACE)));
+                found.add(invalidIndex(id, indexers, locks, now));
             }
         }
         return Future.all(found)
@@ -107,7 +112,9 @@ public record ShopHealth(ShopJobs jobs, Optional<ShopDatabase> database, Duratio
 
     /** Each attempt at a rebuild updates the indexer's row, so only the job's failures show how long it is invalid. */
     private Future<List<Problem>> invalidIndex(
-            String id, IndexerState state, LockProblems locks, Instant toleratedAfter) {
+            String id, Map<String, IndexerState> indexers, LockProblems locks, Instant now) {
+        IndexerState state = indexers.getOrDefault(id, IndexerState.UNKNOWN);
+        Instant toleratedAfter = now.minus(INVALID_GRACE);
         Future<Failures> failures = jobs.configuration().indexers().containsKey(id)
                 ? jobs.locks().apply(id).map(lock -> lock.ledger().last().info().failures())
                 : Future.succeededFuture(Failures.NONE);
@@ -119,10 +126,22 @@ public record ShopHealth(ShopJobs jobs, Optional<ShopDatabase> database, Duratio
             }
             return locks.ofIndex(id).compose(ofWait -> {
                 if (ofWait.isEmpty() && state.invalid()) {
-                    return unlessExplained(invalid(id, "none is running"), state, toleratedAfter);
+                    return unlessExplained(invalid(id, "none is running"), state, toleratedAfter)
+                            .compose(found -> unlessWaitingForTurn(found, id, indexers, now));
                 }
                 return Future.succeededFuture(ofWait.orElse(List.of()));
             });
+        });
+    }
+
+    private Future<List<Problem>> unlessWaitingForTurn(
+            List<Problem> found, String id, Map<String, IndexerState> indexers, Instant now) {
+        if (found.isEmpty()) {
+            return Future.succeededFuture(found);
+        }
+        return jobs.rebuildLocks().map(locks -> {
+            RebuildOrder order = new RebuildOrder(RebuildOrder.Shop.of(jobs), locks, indexers, new RebuildWaits());
+            return order.wasHeldBack(id, now.minus(TURN_GRACE)) ? List.of() : found;
         });
     }
 

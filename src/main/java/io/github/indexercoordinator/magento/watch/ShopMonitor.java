@@ -8,6 +8,8 @@ import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.magento.install.ShopDatabase;
 import io.github.indexercoordinator.magento.plan.PhpScript;
+import io.github.indexercoordinator.magento.plan.RebuildOrder;
+import io.github.indexercoordinator.magento.plan.RebuildWaits;
 import io.github.indexercoordinator.magento.plan.ShopJobs;
 import io.github.indexercoordinator.magento.plan.StatesInDatabase;
 import io.github.indexercoordinator.monitor.fleet.Problem;
@@ -57,6 +59,7 @@ public final class ShopMonitor extends VerticleBase {
     private final InstantSource clock;
     private final DiscoverySchedule discovery = new DiscoverySchedule();
     private final LockSightings sightings = new LockSightings();
+    private final RebuildWaits rebuildWaits = new RebuildWaits();
     private final IndexGroupWatch indexGroup;
     private volatile Optional<List<Problem>> indexGroupProblems = Optional.empty();
     private volatile String triggeredMinute = "";
@@ -159,9 +162,9 @@ public final class ShopMonitor extends VerticleBase {
         }
         return new InvalidWatch(
                         current.all(),
-                        current.catalogFollowers(),
+                        RebuildOrder.Shop.of(current),
                         new StatesInDatabase(current, database.get()),
-                        current::related,
+                        rebuildWaits,
                         current.locks(),
                         triggers,
                         clock)

@@ -17,6 +17,8 @@ import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.magento.plan.HeldLocks;
 import io.github.indexercoordinator.magento.plan.IndexerState;
 import io.github.indexercoordinator.magento.plan.IndexerStates;
+import io.github.indexercoordinator.magento.plan.RebuildOrder;
+import io.github.indexercoordinator.magento.plan.RebuildWaits;
 import io.github.indexercoordinator.trigger.Trigger;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
@@ -49,14 +51,15 @@ final class InvalidWatchTest {
     private final List<String> asked = new ArrayList<>();
     private final InvalidWatch watch = new InvalidWatch(
             List.of(indexer("rule", "g"), indexer("price", "g"), indexer("search", "g"), indexer("grid", "grid")),
-            List.of(),
+            new RebuildOrder.Shop(
+                    id -> id.equals("grid") ? Set.of("grid") : Set.of("rule", "price", "search"), List::of, List.of()),
             new Shop(),
-            id -> id.equals("grid") ? Set.of("grid") : Set.of("rule", "price", "search"),
+            new RebuildWaits(),
             lock -> Future.succeededFuture(status(lock)),
             this::ask,
             Clock.fixed(NOW, ZoneOffset.UTC));
 
-    private static IndexerSettings indexer(String id, String group) {
+    static IndexerSettings indexer(String id, String group) {
         return new IndexerSettings(
                 id,
                 List.of("bin/magento", "indexer:reindex", id),
@@ -178,9 +181,9 @@ final class InvalidWatchTest {
         marked("invalid", "feed", "words", "price");
         InvalidWatch extended = new InvalidWatch(
                 List.of(indexer("words", "catalog"), indexer("feed", "catalog"), indexer("price", "catalog")),
-                List.of("feed", "words"),
+                new RebuildOrder.Shop(Set::of, List::of, List.of("feed", "words")),
                 new Shop(),
-                Set::of,
+                new RebuildWaits(),
                 lock -> Future.succeededFuture(status(lock)),
                 trigger -> ask(trigger).onSuccess(decision -> held.add("group.catalog")),
                 () -> NOW);
@@ -196,9 +199,9 @@ final class InvalidWatchTest {
         marked("invalid", "feed", "catalog_product_flat");
         InvalidWatch extended = new InvalidWatch(
                 List.of(indexer("feed", "catalog"), indexer("catalog_product_flat", "flat")),
-                List.of("feed"),
+                new RebuildOrder.Shop(Set::of, List::of, List.of("feed")),
                 new Shop(),
-                Set::of,
+                new RebuildWaits(),
                 lock -> Future.succeededFuture(status(lock)),
                 this::ask,
                 () -> NOW);
@@ -218,9 +221,9 @@ final class InvalidWatchTest {
         marked("invalid", "rule", "price");
         InvalidWatch configured = new InvalidWatch(
                 configuration.indexers().values(),
-                List.of(),
+                new RebuildOrder.Shop(Set::of, List::of, List.of()),
                 new Shop(),
-                Set::of,
+                new RebuildWaits(),
                 lock -> Future.succeededFuture(status(lock)),
                 this::ask,
                 () -> NOW);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.indexercoordinator.config.TlsSettings;
 import io.github.indexercoordinator.magento.install.ShopDatabase;
 import io.github.indexercoordinator.magento.plan.ShopJobs;
+import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.store.link.MysqlAddress;
 import io.github.indexercoordinator.store.link.MysqlReads;
@@ -15,8 +16,9 @@ import io.github.indexercoordinator.testing.VirtualFleet;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +31,11 @@ final class ShopHealthIT {
     private static final String RULE = "catalogrule_rule";
 
     private final Vertx vertx = Vertx.vertx();
+    private final StandInShop shop;
+
+    ShopHealthIT() throws Exception {
+        shop = StandInShop.open(MariadbProcess.shared(), "health", "m2_", 1);
+    }
 
     @AfterEach
     void close() {
@@ -46,10 +53,55 @@ final class ShopHealthIT {
             fleet.exit(run, 1);
             fleet.advanceSeconds(60);
         }
-        Instant now = fleet.wallClock().instant();
-        StandInShop shop = StandInShop.open(MariadbProcess.shared(), "health", "m2_", 1);
+        mark(RULE, status, fleet);
+
+        assertThat(invalidIndexes(fleet)).hasSize(open ? 1 : 0);
+    }
+
+    /** @param idleMinutes since the end of the other job's run; empty while it lasts */
+    @ParameterizedTest
+    @CsvSource({
+        "catalog_product_category, catalog_product_attribute, , true, false",
+        "catalog_product_category, catalog_product_attribute, 1, true, false",
+        "catalog_product_category, catalog_product_attribute, 4, true, true",
+        "catalog_product_category, catalog_product_attribute, , false, true",
+        "catalog_product_attribute, catalog_product_category, , true, false",
+        "catalog_product_price, catalog_product_attribute, , true, true"
+    })
+    void indexThatWaitsForItsTurnIsNoProblem(
+            String other,
+            String index,
+            @Nullable Integer idleMinutes,
+            boolean enabled,
+            boolean open,
+            @TempDir Path folder)
+            throws Exception {
+        VirtualFleet fleet = new VirtualFleet(folder);
+        fleet.start("""
+                jobs:
+                  %1$s: { command: [bin/magento, "indexer:reindex", %1$s] }
+                  %2$s: { command: [bin/magento, "indexer:reindex", %2$s], enabled: %3$s }
+                """.formatted(other, index, enabled), "web1");
+        mark(index, "invalid", fleet);
+        fleet.trigger("web1", other, "long");
+        mark(other, "valid", fleet);
+        fleet.advanceSeconds(11 * 60);
+        if (idleMinutes != null) {
+            fleet.exit(0, 0);
+            fleet.advanceSeconds(idleMinutes * 60);
+        }
+
+        assertThat(invalidIndexes(fleet)).hasSize(open ? 1 : 0);
+    }
+
+    private void mark(String index, String status, VirtualFleet fleet) throws Exception {
+        String now =
+                fleet.wallClock().instant().toString().replaceAll("[TZ]", " ").trim();
         shop.tell("UPDATE m2_indexer_state SET status = '%s', updated = '%s' WHERE indexer_id = '%s'"
-                .formatted(status, now.toString().replaceAll("[TZ]", " ").trim(), RULE));
+                .formatted(status, now, index));
+    }
+
+    private List<Problem> invalidIndexes(VirtualFleet fleet) throws Exception {
         MysqlReads reads = new MysqlReads(
                 vertx,
                 new MysqlAddress(
@@ -63,9 +115,8 @@ final class ShopHealthIT {
                 new ShopJobs(fleet.configuration("web1"), fleet.operations()::status),
                 Optional.of(new ShopDatabase(reads::query, reads::change, "m2_")),
                 Duration.ofMinutes(3));
-
-        assertThat(answer(health.read(now)))
-                .filteredOn(problem -> problem.is(ProblemKind.INDEX_INVALID))
-                .hasSize(open ? 1 : 0);
+        return answer(health.read(fleet.wallClock().instant())).stream()
+                .filter(problem -> problem.is(ProblemKind.INDEX_INVALID))
+                .toList();
     }
 }
