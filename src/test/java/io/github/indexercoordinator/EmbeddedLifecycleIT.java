@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.testing.LogCapture;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -120,6 +121,7 @@ final class EmbeddedLifecycleIT {
         assertThat(answer(Future.all(tasks)).list()).doesNotHaveDuplicates();
     }
 
+    @CanIgnoreReturnValue
     private static EmbeddedNode start(EmbeddedNode.Builder builder) {
         return answer(
                 builder.set("redis.topology", "none").set("stop.wait", "1m").start());

@@ -144,6 +144,7 @@ final class ApplicationShutdownIT {
         return node;
     }
 
+    @CanIgnoreReturnValue
     private EmbeddedNode start(EmbeddedNode.Builder builder) throws Exception {
         EmbeddedNode node = answer(configure(builder, redisUri())
                 .onEvent(event -> {
