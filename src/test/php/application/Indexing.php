@@ -270,6 +270,9 @@ final class Indexing
     private function index(string $view, int $entity): void
     {
         Storage::trace("index $view $entity");
+        if (Availability::isActive()) {
+            (new Availability($this->storage))->index($view, $entity);
+        }
         if ($view === self::SEARCH && Storage::setting('categories-of-search') !== '') {
             Storage::trace('categories ' . $this->searchIndex->names(Storage::setting('categories-of-search')));
         }

@@ -15,7 +15,7 @@ use Magento\Catalog\Model\Indexer\Product\Price\TableMaintainer;
  */
 final class Salability
 {
-    private const DEFAULT_STOCK = 1;
+    private const DEFAULT_STOCK = StockIndex::DEFAULT_STOCK;
     private const BATCH = 10000;
 
     private Database $database;
@@ -46,6 +46,31 @@ final class Salability
             }
         }
         return array_keys($mispriced);
+    }
+
+    /** @return list<int> all products that lack a price on a website where they are salable */
+    public function unpriced(): array
+    {
+        // Magento leaves disabled products out of this index, but not out of those of other stocks.
+        $enabled = $this->database->ids('SELECT product_id FROM {cataloginventory_stock_status}');
+        $unpriced = [];
+        foreach (array_chunk($enabled, self::BATCH) as $batch) {
+            $priced = $this->priced($batch);
+            foreach ($this->salable($batch) as $id => $websites) {
+                if (array_diff_key($websites, $priced[$id] ?? [])) {
+                    $unpriced[] = $id;
+                }
+            }
+        }
+        return $unpriced;
+    }
+
+    /** @return list<int>|null the products with a negative out-of-stock threshold; null if there are many */
+    public function withNegativeThreshold(): ?array
+    {
+        $products = $this->database->ids('SELECT product_id FROM {cataloginventory_stock_item} item'
+            . " WHERE {$this->shop->stockOption('min_qty')} < 0 LIMIT " . self::BATCH);
+        return count($products) < self::BATCH ? $products : null;
     }
 
     /** @return list<int> the non-default stocks that a website sells from */
@@ -96,14 +121,14 @@ final class Salability
     }
 
     /** @return array<int, list<int>> without a new stock, whose index does not exist until it is rebuilt */
-    private function websitesByStock(): array
+    public function websitesByStock(): array
     {
-        $sql = isset($this->shop->indexers()[Products::INVENTORY])
+        $sql = $this->shop->hasMultiSourceInventory()
             ? 'SELECT stock_id, website_id FROM {store_website} w'
                 . " JOIN {inventory_stock_sales_channel} c ON c.code = w.code AND c.type = 'website'"
             : 'SELECT ' . self::DEFAULT_STOCK . ' AS stock_id, website_id FROM {store_website}';
         $websites = [];
-        foreach ($this->database->rows($sql, []) as $row) {
+        foreach ($this->database->rows("$sql ORDER BY website_id", []) as $row) {
             $websites[(int) $row['stock_id']][] = (int) $row['website_id'];
         }
         $isIndexed = fn (int $stock): bool => $stock === self::DEFAULT_STOCK

@@ -29,6 +29,7 @@ final class PurgeJournal
     /** This many of the first tags are purged. They are kept in case a further pass writes their products. */
     private int $sent;
     private int $categoriesPurgedAt;
+    private bool $isUpdating = false;
     private CachePurger $purger;
 
     public function __construct(private Shop $shop, private SearchOutage $outage, private PassReport $report)
@@ -60,6 +61,7 @@ final class PurgeJournal
             $row += ['tags' => CachePurger::compact([...$this->tags, ...$update->predicted]), 'sent' => 0];
         }
         $this->save($row);
+        $this->isUpdating = true;
         $this->purger->defer();
     }
 
@@ -80,6 +82,21 @@ final class PurgeJournal
     {
         $this->keep($tags);
         $this->save();
+        $this->isUpdating = false;
+    }
+
+    /**
+     * Stores tags for the next purge: at once, or at the end of the update in progress.
+     *
+     * @param list<string> $tags
+     */
+    public function request(array $tags): void
+    {
+        if ($this->isUpdating) {
+            $this->keep($tags);
+        } else {
+            $this->add($tags);
+        }
     }
 
     /**

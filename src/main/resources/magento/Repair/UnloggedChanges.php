@@ -16,7 +16,7 @@ final class UnloggedChanges
     private Products $products;
     private RemovedLinks $links;
 
-    public function __construct(private Shop $shop, private Views $views)
+    public function __construct(private Shop $shop, private Views $views, private SalableAgain $salable)
     {
         $this->products = new Products($shop->database);
         $this->links = new RemovedLinks($shop->database);
@@ -32,6 +32,7 @@ final class UnloggedChanges
                 ->find($now, $this->relinked(...), $this->views->isDeletionPending(...)),
             'saved stock' => fn () => (new SavedStock($this->shop, $this->views))->checkAgain(),
             'bundle stock' => fn () => (new BundleStock($this->shop, $this->views))->checkAgain(),
+            SalableAgain::NAME => $this->salable->scan(...),
             'dated prices' => fn () => (new DatedPrices($this->shop))->find($this->repriced(...)),
             'required rebuilds' => fn () => (new RequiredRebuilds($this->shop))->invalidateResumed(),
         ];

@@ -12,7 +12,7 @@ use IndexerCoordinator\Cron\Shop\Shop;
 /** The repairs that follow the update of a view. UnloggedChanges has those that no update announces. */
 final class ViewRepairs
 {
-    public function __construct(private Shop $shop, private Views $views)
+    public function __construct(private Shop $shop, private Views $views, private SalableAgain $salable)
     {
     }
 
@@ -24,6 +24,8 @@ final class ViewRepairs
             new Repair('bundle stock', Repair::OF_STOCK, (new BundleStock($shop, $views))->check(...)),
             new Repair('new bundles', Repair::OF_STOCK, (new NewBundles($shop, $views))->addMissingRows(...)),
         ];
+        $restocked = fn (array $products) => $this->salable->afterStockUpdate($queue->id, $products);
+        $salable = new Repair(SalableAgain::NAME, Repair::OF_STOCK, $restocked);
         return match ($queue->id) {
             Products::RULE_DEFINITIONS => [
                 new Repair('rule prices', Repair::OF_PRICES, RulePrices::ofView($shop)->queueDifferences(...)),
@@ -31,17 +33,28 @@ final class ViewRepairs
             Views::STOCK => [
                 new Repair('sold-out products', Repair::OF_PRICES, fn (array $ids) => $this->reprice($queue, $ids)),
                 ...$bundles,
+                $salable,
             ],
             Products::INVENTORY => [
                 new Repair('saved stock', Repair::OF_STOCK, (new SavedStock($shop, $views))->check(...)),
                 ...$bundles,
+                $salable,
             ],
             // Editing a product saves its stock too. If that is unchanged, the inventory view's trigger does not fire.
-            Views::SEARCH => $bundles,
+            Views::SEARCH => [...$bundles, $this->watchUnsalable()],
             // A deletion fires only the triggers of the product table, which the price view has.
-            Views::PRICE => [new Repair('deleted products', Views::PRODUCT_VIEWS, $this->repairDeleted(...))],
+            Views::PRICE => [
+                new Repair('deleted products', Views::PRODUCT_VIEWS, $this->repairDeleted(...)),
+                $this->watchUnsalable(),
+            ],
             default => [],
         };
+    }
+
+    /** Precedes and follows the views that remove unsalable products, because an order can come during the update. */
+    public function watchUnsalable(): Repair
+    {
+        return new Repair(SalableAgain::NAME, Repair::OF_STOCK, $this->salable->watch(...));
     }
 
     /** @param list<int> $products */

@@ -124,6 +124,11 @@ final class Shop
         }
     }
 
+    public function hasMultiSourceInventory(): bool
+    {
+        return isset($this->indexers()['inventory']);
+    }
+
     /** Whether the storefront lists sold-out products, which then keep their prices. */
     public function showsSoldOut(): bool
     {

@@ -41,8 +41,12 @@ final class ViewDependencies
     /** The head of the search changelog before this process first compared documents. */
     private ?int $comparedAt = null;
 
-    public function __construct(private Shop $shop, private Views $views, private OptionalRepairs $repairs)
-    {
+    public function __construct(
+        private Shop $shop,
+        private Views $views,
+        private OptionalRepairs $repairs,
+        private ViewRepairs $viewRepairs
+    ) {
         $this->products = new Products($shop->database);
         $this->moves = new CategoryMoves($shop->database);
     }
@@ -82,7 +86,7 @@ final class ViewDependencies
     /** @return list<Repair> */
     private function repairsAfter(ViewQueue $queue): array
     {
-        $repairs = (new ViewRepairs($this->shop, $this->views))->after($queue);
+        $repairs = $this->viewRepairs->after($queue);
         if (in_array($queue->id, Views::STOCKS, true)) {
             $stale = fn (array $products): array => $this->staleAfter($queue->id, $products);
             $repairs[] = new Repair('stale prices and documents', Repair::OF_STOCK, $stale);
@@ -152,13 +156,20 @@ final class ViewDependencies
         }
     }
 
-    /** Remembers what is compared after the update. */
-    public function beforeUpdate(ViewQueue $queue, int $from): void
+    /**
+     * Remembers what is compared after the update.
+     *
+     * @param list<int>|null $slice the entities of the update, unless it takes all pending ones
+     */
+    public function beforeUpdate(ViewQueue $queue, int $from, ?array $slice): void
     {
         if ($queue->id === Products::RULE_DEFINITIONS) {
             $this->keepRulePrices(RulePrices::ofView($this->shop)->remember(...));
         } elseif ($queue->id === Products::CATEGORY_TREE) {
             $this->moves->remember($this->products->of($queue->id, $queue->log->entities($from)));
+        } elseif (in_array($queue->id, Repair::OF_PRICES, true) && $this->shop->hasMultiSourceInventory()) {
+            $repair = $this->viewRepairs->watchUnsalable();
+            $this->repairs->attempt($queue->id, $repair, $slice ?? $queue->log->entities($from));
         }
     }
 

@@ -135,7 +135,7 @@ final class ViewUpdater
         echo "$queue->id: updating\n";
         $this->report->beginUpdate($queue->id);
         $search = $this->installHooks($queue);
-        $this->dependencies->beforeUpdate($queue, $from);
+        $this->dependencies->beforeUpdate($queue, $from, $slice?->entities);
         $update = $this->failures->describe($queue, $from, $slice?->entities);
         $walk = ChangelogWalk::$current = new ChangelogWalk($queue->log, $from, $slice);
         $this->journal->begin($update);

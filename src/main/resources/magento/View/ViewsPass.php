@@ -17,7 +17,9 @@ use IndexerCoordinator\Cron\Rebuild\DueRepair;
 use IndexerCoordinator\Cron\Rebuild\LeftoverRuleTables;
 use IndexerCoordinator\Cron\Rebuild\OutdatedIndexes;
 use IndexerCoordinator\Cron\Rebuild\PendingRebuilds;
+use IndexerCoordinator\Cron\Repair\SalableAgain;
 use IndexerCoordinator\Cron\Repair\UnloggedChanges;
+use IndexerCoordinator\Cron\Repair\ViewRepairs;
 use IndexerCoordinator\Cron\Search\RejectedProducts;
 use IndexerCoordinator\Cron\Shop\Hooks;
 use IndexerCoordinator\Cron\Shop\Pass;
@@ -44,6 +46,8 @@ final class ViewsPass
     private ViewDependencies $dependencies;
     private SearchOutage $outage;
     private PurgeJournal $journal;
+    private PredictedTags $predicted;
+    private SalableAgain $salable;
     private FailedUpdates $failures;
     private LockWaits $waits;
     private LockedViews $locked;
@@ -63,9 +67,11 @@ final class ViewsPass
         $this->journal = new PurgeJournal($shop, $this->outage, $report);
         $this->views = new Views($shop, SelectedViews::install($shop));
         $this->repairs = new OptionalRepairs($shop, $this->waits);
-        $this->dependencies = new ViewDependencies($shop, $this->views, $this->repairs);
-        $predicted = new PredictedTags($shop->database, comparesSearch: $keepsUnchangedListings);
-        $this->failures = new FailedUpdates($shop, $this->dependencies, $this->journal, $predicted);
+        $this->predicted = new PredictedTags($shop->database, comparesSearch: $keepsUnchangedListings);
+        $this->salable = new SalableAgain($shop, $this->views, $this->purgeListings(...));
+        $viewRepairs = new ViewRepairs($shop, $this->views, $this->salable);
+        $this->dependencies = new ViewDependencies($shop, $this->views, $this->repairs, $viewRepairs);
+        $this->failures = new FailedUpdates($shop, $this->dependencies, $this->journal, $this->predicted);
         $this->locked = new LockedViews($shop, $this->views);
         $this->postponements = new Postponements($shop, $this->views, $state, $this->locked);
         if ($state->startedAt === null) {
@@ -166,9 +172,15 @@ final class ViewsPass
         $this->step('due repairs', fn () => DueRepair::discardObsolete($this->shop, $rebuilds));
         $this->step('held purges', fn () => $rebuilds->moveTo($this->journal, $this->outage));
         $this->repairs->repeat($this->dependencies->repeatRepair(...));
-        foreach ((new UnloggedChanges($this->shop, $this->views))->searches() as $name => $search) {
+        foreach ((new UnloggedChanges($this->shop, $this->views, $this->salable))->searches() as $name => $search) {
             $this->step($name, $search);
         }
+    }
+
+    /** @param list<int> $products */
+    private function purgeListings(array $products): void
+    {
+        $this->journal->request($this->predicted->ofEntities(Views::SEARCH, $products));
     }
 
     /** A step that fails is repeated in the next minute. It fails the run, but does not stop the views. */

@@ -54,6 +54,8 @@ final class OptionalStepsIT extends PhpScriptFixture {
         "BundleStock::check, catalogsearch_fulltext, bundle stock",
         "NewBundles::addMissingRows, catalogsearch_fulltext, new bundles",
         "ViewRepairs::repairDeleted, catalog_product_price, deleted products",
+        "SalableAgain::afterStockUpdate, inventory, products that are salable again",
+        "SalableAgain::watch, catalog_product_price, products that are salable again",
         "ViewDependencies::staleAfter, inventory, stale prices and documents"
     })
     void failingRepairLetsTheBacklogDrainAndIsReportedUntilItSucceeds(String method, String view, String name)

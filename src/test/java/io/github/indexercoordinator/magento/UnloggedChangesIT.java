@@ -275,7 +275,6 @@ final class UnloggedChangesIT extends PhpScriptFixture {
         shop.set("module", "Magento_InventoryBundleProductIndexer");
         sql("""
                 UPDATE m2_catalog_product_entity SET type_id = 'bundle' WHERE entity_id = 100;
-                ALTER TABLE m2_inventory_stock_2 ADD quantity INT DEFAULT 5;
                 DELETE FROM m2_inventory_stock_2 WHERE FIND_IN_SET(sku, '%s')""".formatted(absent.replace(" ", "")));
         shop.change(SEARCH, 100);
 
@@ -525,8 +524,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
         sql("""
                 CREATE TABLE m2_catalog_product_bundle_selection (parent_product_id INT, product_id INT, selection_id INT);
                 INSERT INTO m2_catalog_product_bundle_selection VALUES (100, 1, NULL), (100, 2, NULL);
-                INSERT INTO m2_catalog_product_relation VALUES (100, 2);
-                ALTER TABLE m2_inventory_stock_2 ADD quantity INT DEFAULT 5""");
+                INSERT INTO m2_catalog_product_relation VALUES (100, 2)""");
 
         sql(fromFirstChild);
         shop.change(view, entity);
@@ -588,7 +586,6 @@ final class UnloggedChangesIT extends PhpScriptFixture {
         sql("""
                 CREATE TABLE m2_catalog_product_bundle_selection
                   SELECT 100 AS parent_product_id, 1 AS product_id, 1 AS selection_id;
-                ALTER TABLE m2_inventory_stock_2 ADD quantity INT DEFAULT 5;
                 INSERT INTO m2_catalogrule VALUES (1);
                 CREATE TABLE m2_catalogrule_product (rule_id INT, product_id INT, website_id INT)""");
 
@@ -604,6 +601,9 @@ final class UnloggedChangesIT extends PhpScriptFixture {
     void parentThatSavingAChildMarksAsInStockIsCorrected() throws Exception {
         String markParent = "UPDATE m2_cataloginventory_stock_status SET stock_status = 1 WHERE product_id = 100";
         addConfigurableProduct();
+        sql("""
+                UPDATE m2_catalog_product_entity SET type_id = 'configurable' WHERE entity_id = 100;
+                DELETE FROM m2_catalog_product_price_cl""");
         shop.change("inventory", 501);
         scheduledRun();
         scheduledRun();
@@ -627,7 +627,8 @@ final class UnloggedChangesIT extends PhpScriptFixture {
                 .containsExactly(100);
 
         sql(markParent);
-        assertThat(pricedAt(150)).as("checked only twice more").isEmpty();
+        pricedAt(150);
+        assertThat(parentIsInStock()).as("checked only twice more").isTrue();
 
         shop.change("inventory", 501);
         watchRun();
@@ -719,9 +720,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
                 INSERT INTO m2_eav_attribute VALUES (10, 'price', 4, 'decimal', 'price'),
                   (11, 'has_options', 4, 'static', NULL), (12, 'material', 4, 'text', 'multiselect');
                 CREATE TABLE m2_catalog_eav_attribute SELECT attribute_id, 1 AS is_filterable,
-                  0 AS is_filterable_in_search, 0 AS is_visible_in_advanced_search FROM m2_eav_attribute;
-                ALTER TABLE m2_cataloginventory_stock_status ADD qty INT DEFAULT 5;
-                ALTER TABLE m2_cataloginventory_stock_item ADD qty INT DEFAULT 5, ADD is_in_stock BOOL DEFAULT 1""");
+                  0 AS is_filterable_in_search, 0 AS is_visible_in_advanced_search FROM m2_eav_attribute""");
     }
 
     private void endImport() throws Exception {
@@ -734,9 +733,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
                 CREATE TABLE m2_catalog_product_super_link SELECT 1 AS product_id, 100 AS parent_id, 1 AS link_id;
                 ALTER TABLE m2_inventory_source_item
                   ADD source_code TEXT DEFAULT ('default'), ADD status BOOL DEFAULT 0, ADD quantity INT DEFAULT 0;
-                CREATE TABLE m2_cataloginventory_stock_item
-                  SELECT 1 AS product_id, 1 AS use_config_backorders, 0 AS backorders,
-                    1 AS use_config_min_qty, 0 AS min_qty, 0 AS use_config_manage_stock, 1 AS manage_stock;
+                INSERT INTO m2_cataloginventory_stock_item (product_id) VALUES (1);
                 CREATE TABLE m2_eav_attribute SELECT 9 AS attribute_id, 'status' AS attribute_code;
                 CREATE TABLE m2_catalog_product_entity_int SELECT 1 AS entity_id, 9 AS attribute_id, 1 AS value;
                 CREATE TABLE m2_catalogrule (is_active BOOL)""");

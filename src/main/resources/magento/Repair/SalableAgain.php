@@ -1,0 +1,230 @@
+<?php
+
+declare(strict_types=1);
+
+namespace IndexerCoordinator\Cron\Repair;
+
+use Closure;
+use IndexerCoordinator\Cron\Catalog\Ids;
+use IndexerCoordinator\Cron\Catalog\IdSet;
+use IndexerCoordinator\Cron\Catalog\Products;
+use IndexerCoordinator\Cron\Catalog\Salability;
+use IndexerCoordinator\Cron\Catalog\StockIndex;
+use IndexerCoordinator\Cron\Changelog\RebuildCheckpoint;
+use IndexerCoordinator\Cron\Changelog\Views;
+use IndexerCoordinator\Cron\Shop\Shop;
+
+/**
+ * Brings back products that become salable without a trigger, with multi-source inventory. Any update of an unsalable
+ * product removes its price or search document. After a cancellation, a queue consumer only marks it as salable again,
+ * and enabling a source only rebuilds the stock index.
+ *
+ * The repair remembers which products were not salable, and queues each once when that changes. It does not read the
+ * reservations, because they appear before the consumer acts, commit in any order, and are deleted every night.
+ */
+final class SalableAgain
+{
+    public const NAME = 'products that are salable again';
+
+    private Products $products;
+    private Salability $salability;
+
+    /**
+     * @param Closure(list<int>): void $purge purges the listings of products. One that was rendered while a product
+     *     was not salable lacks that product, even if its search document has never changed.
+     */
+    public function __construct(private Shop $shop, private Views $views, private Closure $purge)
+    {
+        $this->products = new Products($shop->database);
+        $this->salability = new Salability($shop);
+    }
+
+    /** Each scheduled run scans for withheld products. It reads the whole catalog only after a rebuild. */
+    public function scan(): void
+    {
+        if (!$this->shop->hasMultiSourceInventory()) {
+            return;
+        }
+        $record = new UnsalableRecord($this->shop->database);
+        $websites = $this->salability->websitesByStock();
+        $indexes = $this->indexes($websites);
+        $rebuilds = $this->lastRebuilds($indexes) ?? $record->rebuilds;
+        $isReassigned = $websites != $record->websites;
+        $isRebuilt = $isReassigned || $rebuilds !== $record->rebuilds;
+        if ($isRebuilt) {
+            $record->discardOverflow();
+        }
+        $record->requireComplete();
+
+        $negative = $this->salability->withNegativeThreshold();
+        $released = $rebuilt = [];
+        foreach ($indexes as $stock => $index) {
+            $withheld = $index->withheld($negative);
+            $released = [...$released, ...$this->findReleased($record, $stock, $index, $withheld)];
+            if ($isRebuilt) {
+                $rebuilt = [...$rebuilt, ...$this->findRebuilt($record, $stock, $index)];
+            }
+        }
+        if ($isReassigned) {
+            // The record knows nothing about a website's new stock, nor about the time before the first scan.
+            $released = [...$released, ...$this->salability->unpriced()];
+        }
+        // Queued first, in case the run is killed.
+        $this->queue($this->existing($released), $this->existing($rebuilt));
+        $record->assign($websites);
+        $record->rebuilds = $rebuilds;
+        $record->save();
+    }
+
+    /**
+     * Remembers the products that an update may remove, because they can be released before the next scan.
+     *
+     * @param list<int> $products
+     */
+    public function watch(array $products): void
+    {
+        if ($products && $this->shop->hasMultiSourceInventory()) {
+            $record = new UnsalableRecord($this->shop->database);
+            $this->addUnsalable($record, $this->products->withParents($products));
+            $record->save();
+        }
+    }
+
+    /**
+     * Like watch(), and also passes on the products that are salable again in the view's stocks.
+     *
+     * @param list<int> $products those that the stock view has indexed
+     */
+    public function afterStockUpdate(string $view, array $products): void
+    {
+        if (!$products || !$this->shop->hasMultiSourceInventory()) {
+            return;
+        }
+        $record = new UnsalableRecord($this->shop->database);
+        $updated = $this->products->withParents($products);
+        $restocked = [];
+        foreach ($this->addUnsalable($record, $updated) as $stock => $unsalable) {
+            if ($view === self::viewOf($stock)) {
+                $restocked = [...$restocked, ...$this->findRestocked($record, $stock, $updated, $unsalable)];
+            }
+        }
+        $restocked = $this->existing($restocked);
+        $dependent = $this->views->queues[$this->firstDependent()] ?? null;
+        if ($restocked && $dependent?->log->exists()) {
+            $dependent->requeue($restocked);
+            ($this->purge)($restocked);
+        }
+        $record->save();
+    }
+
+    /**
+     * @param list<int> $updated their children count too, because Magento reads their stock for the parent
+     * @return array<int, IdSet> by stock, the products that it has added
+     */
+    private function addUnsalable(UnsalableRecord $record, array $updated): array
+    {
+        $record->requireComplete();
+        $family = Ids::distinct([...$updated, ...$this->products->children($updated)]);
+        $unsalable = [];
+        foreach ($this->indexes($this->salability->websitesByStock()) as $stock => $index) {
+            $unsalable[$stock] = $index->unsalableAmong($family);
+            $record->add($stock, $unsalable[$stock]);
+        }
+        return $unsalable;
+    }
+
+    /** @return list<int> the watched products that orders no longer withhold, unless they are sold out by now */
+    private function findReleased(UnsalableRecord $record, int $stock, StockIndex $index, IdSet $withheld): array
+    {
+        $changed = $record->watched($stock)->without($withheld);
+        $released = $changed->without($index->soldOutAmong($changed->ids()));
+        $record->forget($stock, $released);
+        $record->watchOnly($stock, $withheld);
+        return $released->ids();
+    }
+
+    /**
+     * @param list<int> $updated
+     * @return list<int> those of them that are no longer unsalable
+     */
+    private function findRestocked(UnsalableRecord $record, int $stock, array $updated, IdSet $unsalable): array
+    {
+        // A release may have come too late for this update of the parent. The scan then queues the child again.
+        $undecided = IdSet::of($this->products->children($unsalable->ids()))->common($record->watched($stock));
+        $salable = IdSet::of($updated)->common($record->unsalable($stock))->without($unsalable)->without($undecided);
+        $record->forget($stock, $salable);
+        return $salable->ids();
+    }
+
+    /** @return list<int> the products that a rebuild has made salable */
+    private function findRebuilt(UnsalableRecord $record, int $stock, StockIndex $index): array
+    {
+        $unsalable = $index->unsalable();
+        $salable = $record->unsalable($stock)->without($unsalable);
+        $record->forget($stock, $salable);
+        $record->addUnwatched($stock, $unsalable);
+        return $salable->ids();
+    }
+
+    /**
+     * @param list<int> $released
+     * @param list<int> $rebuilt
+     */
+    private function queue(array $released, array $rebuilt): void
+    {
+        $products = Ids::distinct([...$released, ...$rebuilt]);
+        if ($products) {
+            // Only the stock views return bundles and grouped products to stock, when they update a child.
+            $this->views->changed(Ids::without($released, $this->products->composite($released)), Views::STOCKS);
+            $this->views->changed($products, [$this->firstDependent()]);
+            ($this->purge)($products);
+        }
+    }
+
+    private static function viewOf(int $stock): string
+    {
+        return $stock === StockIndex::DEFAULT_STOCK ? Views::STOCK : Products::INVENTORY;
+    }
+
+    /** The price view passes its products on to search. Magento updates their parents in both. */
+    private function firstDependent(): string
+    {
+        return $this->views->firstScheduled(Views::PRICE, Views::SEARCH);
+    }
+
+    /**
+     * @param list<int> $products
+     * @return list<int>
+     */
+    private function existing(array $products): array
+    {
+        return Ids::distinct(Ids::without($products, $this->products->deleted($products)));
+    }
+
+    /**
+     * @param array<int, StockIndex> $indexes
+     * @return string|null changes with each rebuild of a stock index; null while one is running
+     */
+    private function lastRebuilds(array $indexes): ?string
+    {
+        $stampOf = fn (string $id): string => RebuildCheckpoint::indexerStamp($this->shop->database, $id);
+        $stamps = array_map($stampOf, Views::STOCKS);
+        if (preg_grep('/^working/', $stamps)) {
+            return null;
+        }
+        return implode(' ', [...$stamps, ...array_map(fn (StockIndex $index) => $index->createdAt(), $indexes)]);
+    }
+
+    /**
+     * @param array<int, list<int>> $websites by stock
+     * @return array<int, StockIndex>
+     */
+    private function indexes(array $websites): array
+    {
+        $indexes = [];
+        foreach (array_keys($websites) as $stock) {
+            $indexes[$stock] = new StockIndex($this->shop, $stock);
+        }
+        return $indexes;
+    }
+}

@@ -1,0 +1,415 @@
+package io.github.indexercoordinator.magento;
+
+import static io.github.indexercoordinator.testing.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.indexercoordinator.magento.plan.PhpScript;
+import io.github.indexercoordinator.testing.MysqlProbe;
+import io.github.indexercoordinator.testing.PhpRun;
+import java.nio.file.Files;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Products return to prices, search and listings when they become salable without a trigger. Each stock has the number
+ * of its website. Product 1 is the only child of product 100, and category 3 has all products.
+ */
+@Tag("slow")
+final class SalableAgainIT extends PhpScriptFixture {
+    private static final String INVENTORY = "inventory";
+    private static final String TREE = "catalog_category_product";
+    private static final List<String> LISTED = List.of("document", "price");
+
+    @BeforeEach
+    void addStocks() throws Exception {
+        shop.set("walker", "standard");
+        shop.addStorefront();
+        sql("""
+                ALTER TABLE m2_catalog_product_entity ADD is_enabled BOOL DEFAULT 1;
+                CREATE TABLE m2_document SELECT * FROM m2_price_ws1;
+                INSERT INTO m2_catalog_category_entity VALUES (3, '1/2/3'), (4, '1/2/4');
+                INSERT INTO m2_catalog_category_product VALUES (4, 7);
+                CREATE TABLE m2_catalogrule (is_active BOOL, conditions_serialized TEXT)""");
+        shop.set("availability", "on");
+        scheduledRun();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void cancellationAfterAShipmentReturnsTheProductAndItsParent(int stock) throws Exception {
+        setSalable(stock, 1, false);
+        saveStock(stock, 1);
+        scheduledRun();
+        scheduledRun();
+        assertThat(rows(stock, 1)).isEmpty();
+        assertThat(rows(stock, 100)).isEmpty();
+
+        setSalable(stock, 1, true);
+        shop.set("trace", "");
+        scheduledRun();
+
+        assertThat(rows(stock, 1)).isEqualTo(LISTED);
+        assertThat(rows(stock, 100)).isEqualTo(LISTED);
+        assertThat(purged()).contains("cat_p_1", "cat_p_100", "cat_c_3");
+        assertNextRunIsIdle();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 2", "2, 1"})
+    void cancellationReturnsAProductThatAnUpdateOfAnotherStockHasRemoved(int stock, int other) throws Exception {
+        setSalable(stock, 7, false);
+        saveStock(other, 7);
+        scheduledRun();
+        assertThat(rows(stock, 7)).isEmpty();
+
+        setSalable(stock, 7, true);
+        scheduledRun();
+
+        assertThat(rows(stock, 7)).isEqualTo(LISTED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void cancellationReturnsADocumentThatACategoryChangeHasRemoved(int stock) throws Exception {
+        setSalable(stock, 7, false);
+        shop.change(TREE, 4);
+        scheduledRun();
+        assertThat(rows(stock, 7)).containsExactly("price");
+
+        setSalable(stock, 7, true);
+        scheduledRun();
+
+        assertThat(rows(stock, 7)).isEqualTo(LISTED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"cataloginventory_stock, 7", "catalog_category_product, 4"})
+    void enablingASourceReturnsWhatWasRemovedWhileItWasDisabled(String view, int entity) throws Exception {
+        sql("DELETE FROM m2_inventory_stock_2 WHERE sku = 'sku-7'");
+        markRebuilt("2030-01-01");
+        shop.change(view, entity);
+        scheduledRun();
+        scheduledRun();
+        assertThat(rows(2, 7)).doesNotContain("document");
+
+        sql("INSERT INTO m2_inventory_stock_2 (sku) VALUES ('sku-7')");
+        markRebuilt("2030-01-02");
+        shop.set("trace", "");
+        scheduledRun();
+
+        assertThat(rows(2, 7)).isEqualTo(LISTED);
+        assertThat(indexed(PRICE)).containsExactly(7);
+        assertNextRunIsIdle();
+    }
+
+    @Test
+    void stockThatAQueueConsumerRebuildsLaterIsNoticed() throws Exception {
+        sql("DELETE FROM m2_inventory_stock_2 WHERE sku = 'sku-7'");
+        shop.change(PRICE, 7);
+        markRebuilt("2030-01-01");
+        scheduledRun();
+        scheduledRun();
+        String created = "SELECT NOW() > create_time + INTERVAL 1 SECOND FROM information_schema.tables"
+                + " WHERE table_schema = DATABASE() AND table_name = 'm2_inventory_stock_2'";
+        eventually(
+                "a new table gets a later time",
+                () -> shop.database().ask(created).contains("1"));
+
+        sql("""
+                CREATE TABLE replica LIKE m2_inventory_stock_2;
+                INSERT INTO replica (sku) SELECT sku FROM m2_catalog_product_entity;
+                RENAME TABLE m2_inventory_stock_2 TO outdated, replica TO m2_inventory_stock_2""");
+        scheduledRun();
+
+        assertThat(rows(2, 7)).isEqualTo(LISTED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, catalog_product_price", "2, catalogsearch_fulltext"})
+    void productThatIsReservedRemovedAndReleasedBetweenScheduledRunsReturns(int stock, String view) throws Exception {
+        setSalable(stock, 7, false);
+        shop.change(view, 7);
+        watchRun();
+        assertThat(rows(stock, 7)).doesNotContain("document");
+
+        setSalable(stock, 7, true);
+        scheduledRun();
+
+        assertThat(rows(stock, 7)).isEqualTo(LISTED);
+    }
+
+    @Test
+    void productThatIsReleasedDuringTheUpdateThatRemovesItReturns() throws Exception {
+        setSalable(2, 7, false);
+        shop.change(SEARCH, 7);
+        PhpRun php = holdAt(SEARCH, PhpScript.UPDATE_VIEWS, "--views-only");
+        assertThat(rows(2, 7)).containsExactly("price");
+        setSalable(2, 7, true);
+        release(php);
+
+        scheduledRun();
+
+        assertThat(rows(2, 7)).isEqualTo(LISTED);
+    }
+
+    @Test
+    void productThatIsReservedDuringTheUpdateThatRemovesItReturns() throws Exception {
+        shop.change(SEARCH, 7);
+        PhpRun php = holdAt("before-" + SEARCH, PhpScript.UPDATE_VIEWS, "--views-only");
+        setSalable(2, 7, false);
+        release(php);
+        assertThat(rows(2, 7)).containsExactly("price");
+
+        setSalable(2, 7, true);
+        scheduledRun();
+
+        assertThat(rows(2, 7)).isEqualTo(LISTED);
+    }
+
+    @Test
+    void releaseUpdatesAParentThatWasPricedWithoutTheChildIfSoldOutProductsAreShown() throws Exception {
+        Files.createDirectories(shop.root().resolve("var/cataloginventory/options"));
+        shop.set("cataloginventory/options/show_out_of_stock", "1");
+        setSalable(1, 1, false);
+        shop.change(PRICE, 100);
+        watchRun();
+
+        setSalable(1, 1, true);
+        shop.set("trace", "");
+        scheduledRun();
+
+        assertThat(indexed(PRICE)).contains(1);
+        assertThat(purged()).contains("cat_p_100");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {7, 20_000})
+    void productWithoutUnitsReturnsIfItsThresholdIsNegative(int lastWithThreshold) throws Exception {
+        sql("""
+                INSERT INTO m2_cataloginventory_stock_item (product_id, use_config_min_qty, min_qty)
+                SELECT seq, 0, -3 FROM seq_7_to_%d;
+                UPDATE m2_inventory_stock_2 SET quantity = 0, is_salable = 0 WHERE sku = 'sku-7'""".formatted(lastWithThreshold));
+        shop.change(PRICE, 7);
+        scheduledRun();
+        assertNextRunIsIdle();
+
+        setSalable(2, 7, true);
+        scheduledRun();
+
+        assertThat(rows(2, 7)).isEqualTo(LISTED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void listingIsPurgedAlthoughTheReleasedProductHasKeptItsDocument(boolean stockIsSaved) throws Exception {
+        shop.set("search-has-no-tags", "on");
+        setSalable(2, 7, false);
+        scheduledRun();
+
+        setSalable(2, 7, true);
+        if (stockIsSaved) {
+            saveStock(2, 7);
+            watchRun();
+        }
+        scheduledRun();
+
+        assertThat(purged()).contains("cat_c_3", "cat_c_4");
+    }
+
+    @Test
+    void parentReturnsIfItsChildIsReleasedDuringAStockUpdate() throws Exception {
+        setSalable(2, 1, false);
+        saveStock(2, 1);
+        scheduledRun();
+        saveStock(2, 1);
+        PhpRun php = holdAt(INVENTORY, PhpScript.UPDATE_VIEWS, "--views-only");
+        setSalable(2, 1, true);
+        release(php);
+
+        scheduledRun();
+
+        assertThat(rows(2, 100)).isEqualTo(LISTED);
+    }
+
+    @Test
+    void firstRunReturnsWhatAnEarlierReleaseHasHidden() throws Exception {
+        sql("""
+                DELETE FROM m2_flag WHERE flag_code = 'indexer_coordinator_unsalable';
+                DELETE FROM m2_price_ws1 WHERE entity_id IN (7, 8) AND website_id = 2;
+                DELETE FROM m2_document WHERE entity_id IN (7, 8) AND website_id = 2;
+                DELETE FROM m2_cataloginventory_stock_status WHERE product_id = 8""");
+
+        scheduledRun();
+
+        assertThat(rows(2, 7)).isEqualTo(LISTED);
+        assertThat(indexed(PRICE)).as("product 8 is disabled").containsExactly(7);
+    }
+
+    @Test
+    void websiteThatChangesItsStockGetsTheProductsOfTheNewOne() throws Exception {
+        sql("UPDATE m2_inventory_stock_sales_channel SET stock_id = 1");
+        scheduledRun();
+        sql("""
+                DELETE FROM m2_price_ws1 WHERE entity_id = 7 AND website_id = 2;
+                UPDATE m2_inventory_stock_sales_channel SET stock_id = 2 WHERE code = 'website2'""");
+
+        scheduledRun();
+
+        assertThat(rows(2, 7)).isEqualTo(LISTED);
+    }
+
+    @Test
+    void salableProductThatGetsNoPriceIsQueuedOnlyOnce() throws Exception {
+        sql("UPDATE m2_catalog_product_entity SET is_enabled = 0 WHERE entity_id = 7");
+        setSalable(2, 7, false);
+        shop.change(PRICE, 7);
+        scheduledRun();
+        setSalable(2, 7, true);
+        scheduledRun();
+        assertThat(rows(2, 7)).isEmpty();
+
+        assertNextRunIsIdle();
+        markRebuilt("2030-01-01");
+        assertNextRunIsIdle();
+    }
+
+    @Test
+    void productThatSellsOutIsRemovedAndStaysRemoved() throws Exception {
+        setSalable(2, 7, false);
+        assertNextRunIsIdle();
+
+        sql("UPDATE m2_inventory_stock_2 SET quantity = 0 WHERE sku = 'sku-7'");
+        saveStock(2, 7);
+        watchRun();
+
+        assertNextRunIsIdle();
+        assertThat(rows(2, 7)).isEmpty();
+    }
+
+    @Test
+    void ordinaryRestockIsIndexedOnce() throws Exception {
+        sql("UPDATE m2_cataloginventory_stock_status SET qty = 0 WHERE product_id = 7");
+        sellOut(7);
+        watchRun();
+        scheduledRun();
+        shop.set("trace", "");
+
+        sql("UPDATE m2_cataloginventory_stock_status SET qty = 5, source_status = 1 WHERE product_id = 7");
+        shop.change(STOCK, 7);
+        watchRun();
+        markRebuilt("2030-01-01");
+        scheduledRun();
+
+        assertThat(indexed(PRICE)).containsExactly(7);
+    }
+
+    @Test
+    void runThatIsKilledBeforeItStoresAReleaseRepeatsIt() throws Exception {
+        setSalable(2, 7, false);
+        shop.change(PRICE, 7);
+        scheduledRun();
+        setSalable(2, 7, true);
+        shop.set("faulty-caller", "SalableAgain::queue");
+        shop.set("fault-caller", "kill");
+        run(KILLED, PhpScript.UPDATE_VIEWS);
+
+        scheduledRun();
+
+        assertThat(rows(2, 7)).isEqualTo(LISTED);
+    }
+
+    @Test
+    void scanDoesNotWaitForLockedStockRows() throws Exception {
+        setSalable(2, 7, false);
+        markRebuilt("2030-01-01");
+        MysqlProbe checkout = openSession();
+        checkout.tell("""
+                BEGIN; UPDATE m2_inventory_stock_2 SET quantity = 4; UPDATE m2_cataloginventory_stock_status SET qty = 4;
+                UPDATE m2_catalog_product_entity SET is_enabled = is_enabled""");
+
+        assertThat(scheduledRun()).doesNotContain("error");
+    }
+
+    @Test
+    void onlyScheduledRunsScan() throws Exception {
+        shop.set("traced-statement", "STRAIGHT_JOIN");
+        saveStock(2, 7);
+        shop.change(PRICE, 7);
+        watchRun();
+        assertThat(shop.trace()).doesNotContain("statement");
+
+        scheduledRun();
+        assertThat(shop.trace()).filteredOn("statement"::equals).hasSize(2);
+    }
+
+    @Test
+    void shopWithoutMultiSourceInventorySendsNoQuery() throws Exception {
+        // Each part of the repair first reads its record, and this one would fail the run.
+        sql("UPDATE m2_flag SET flag_data = '{\"overflow\": true}' WHERE flag_code = 'indexer_coordinator_unsalable'");
+        shop.set("storefront", "");
+        shop.set("traced-statement", "cataloginventory_stock_item");
+        sellOut(7);
+
+        assertThat(scheduledRun()).doesNotContain("error");
+        assertThat(indexed(PRICE)).containsExactly(7);
+        assertThat(shop.trace()).doesNotContain("statement");
+    }
+
+    @Test
+    void catalogThatExceedsTheRecordFailsTheRunsWithoutStoppingTheViews() throws Exception {
+        sql("""
+                INSERT INTO m2_catalog_product_entity (entity_id, sku, price)
+                SELECT seq * 1000, seq, 1 FROM seq_1_to_200001""");
+        markRebuilt("2030-01-01");
+        assertThat(run(1, PhpScript.UPDATE_VIEWS)).contains("Too many products are not salable");
+
+        shop.change(PRICE, 7);
+        assertThat(run(1, PhpScript.UPDATE_VIEWS, "--views-only")).contains("Too many products are not salable");
+        assertThat(indexed(SEARCH)).containsExactly(7);
+
+        sql("DELETE FROM m2_catalog_product_entity WHERE entity_id >= 1000");
+        markRebuilt("2030-01-02");
+        run(1, PhpScript.UPDATE_VIEWS);
+        scheduledRun();
+    }
+
+    /** As the queue consumer does after an order or a cancellation. The quantity stays, and no trigger fires. */
+    private void setSalable(int stock, int product, boolean isSalable) throws Exception {
+        String statement = stock == 1
+                ? "UPDATE m2_cataloginventory_stock_status SET stock_status = %1$b, source_status = %1$b"
+                        + " WHERE product_id = %2$d"
+                : "UPDATE m2_inventory_stock_2 SET is_salable = %b WHERE sku = 'sku-%d'";
+        sql(statement.formatted(isSalable, product));
+    }
+
+    /** As a shipment or a stock feed does. */
+    private void saveStock(int stock, int product) throws Exception {
+        if (stock == 1) {
+            shop.change(STOCK, product);
+        } else {
+            shop.change(INVENTORY, 500 + product);
+        }
+    }
+
+    private void markRebuilt(String time) throws Exception {
+        sql("UPDATE m2_indexer_state SET updated = '%s' WHERE indexer_id = '%s'".formatted(time, INVENTORY));
+    }
+
+    private List<String> rows(int website, int product) throws Exception {
+        return shop.database().ask("""
+                SELECT 'document' FROM m2_document WHERE website_id = %1$d AND entity_id = %2$d
+                UNION SELECT 'price' FROM m2_price_ws1 WHERE website_id = %1$d AND entity_id = %2$d
+                ORDER BY 1""".formatted(website, product));
+    }
+
+    private void assertNextRunIsIdle() throws Exception {
+        shop.set("trace", "");
+        scheduledRun();
+        assertThat(shop.trace()).noneMatch(line -> line.startsWith("index ") || line.startsWith("purge "));
+    }
+}
