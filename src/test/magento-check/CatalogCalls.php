@@ -23,6 +23,7 @@ use Magento\Framework\ObjectManagerInterface;
 use Magento\Framework\Registry;
 use Magento\InventoryApi\Api\Data\SourceItemInterface;
 use Magento\InventoryApi\Api\SourceItemsSaveInterface;
+use Magento\InventoryApi\Api\SourceRepositoryInterface;
 use RuntimeException;
 
 /** Calls the services behind the Admin's mass actions and the REST API. */
@@ -88,6 +89,30 @@ final class CatalogCalls
     public function setAnchor(int $category, bool $anchored): void
     {
         $this->objects->create(Category::class)->setStoreId(0)->load($category)->setIsAnchor((int) $anchored)->save();
+    }
+
+    public function setCategoryActive(int $category, bool $active): void
+    {
+        $this->objects->create(Category::class)->setStoreId(0)->load($category)->setIsActive((int) $active)->save();
+    }
+
+    public function assignSecondStock(int $website): void
+    {
+        (new SecondStock())->assignTo($website);
+        (new SecondStock())->addSource(SecondStock::SPARE_SOURCE);
+    }
+
+    public function setSourceEnabled(string $code, bool $enabled): void
+    {
+        $sources = $this->objects->get(SourceRepositoryInterface::class);
+        $source = $sources->get($code);
+        $source->setEnabled($enabled);
+        $sources->save($source);
+    }
+
+    public function setSourceAssigned(string $code, bool $assigned): void
+    {
+        (new SecondStock())->setAssigned($code, $assigned);
     }
 
     public function setPosition(string $sku, int $category, int $position): void

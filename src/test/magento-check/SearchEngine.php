@@ -75,6 +75,13 @@ final class SearchEngine
         return array_column($documents, '_source', '_id');
     }
 
+    /** @return list<int> the products that have a document in this store */
+    public function products(int $store): array
+    {
+        $documents = iterator_to_array($this->documents(str_replace('*', "$store", $this->indexes)), false);
+        return array_map('intval', array_column($documents, '_id'));
+    }
+
     /** @return list<string> a line for each field of each document, in the form of TestShop::indexRows() */
     public function rows(): array
     {

@@ -267,7 +267,7 @@ final class TestShop
         $this->readProducts();
     }
 
-    /** @param list<mixed> ...$calls each has the name of a method of CatalogCalls, and its arguments */
+    /** @param list<mixed> ...$calls each has the name of a method of CatalogCalls or OrderCalls, and its arguments */
     public function call(array ...$calls): void
     {
         Process::run(...self::callCommand($calls));

@@ -10,18 +10,20 @@ use Magento\Framework\App\State;
 use Magento\Framework\ObjectManager\ConfigLoaderInterface;
 
 // Makes about five random changes a second, and prints them. Arguments: SEED COUNT
-// Without arguments, it resets the catalog. A single argument is a JSON list of calls to CatalogCalls.
+// Without arguments, it resets the catalog. A single argument is a JSON list of calls to CatalogCalls or OrderCalls.
 require 'app/bootstrap.php';
 require __DIR__ . '/SecondStock.php';
 require __DIR__ . '/Catalog.php';
 require __DIR__ . '/CatalogCalls.php';
+require __DIR__ . '/Orders/OrderCalls.php';
 
 $objects = Bootstrap::create(BP, ['MAGE_RUN_CODE' => 'admin'] + $_SERVER)->getObjectManager();
 $objects->get(State::class)->setAreaCode('webapi_rest');
 $objects->configure($objects->get(ConfigLoaderInterface::class)->load('webapi_rest'));
 if ($argc === 2) {
     foreach (json_decode($argv[1], true) as $call) {
-        (new CatalogCalls($objects))->{$call[0]}(...array_slice($call, 1));
+        $class = method_exists(CatalogCalls::class, $call[0]) ? CatalogCalls::class : Orders\OrderCalls::class;
+        (new $class($objects))->{$call[0]}(...array_slice($call, 1));
     }
     exit;
 }

@@ -23,7 +23,7 @@ putenv('XDG_STATE_HOME=' . realpath(TestShop::WORK));
 $purges = new PurgeLog();
 $shop = new TestShop();
 $varnish = new Varnish();
-$usesVarnish = in_array($argv[2], ['overlap', 'storefront', 'collisions'], true);
+$usesVarnish = in_array($argv[2], ['overlap', 'storefront', 'collisions', 'orders'], true);
 $shop->prepare($usesVarnish ? "$purges->address,$varnish->address" : $purges->address);
 $nodes = new Nodes($argv[1]);
 $check = match ($argv[2]) {
@@ -35,6 +35,7 @@ $check = match ($argv[2]) {
     'feed' => new RandomFeed($shop, $nodes),
     'storefront' => new Storefront\Parts($shop, $nodes, $purges, $varnish),
     'collisions' => new Collision\Collisions($shop, $nodes, $varnish),
+    'orders' => new Orders\Orders($shop, $nodes, $varnish),
     'cost' => new Cost($shop, $nodes, $purges, (int) $argv[3]),
 };
 $passed = $check->run();

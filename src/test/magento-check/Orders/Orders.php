@@ -1,0 +1,132 @@
+<?php
+
+declare(strict_types=1);
+
+namespace IndexerCoordinator\Check\Orders;
+
+use IndexerCoordinator\Check\Nodes;
+use IndexerCoordinator\Check\Options;
+use IndexerCoordinator\Check\Process;
+use IndexerCoordinator\Check\SearchEngine;
+use IndexerCoordinator\Check\Storefront\PageCache;
+use IndexerCoordinator\Check\TestShop;
+use IndexerCoordinator\Check\Varnish;
+
+/** After random orders and changes under indexCron, every product that a clean rebuild lists must be listed. */
+final class Orders
+{
+    private const CONSUMERS = [
+        'inventory.reservations.updateSalabilityStatus', 'inventory.indexer.sourceItem', 'inventory.indexer.stock',
+    ];
+    /** The statuses of Magento's MySQL queue for a message that is new, in progress, or to be retried. */
+    private const PENDING = '2, 3, 5';
+    private const SECONDS_TO_RETURN = 120;
+
+    private OrderMix $mix;
+    private Listings $listings;
+    private PageCache $cache;
+
+    public function __construct(private TestShop $shop, private Nodes $nodes, Varnish $varnish)
+    {
+        $this->mix = new OrderMix($shop);
+        $this->listings = new Listings($shop, new SearchEngine($shop));
+        $this->cache = new PageCache($shop, $varnish);
+    }
+
+    public function run(): bool
+    {
+        $passed = true;
+        foreach (Options::someOf('SETTINGS', array_keys(Nodes::SETTINGS)) ?? ['defaults'] as $settings) {
+            $this->nodes->settings = Nodes::SETTINGS[$settings];
+            foreach (Options::someOf('SOLD_OUT', ['hidden', 'shown']) ?? ['hidden', 'shown'] as $soldOut) {
+                $passed = $this->trial("$settings, sold-out products $soldOut", $soldOut === 'shown') && $passed;
+            }
+        }
+        return $passed;
+    }
+
+    private function trial(string $name, bool $showsSoldOut): bool
+    {
+        mt_srand(Options::number('SEED', 1));
+        $this->reset($showsSoldOut);
+        $consumers = array_map($this->startConsumer(...), self::CONSUMERS);
+        $this->nodes->start();
+        for ($step = Options::number('STEPS', 80); $step > 0; $step--) {
+            $this->mix->step();
+        }
+        $this->cacheListings();
+        $this->mix->finish();
+        $this->awaitConsumers();
+        // Nothing is triggered by hand from here on.
+        sleep(self::SECONDS_TO_RETURN);
+        $actual = $this->listings->read($showsSoldOut);
+        $faults = $this->staleListings();
+        if (!$this->nodes->areHealthy()) {
+            $faults[] = 'open problems: ' . json_encode($this->nodes->problems());
+        }
+        $this->nodes->stop();
+        array_map(fn (Process $consumer) => $consumer->stop(), $consumers);
+
+        $this->rebuild();
+        $expected = $this->listings->read($showsSoldOut);
+        $faults = [...$this->listings->faults($actual, $expected), ...$faults];
+        printf("%s: %s\n", $name, json_encode($this->mix->totals()));
+        printf("  a clean rebuild lists %d products in all stores; faults: %d\n", count($expected), count($faults));
+        array_map(fn (string $fault) => print("  $fault\n"), $faults);
+        return $expected && !$faults;
+    }
+
+    private function reset(bool $showsSoldOut): void
+    {
+        $this->shop->configure([
+            'probe/job/schedule' => '',
+            'system/smtp/disable' => '1',
+            'carriers/flatrate/active' => '1',
+            'payment/checkmo/active' => '1',
+            TestShop::SHOW_SOLD_OUT => $showsSoldOut ? '1' : '0',
+        ]);
+        $this->mix->reset();
+        $this->rebuild();
+    }
+
+    /** Twice, because Magento rebuilds some indexes before those that they read. */
+    private function rebuild(): void
+    {
+        $this->shop->rebuild();
+        $this->shop->rebuild();
+    }
+
+    private function startConsumer(string $name): Process
+    {
+        return new Process('consumers.log', PHP_BINARY, 'bin/magento', 'queue:consumers:start', $name);
+    }
+
+    private function awaitConsumers(): void
+    {
+        $sql = 'SELECT 1 FROM {queue_message_status} JOIN {queue} q ON q.id = queue_id'
+            . ' WHERE status IN (' . self::PENDING . ") AND name IN ('" . implode("', '", self::CONSUMERS) . "')";
+        Process::await('the queue consumers', fn (): bool => !$this->shop->sql($sql));
+    }
+
+    /** A run precedes this, because the nodes cannot purge a listing for a reservation that they have never seen. */
+    private function cacheListings(): void
+    {
+        $this->awaitConsumers();
+        Process::await('the nodes', function (): bool {
+            $this->nodes->trigger('index_cron', '--wait');
+            return $this->shop->isSettled();
+        });
+        $this->cache->reset(PageCache::VARNISH);
+        array_map($this->cache->warm(...), $this->mix->listings());
+    }
+
+    /** @return list<string> */
+    private function staleListings(): array
+    {
+        $faults = [];
+        foreach ($this->cache->staleAmong($this->mix->listings()) as $name => $contents) {
+            $faults[] = "the cached page of $name is stale:\n" . rtrim($contents);
+        }
+        return $faults;
+    }
+}
