@@ -13,6 +13,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
@@ -28,6 +29,7 @@ public final class SqlProxy implements AutoCloseable {
     private final ServerSocket listener = new ServerSocket(Ports.free(), 50, InetAddress.getLoopbackAddress());
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final AtomicInteger pipelined = new AtomicInteger();
+    private final AtomicLong responseBytes = new AtomicLong();
     private final int serverPort;
     private volatile Consumer<String> beforeExecute = values -> {};
     private volatile UnaryOperator<String> rewrite = UnaryOperator.identity();
@@ -44,6 +46,11 @@ public final class SqlProxy implements AutoCloseable {
     /** How many clients were disconnected for pipelining. */
     public int pipelined() {
         return pipelined.get();
+    }
+
+    /** How much the server has sent. Unlike the server's own counter, it includes every reply that a client has. */
+    public long responseBytes() {
+        return responseBytes.get();
     }
 
     /** Runs an action before each prepared statement reaches the server. It receives the raw values. */
@@ -108,7 +115,7 @@ public final class SqlProxy implements AutoCloseable {
         return packet;
     }
 
-    private static Void forwardResponses(Socket server, Socket client, AtomicBoolean awaitingResponse)
+    private Void forwardResponses(Socket server, Socket client, AtomicBoolean awaitingResponse)
             throws IOException {
         try (client;
                 server) {
@@ -116,6 +123,7 @@ public final class SqlProxy implements AutoCloseable {
             while (true) {
                 byte[] packet = readPacket(in);
                 awaitingResponse.set(false);
+                responseBytes.addAndGet(packet.length);
                 client.getOutputStream().write(packet);
             }
         }

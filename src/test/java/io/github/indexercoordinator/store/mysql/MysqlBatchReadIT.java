@@ -85,33 +85,33 @@ class MysqlBatchReadIT {
     @Test
     void unchangedLedgersAreNotSentAgain() throws Exception {
         assertThat(ledgers(JOBS)).containsOnly(LEDGER);
-        long before = status("BYTES_SENT");
+        long before = proxy.responseBytes();
 
         assertThat(ledgers(JOBS)).containsOnly(LEDGER);
 
-        assertThat(status("BYTES_SENT") - before).isLessThan(JOBS.size() * 150L);
+        assertThat(proxy.responseBytes() - before).isLessThan(JOBS.size() * 150L);
     }
 
     @Test
     void externalGetLockDoesNotCauseWholeReads() throws Exception {
         probe.tell("SELECT GET_LOCK('shop|indexer_lock:job7', 0)");
         assertThat(ledgers(JOBS)).containsOnly(LEDGER);
-        long before = status("BYTES_SENT");
+        long before = proxy.responseBytes();
 
         assertThat(answer(store.readEach(JOBS).get(7)).locks()).containsExactly(GetLocks.EXTERNAL);
 
-        assertThat(status("BYTES_SENT") - before).isLessThan(JOBS.size() * 300L);
+        assertThat(proxy.responseBytes() - before).isLessThan(JOBS.size() * 300L);
     }
 
     @Test
     void raceReadsTheWholeLedger() throws Exception {
         assertThat(ledgers(JOBS)).containsOnly(LEDGER);
         assertThat(answer(store.read(List.of("job0"))).ledgerText()).isEqualTo(LEDGER);
-        long before = status("BYTES_SENT");
+        long before = proxy.responseBytes();
 
         assertThat(answer(store.read(List.of("job0"))).ledgerText()).isEqualTo(LEDGER);
 
-        assertThat(status("BYTES_SENT") - before).isGreaterThan(LEDGER.length());
+        assertThat(proxy.responseBytes() - before).isGreaterThan(LEDGER.length());
     }
 
     @Test
