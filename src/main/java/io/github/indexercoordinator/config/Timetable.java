@@ -2,8 +2,10 @@ package io.github.indexercoordinator.config;
 
 import io.github.indexercoordinator.config.yaml.UnfitException;
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +14,9 @@ import java.util.stream.Collectors;
 
 /** The times of one or more schedules in the same zone. A time that several of them have counts once. */
 public record Timetable(List<Schedule> schedules) {
+    private static final Duration MIN_GRACE = Duration.ofMinutes(1);
+    private static final Duration MAX_GRACE = Duration.ofMinutes(5);
+
     /** The job's {@code schedule}. */
     public static Optional<Timetable> of(IndexerSettings job) {
         return job.schedule().map(first -> new Timetable(job.schedules()));
@@ -56,6 +61,12 @@ public record Timetable(List<Schedule> schedules) {
                 .map(schedule -> schedule.next(after))
                 .min(Comparator.naturalOrder())
                 .orElseThrow();
+    }
+
+    /** How late the run of this slot may start: until the next slot, but between one and five minutes. */
+    public Duration graceAfter(Instant slot) {
+        Duration interval = Duration.between(slot, next(slot));
+        return Collections.max(List.of(MIN_GRACE, Collections.min(List.of(interval, MAX_GRACE))));
     }
 
     public ZoneId zone() {

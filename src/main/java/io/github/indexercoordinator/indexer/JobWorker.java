@@ -141,7 +141,8 @@ public final class JobWorker {
     /**
      * Requests a run.
      *
-     * @param reply called once, with the JSON of a {@code lock-won}, {@code queued} or {@code skipped} event
+     * @param reply called once, with the JSON of a {@code lock-won}, {@code queued} or {@code skipped} event, or
+     *     with {@code waiting} for a schedule's slot that waits for a lock store
      */
     public void trigger(Trigger trigger, Consumer<JsonObject> reply) {
         if (!newestSettings().policy().enabled()) {
@@ -216,7 +217,7 @@ public final class JobWorker {
             if (run == null) {
                 slots.release(id);
             }
-            triggers.skipOverdue();
+            skipUndecided();
             stopIfIdle();
             retireIfIdle();
         }
@@ -224,6 +225,7 @@ public final class JobWorker {
 
     private List<TriggerRequest> triggersForAttempt() {
         raceState = RaceState.RACING;
+        triggers.dropOutdatedSlots();
         return triggers.requests();
     }
 
@@ -247,7 +249,7 @@ public final class JobWorker {
                     .ifPresent(answer -> triggers.answerRefused(answer, QueueReason.RECOVERY, Optional.empty()));
             retryIn(recovering.retryIn());
         } else if (outcome instanceof RaceOutcome.Unavailable unavailable) {
-            triggers.skipOverdue();
+            skipUndecided();
             retryIn(unavailable.retryIn());
         }
         if (phase == NodePhase.STOPPING) {
@@ -256,6 +258,13 @@ public final class JobWorker {
             raceInTurn();
         }
         retireIfIdle();
+    }
+
+    private void skipUndecided() {
+        triggers.skipOverdue();
+        if (retirement != null || !eligible()) {
+            triggers.skipWaitingSlot(); // A reload has removed or disabled the job on this node.
+        }
     }
 
     private void onRefused(RaceOutcome.Refused refused) {
@@ -579,6 +588,7 @@ public final class JobWorker {
 
     private void stopIfIdle() {
         if (phase == NodePhase.STOPPING && !racing()) {
+            triggers.skipWaitingSlot();
             triggers.skipAll(SkipReason.DRAINING);
             if (run == null) {
                 slots.leave(id);

@@ -11,6 +11,7 @@ import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.TriggerRequest;
 import io.github.indexercoordinator.time.BootClock;
 import io.github.indexercoordinator.trigger.Trigger;
+import io.github.indexercoordinator.trigger.TriggerRouter;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,28 +19,48 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
 
 /**
  * The triggers of one job that this node has received and not yet answered, oldest first. Each gets exactly one reply,
  * which is the JSON of a {@code lock-won}, {@code queued} or {@code skipped} event. A trigger that is answered with
- * {@code queued} leaves this list, because the job's ledger in the lock stores then holds it. Used from the job's
- * context.
+ * {@code queued} leaves this list, because the job's ledger in the lock stores then holds it.
+ *
+ * <p>A slot of the job's schedule outlasts a store outage. It is answered with {@code waiting} instead, and stays in
+ * this list until it is decided, a newer slot replaces it, or its grace period ends. Used from the job's context.
  */
 final class PendingTriggers {
     /** How much later than the first node another one may receive a published message. */
     private static final Duration BROADCAST_SPREAD = Duration.ofMillis(60);
-    /** How long a trigger waits for the lock stores before it is skipped as unavailable. */
-    private static final Duration STORE_WAIT = Duration.ofSeconds(2);
+    /** A grace period often ends with the next slot, which gets this long to arrive and replace the waiting one. */
+    private static final Duration NEXT_SLOT_DELAY = Duration.ofSeconds(1);
 
     private final RunResources resources;
     private final Supplier<RunEvents> events;
     private final Function<TriggerRequest, Optional<Holder>> coveredBy;
     private final List<Pending> pending = new ArrayList<>();
 
-    /** @param since when it arrived, by the boot clock */
-    private record Pending(Trigger trigger, TriggerRequest request, Duration since, Consumer<JsonObject> reply) {}
+    /**
+     * @param since when it arrived, by the boot clock
+     * @param isWaitingSlot whether it is a slot that has been answered with {@code waiting}
+     */
+    private record Pending(
+            Trigger trigger,
+            TriggerRequest request,
+            Duration since,
+            Consumer<JsonObject> reply,
+            boolean isWaitingSlot) {
+        Pending asWaitingSlot() {
+            return new Pending(trigger, request, since, decision -> {}, /* isWaitingSlot= */ true);
+        }
+
+        boolean isOverdue(Duration now) {
+            Duration limit = trigger.slotGrace().map(NEXT_SLOT_DELAY::plus).orElse(TriggerRequest.STORE_WAIT);
+            return now.minus(since).compareTo(limit) > 0;
+        }
+    }
 
     /**
      * @param events supplies the event factory for the job's current settings
@@ -55,14 +76,45 @@ final class PendingTriggers {
     void add(Trigger trigger, IndexerSettings job, Consumer<JsonObject> reply) {
         Duration now = resources.clock().now();
         Duration receivedAt = now.plus(BootClock.STEP).minus(mergeWindow(trigger, job));
-        TriggerRequest request = new TriggerRequest(trigger.id(), trigger.source(), receivedAt, trigger.followUp());
-        pending.add(new Pending(trigger, request, now, decision -> {
+        TriggerRequest request = new TriggerRequest(
+                trigger.id(),
+                trigger.source(),
+                receivedAt,
+                trigger.followUp(),
+                trigger.slotGrace().isPresent());
+        Consumer<JsonObject> safeReply = decision -> {
             try {
                 reply.accept(decision);
             } catch (RuntimeException e) { // The other triggers still get their replies.
                 LoggerFactory.getLogger(PendingTriggers.class).error("cannot reply to a trigger of {}", job.id(), e);
             }
-        }));
+        };
+        pending.add(new Pending(trigger, request, now, safeReply, /* isWaitingSlot= */ false));
+        if (pending.stream().anyMatch(Pending::isWaitingSlot)) {
+            letSlotsWait();
+        }
+    }
+
+    /** Replies to the slots without deciding them, so that they hold no place in the {@link TriggerRouter}. */
+    private void letSlotsWait() {
+        for (int i = 0; i < pending.size(); i++) {
+            Pending slot = pending.get(i);
+            if (slot.request().scheduled() && !slot.isWaitingSlot()) {
+                pending.set(i, slot.asWaitingSlot());
+                String job = slot.trigger().job();
+                slot.reply().accept(JsonObject.of("event", "waiting", "indexer", job));
+            }
+        }
+    }
+
+    /** Keeps only the newest waiting slot, and only within its grace period. Call it between attempts. */
+    void dropOutdatedSlots() {
+        List<Pending> slots = pending.stream().filter(Pending::isWaitingSlot).toList();
+        if (slots.size() > 1) {
+            pending.removeAll(slots.subList(0, slots.size() - 1));
+        }
+        Duration now = resources.clock().now();
+        skipAsUnavailable(next -> next.isWaitingSlot() && next.isOverdue(now));
     }
 
     /** A trigger without an id is backdated, so that its copies from several nodes or crontabs cause one run. */
@@ -100,7 +152,7 @@ final class PendingTriggers {
             } else if (kinds.get(i) == Kind.GRANTED) {
                 skip(answered.get(i), SkipReason.HELD, Optional.of(run));
             } else {
-                skip(answered.get(i), SkipReason.DUPLICATE, Optional.empty());
+                skip(answered.get(i), skipReason(kinds.get(i)), Optional.empty());
             }
         }
     }
@@ -133,11 +185,22 @@ final class PendingTriggers {
 
     /** Skips the triggers that have waited too long for the lock stores. The others take part in the next race. */
     void skipOverdue() {
-        Duration limit = resources.clock().now().minus(STORE_WAIT);
-        int overdue = (int) pending.stream()
-                .takeWhile(next -> next.since().compareTo(limit) < 0)
-                .count();
-        removeOldest(overdue).forEach(next -> skip(next, SkipReason.UNAVAILABLE, Optional.empty()));
+        letSlotsWait();
+        dropOutdatedSlots();
+        Duration now = resources.clock().now();
+        skipAsUnavailable(next -> next.isOverdue(now));
+    }
+
+    /** Gives up the slot that waits for the lock stores. Call it between races. */
+    void skipWaitingSlot() {
+        dropOutdatedSlots();
+        skipAsUnavailable(Pending::isWaitingSlot);
+    }
+
+    private void skipAsUnavailable(Predicate<Pending> test) {
+        List<Pending> skipped = pending.stream().filter(test).toList();
+        pending.removeIf(test);
+        skipped.forEach(next -> skip(next, SkipReason.UNAVAILABLE, Optional.empty()));
     }
 
     void skipAll(SkipReason reason) {

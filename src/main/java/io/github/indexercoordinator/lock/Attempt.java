@@ -160,7 +160,8 @@ final class Attempt {
             waits.add(race.recovery().restartPollDelay());
         }
         race.recovery().waitForHolder(reading, readAt).ifPresent(waits::add);
-        if (triggers.isEmpty()) {
+        // Like a poll, a late slot reaches the stores as soon as they are back, when holders have restored nothing yet.
+        if (triggers.stream().allMatch(trigger -> trigger.isLateSlot(readAt))) {
             race.memory()
                     .reconnects()
                     .delay(race, reading.ledger().last(), writable, readAt)

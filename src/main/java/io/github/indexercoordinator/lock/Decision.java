@@ -3,7 +3,9 @@ package io.github.indexercoordinator.lock;
 import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.lock.RunInfo.Reason;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -94,10 +96,11 @@ public final class Decision {
     }
 
     private static Answer decideTriggers(
-            Ledger ledger, List<TriggerRequest> triggers, LockObservation locks, Terms terms, String token) {
-        boolean running = locks.heldByLastRun() && unfinished(ledger);
+            Ledger stored, List<TriggerRequest> triggers, LockObservation locks, Terms terms, String token) {
+        boolean running = locks.heldByLastRun() && unfinished(stored);
         long clock = locks.clockMicros();
-        Demand demand = demand(ledger, triggers, running, locks, terms);
+        Demand demand = demand(stored, triggers, running, locks, terms);
+        Ledger ledger = demand.withDroppedSlots();
         long need = demand.neededFence();
         Ledger marked = running ? SkippedIds.mark(ledger, demand.ids(), clock) : ledger;
         Ledger informed = TriggerIds.add(acceptFollowUps(marked, triggers), demand.ids(), clock);
@@ -113,9 +116,10 @@ public final class Decision {
                                 ledger,
                                 informed.started(run(informed, demand.requestToRun(), need, clock, terms, token)));
                 };
-        boolean mustBeStored = kind == Kind.PAUSED ? !next.equals(ledger) : kind != Kind.SETTLED;
+        boolean idle = kind == Kind.SETTLED || kind == Kind.PAUSED;
+        boolean mustBeStored = !idle || !next.equals(stored);
         List<Kind> perTrigger = demand.wants().stream()
-                .map(want -> of(want.fence(), kind, ledger, running))
+                .map(want -> of(want, kind, ledger, running))
                 .toList();
         return new Answer(kind, next, mustBeStored, perTrigger);
     }
@@ -126,6 +130,15 @@ public final class Decision {
         List<Want> wants = new ArrayList<>();
         Map<String, Long> ids = new LinkedHashMap<>();
         for (TriggerRequest trigger : triggers) {
+            Optional<LateSlot> late = LateSlot.of(trigger, locks);
+            if (late.isPresent()) {
+                Want want = lateWant(ledger, trigger, late.get(), running, locks, terms);
+                if (want.fence() > 0) {
+                    trigger.id().ifPresent(id -> ids.put(TriggerRequest.key(id), want.fence()));
+                }
+                wants.add(want);
+                continue;
+            }
             long want = isTakenByExec(ledger, trigger) ? 0 : want(ledger, trigger, running, locks, terms);
             // A retry keeps the id of the failed run's trigger, and is not a duplicate of it.
             if (trigger.id().isPresent()
@@ -138,13 +151,46 @@ public final class Decision {
             wants.add(new Want(
                     want,
                     trigger.request(locks.clockMicros()),
-                    trigger.followUp().isPresent()));
+                    trigger.followUp().isPresent(),
+                    Optional.empty()));
         }
         return new Demand(ledger, running, wants, ids);
     }
 
-    /** A trigger, with the lowest fencing token that settles it. */
-    private record Want(long fence, Ledger.Request request, boolean isFollowUp) {}
+    private static Want lateWant(
+            Ledger ledger, TriggerRequest trigger, LateSlot slot, boolean running, LockObservation locks, Terms terms) {
+        Ledger.Request request = trigger.request(locks.clockMicros());
+        // Unlike for other triggers, the duplicate window does not apply: it may be shorter than the wait.
+        Optional<Long> earlier = trigger.id().map(id -> ledger.triggerIds().get(TriggerRequest.key(id)));
+        if (earlier.isPresent()) {
+            return Want.ofSlot(earlier.get(), request);
+        }
+        if (isTakenByExec(ledger, trigger) || slot.isSupersededIn(ledger)) {
+            return Want.ofSlot(0, request);
+        }
+        if (!terms.queuesWhenBusy() && slot.fellIntoLastRun(ledger)) {
+            return Want.ofSlot(0, request);
+        }
+        if (slot.fellIntoPause(ledger)) {
+            return new Want(0, request, /* isFollowUp= */ false, Optional.of(slot.at()));
+        }
+        if (running && !terms.queuesWhenBusy()) {
+            return Want.ofSlot(ledger.fence(), request);
+        }
+        long earliestRun = Math.min(slot.earliestRunMicros(), locks.earliestClockMicros());
+        return Want.ofSlot(nextRunAfter(earliestRun, ledger), request);
+    }
+
+    /**
+     * A trigger, with the lowest fencing token that settles it.
+     *
+     * @param droppedAt the time of a late slot that fell into a pause
+     */
+    private record Want(long fence, Ledger.Request request, boolean isFollowUp, Optional<Instant> droppedAt) {
+        static Want ofSlot(long fence, Ledger.Request request) {
+            return new Want(fence, request, /* isFollowUp= */ false, Optional.empty());
+        }
+    }
 
     /**
      * What the new triggers and the ledger's pending run ask for together.
@@ -156,6 +202,14 @@ public final class Decision {
         /** The lowest fencing token that settles all of them. */
         long neededFence() {
             return wants.stream().mapToLong(Want::fence).reduce(ledger.wantedFence(), Math::max);
+        }
+
+        Ledger withDroppedSlots() {
+            return wants.stream()
+                    .flatMap(want -> want.droppedAt().stream())
+                    .max(Comparator.naturalOrder())
+                    .map(at -> DroppedTrigger.record(ledger, at.toEpochMilli() * 1000))
+                    .orElse(ledger);
         }
 
         /** Whether a pause would drop a trigger. A follow-up does not count, because it is sent again. */
@@ -294,11 +348,14 @@ public final class Decision {
     }
 
     /** The decision for one of several triggers, which may be settled or covered while the others are not. */
-    private static Kind of(long want, Kind all, Ledger ledger, boolean running) {
-        if (want <= ledger.settledFence()) {
+    private static Kind of(Want want, Kind all, Ledger ledger, boolean running) {
+        if (want.droppedAt().isPresent()) {
+            return Kind.PAUSED;
+        }
+        if (want.fence() <= ledger.settledFence()) {
             return Kind.SETTLED;
         }
-        return all == Kind.WAITS && running && want <= ledger.fence() ? Kind.COVERED : all;
+        return all == Kind.WAITS && running && want.fence() <= ledger.fence() ? Kind.COVERED : all;
     }
 
     /** The run that starts now. It carries the id and source of the newest trigger that it answers. */

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Delays the runs that a poll would start just after this node has connected to the stores that it needs. The stores
  * may have been down, so holders first get one recovery time to restore their locks and to record their results.
- * Triggers are not delayed. All times are by the boot clock. Used from the job's context.
+ * Of the triggers, only a {@link LateSlot} is delayed. All times are by the boot clock. Used from the job's context.
  */
 public final class Reconnects {
     /** A store that keeps reconnecting delays a run by about this many recovery times. */

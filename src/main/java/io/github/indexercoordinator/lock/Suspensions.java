@@ -70,6 +70,10 @@ public record Suspensions(List<Period> periods) {
         return new Suspensions(Stream.concat(periods.stream(), more.stream()).toList());
     }
 
+    boolean contains(Instant time) {
+        return periods.stream().anyMatch(period -> !time.isBefore(period.start()) && time.isBefore(period.end()));
+    }
+
     /** The moment at which this much time has passed outside the periods. */
     public Instant deadline(Instant from, Duration allowed) {
         Instant deadline = from.plus(allowed);

@@ -11,17 +11,31 @@ import java.util.Optional;
  * @param source who sent it, as free text
  * @param receivedAt by the boot clock, rounded up
  * @param followUp present if a node derived the trigger from stored state
+ * @param scheduled whether it is a slot of the job's schedule. Any sender can claim that source.
  */
-public record TriggerRequest(Optional<String> id, String source, Duration receivedAt, Optional<FollowUp> followUp) {
+public record TriggerRequest(
+        Optional<String> id, String source, Duration receivedAt, Optional<FollowUp> followUp, boolean scheduled) {
+    /** How long a trigger waits for the lock stores. A schedule's slot waits longer, and is then a late slot. */
+    public static final Duration STORE_WAIT = Duration.ofSeconds(2);
+
     private static final int KEY_DIGITS = 16;
 
     public TriggerRequest(Optional<String> id, String source, Duration receivedAt) {
         this(id, source, receivedAt, Optional.empty());
     }
 
+    public TriggerRequest(Optional<String> id, String source, Duration receivedAt, Optional<FollowUp> followUp) {
+        this(id, source, receivedAt, followUp, /* scheduled= */ false);
+    }
+
     /** The key of a trigger id in a ledger: the first 16 hex digits of its SHA-256. */
     public static String key(String id) {
         return Digest.hex("SHA-256", id).substring(0, KEY_DIGITS);
+    }
+
+    /** Whether it is a {@link LateSlot} at this time of the boot clock. */
+    boolean isLateSlot(Duration now) {
+        return scheduled && now.minus(receivedAt).compareTo(STORE_WAIT) > 0;
     }
 
     Ledger.Request request(long clock) {

@@ -8,7 +8,6 @@ import io.github.indexercoordinator.trigger.SlotWatch.Sight;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,7 +60,7 @@ public final class SchedulePoller {
     private void act(ScheduledJob job, Sight sight) {
         if (sight instanceof Sight.Come come) {
             String id = TriggerSlot.ofScheduled(come.slot(), job.schedule());
-            triggers.accept(new Trigger(job.id(), Optional.of(id), SOURCE).asBroadcast());
+            triggers.accept(Trigger.ofSlot(job.id(), id, job.schedule().graceAfter(come.slot())));
         } else if (sight instanceof Sight.Missed missed) {
             LogLine.at(LOG, Level.WARN)
                     .addKeyValue("indexer", job.id())

@@ -4,6 +4,7 @@ import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.event.TriggerOrigin;
 import io.github.indexercoordinator.lock.FollowUp;
 import io.vertx.core.json.JsonObject;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -15,8 +16,15 @@ import java.util.Optional;
  * @param source {@code redis}, {@code eventbus}, {@code http}, or a text that the sender chose
  * @param broadcast whether every node receives the same trigger
  * @param followUp present for a retry, a catch-up or a dependent run, which nodes derive from stored state
+ * @param slotGrace present for a slot of the job's schedule: how long it waits for the lock stores
  */
-public record Trigger(String job, Optional<String> id, String source, boolean broadcast, Optional<FollowUp> followUp) {
+public record Trigger(
+        String job,
+        Optional<String> id,
+        String source,
+        boolean broadcast,
+        Optional<FollowUp> followUp,
+        Optional<Duration> slotGrace) {
     public Trigger {
         source = RunKind.jobSource(source);
     }
@@ -28,6 +36,21 @@ public record Trigger(String job, Optional<String> id, String source, boolean br
 
     public Trigger(String job, Optional<String> id, String source, boolean broadcast) {
         this(job, id, source, broadcast, Optional.empty());
+    }
+
+    public Trigger(String job, Optional<String> id, String source, boolean broadcast, Optional<FollowUp> followUp) {
+        this(job, id, source, broadcast, followUp, Optional.empty());
+    }
+
+    /** A slot of the job's schedule, which every node raises with the same id. */
+    static Trigger ofSlot(String job, String id, Duration grace) {
+        return new Trigger(
+                job,
+                Optional.of(id),
+                SchedulePoller.SOURCE,
+                /* broadcast= */ true,
+                Optional.empty(),
+                Optional.of(grace));
     }
 
     /** A trigger that this node raises itself, and whose origin selects how the run is handled. */
@@ -56,7 +79,8 @@ public record Trigger(String job, Optional<String> id, String source, boolean br
                         .map(position -> new FollowUp(
                                 json.getString("source"),
                                 position,
-                                json.getString("sequence", json.getString("source")))));
+                                json.getString("sequence", json.getString("source")))),
+                Optional.ofNullable(json.getLong("slotGraceMs")).map(Duration::ofMillis));
     }
 
     /** The trigger as a message between verticles. */
@@ -64,6 +88,7 @@ public record Trigger(String job, Optional<String> id, String source, boolean br
         JsonObject json =
                 new JsonObject().put("indexer", job).put("id", id.orElse(null)).put("source", source);
         followUp.ifPresent(derived -> json.put("followUp", derived.position()).put("sequence", derived.sequence()));
+        slotGrace.ifPresent(grace -> json.put("slotGraceMs", grace.toMillis()));
         return broadcast ? json.put("broadcast", true) : json;
     }
 

@@ -115,8 +115,7 @@ public final class SqlProxy implements AutoCloseable {
         return packet;
     }
 
-    private Void forwardResponses(Socket server, Socket client, AtomicBoolean awaitingResponse)
-            throws IOException {
+    private Void forwardResponses(Socket server, Socket client, AtomicBoolean awaitingResponse) throws IOException {
         try (client;
                 server) {
             DataInputStream in = new DataInputStream(server.getInputStream());

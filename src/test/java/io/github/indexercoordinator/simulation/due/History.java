@@ -46,6 +46,7 @@ public final class History {
     final DueRunCheck dueRuns;
     final ExclusionCheck exclusion;
     final PauseCheck pauses;
+    final WaitingSlotCheck waitingSlots;
     final ProblemCheck problems;
 
     private final boolean healthy;
@@ -65,6 +66,7 @@ public final class History {
         exclusion = new ExclusionCheck(world, facts, this::settings);
         dueRuns = new DueRunCheck(world, facts, this::settings);
         pauses = new PauseCheck(world, facts);
+        waitingSlots = new WaitingSlotCheck(world, facts, pauses);
         problems = new ProblemCheck(world, facts, exclusion, pauses, this::settings, healthy);
     }
 
@@ -302,6 +304,26 @@ public final class History {
     }
 
     void answered(Host node, Trigger trigger, long sentAt, JsonObject decision) {
+        if (decision.getString("event").equals("waiting")) {
+            world.tell("  %s lets %s of %s wait", node.name, trigger.id().orElseThrow(), trigger.job());
+            waitingSlots.waits(node, trigger, sentAt);
+            return;
+        }
+        record(node, trigger, sentAt, decision);
+        if (decision.getString("event").equals("skipped") && "paused".equals(decision.getString("reason"))) {
+            pauses.skippedAsPaused(trigger.job(), node);
+        }
+    }
+
+    /** A slot that has waited is decided by an event instead of a reply. */
+    void published(Host node, JsonObject event, boolean stopping) {
+        waitingSlots.decided(node, event, stopping).ifPresent(slot -> record(node, slot.trigger(), slot.at(), event));
+        if (event.getString("event").equals("lock-won")) {
+            waitingSlots.started(event);
+        }
+    }
+
+    private void record(Host node, Trigger trigger, long sentAt, JsonObject decision) {
         String reason = decision.getString("reason", "");
         world.tell(
                 "  %s answers %s of %s: %s %s",
@@ -309,9 +331,6 @@ public final class History {
         facts.count("reply: " + decision.getString("event") + " " + reason);
         trigger.followUp().ifPresent(followUp -> facts.count("follow-up: " + followUp.cause()));
         dueRuns.answered(trigger, sentAt, decision);
-        if (decision.getString("event").equals("skipped") && reason.equals("paused")) {
-            pauses.skippedAsPaused(trigger.job(), node);
-        }
     }
 
     void lockWon(CoordinatorEvent.Run run) {

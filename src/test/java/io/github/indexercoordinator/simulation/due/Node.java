@@ -243,6 +243,11 @@ final class Node {
         } else if (event instanceof CoordinatorEvent.Skipped skip && skip.reason() == SkipReason.UNAVAILABLE) {
             monitor.triggerDropped(skip);
         }
+        if (event instanceof CoordinatorEvent.LockWon
+                || event instanceof CoordinatorEvent.Queued
+                || event instanceof CoordinatorEvent.Skipped) {
+            history.published(host, json.write(event), draining);
+        }
         observe(event);
         if (!publishedByStore) {
             history.stores.publish(host, json.write(event));

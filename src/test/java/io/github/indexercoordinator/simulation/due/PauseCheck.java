@@ -53,6 +53,17 @@ final class PauseCheck {
         return world.now() < newest(job).until();
     }
 
+    /** Whether the newest order is a pause that clearly contains this recent time. */
+    boolean wasPausedAt(String job, long time) {
+        Order order = newest(job);
+        return order.at() + inFlight() < time && time < order.until() - IN_FLIGHT;
+    }
+
+    /** Whether the stores may lack an order. */
+    boolean isUncertain(String job) {
+        return unconfirmed.contains(job) || wasOrderLost(job);
+    }
+
     private Order newest(String job) {
         List<Order> given = orders.getOrDefault(job, List.of());
         return given.isEmpty() ? new Order(0, 0, Set.of()) : given.get(given.size() - 1);

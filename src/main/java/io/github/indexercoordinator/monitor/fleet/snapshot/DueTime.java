@@ -21,7 +21,6 @@ import java.util.Optional;
  * @param grace how late the run may start
  */
 public record DueTime(Instant at, Duration interval, Duration grace) {
-    private static final Duration MIN_GRACE = Duration.ofMinutes(1);
     private static final Duration MAX_GRACE = Duration.ofMinutes(5);
 
     /** A crontab in local time runs an hour late when daylight saving time ends. */
@@ -92,7 +91,6 @@ public record DueTime(Instant at, Duration interval, Duration grace) {
         // The node's clock may be ahead of the store's, which dates a run shortly before its own slot.
         Instant slot = schedule.next(from.plusSeconds(30));
         Duration interval = Duration.between(slot, schedule.next(slot));
-        Duration grace = Collections.max(List.of(MIN_GRACE, Collections.min(List.of(interval, MAX_GRACE))));
-        return new DueTime(slot, interval, grace).excusing(pauses);
+        return new DueTime(slot, interval, schedule.graceAfter(slot)).excusing(pauses);
     }
 }

@@ -1,0 +1,325 @@
+package io.github.indexercoordinator.indexer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.indexercoordinator.config.LiveConfiguration;
+import io.github.indexercoordinator.lock.DroppedTrigger;
+import io.github.indexercoordinator.testing.ObservedFleet;
+import io.github.indexercoordinator.testing.VirtualFleet;
+import io.github.indexercoordinator.trigger.SchedulePoller;
+import io.github.indexercoordinator.trigger.Trigger;
+import io.vertx.core.Future;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A schedule's slots during a store outage. The daily slot is at 01:02. */
+@SuppressWarnings("NullAway.Init") // set by start()
+final class WaitingSlotTest {
+    private static final String DAILY = "schedule: '2 1 * * *'";
+    private static final Instant SLOT = Instant.parse("1970-01-01T01:02:00Z");
+    private static final String SLOT_ID = "1970-01-01T01:02Z";
+
+    private final VirtualFleet fleet;
+    private final Map<String, SchedulePoller> pollers = new LinkedHashMap<>();
+    private final List<String> replies = new ArrayList<>();
+    private ObservedFleet operator;
+    private int sentSlots;
+
+    WaitingSlotTest(@TempDir Path folder) {
+        fleet = new VirtualFleet(folder);
+    }
+
+    private static String yaml(String keys) {
+        return "triggers: { remember: 10s }\nindexers: { a: { scheduleZone: UTC, " + keys + " } }";
+    }
+
+    /** Starts web1 and web2, of which only these receive the slots. Returns five seconds before the daily slot. */
+    private void start(String keys, String... scheduling) throws Exception {
+        operator = new ObservedFleet(fleet, yaml(keys));
+        advanceTo(-5);
+        for (String node : scheduling) {
+            LiveConfiguration live = new LiveConfiguration(fleet.configuration(node));
+            pollers.put(
+                    node,
+                    new SchedulePoller(
+                            live, slot -> send(node, slot), fleet.wallClock().instant()));
+        }
+    }
+
+    private void send(String node, Trigger slot) {
+        sentSlots++;
+        fleet.job(node, "a").trigger(Trigger.fromJson(slot.toJson()), reply -> replies.add(reply.getString("event")));
+    }
+
+    private void advanceTo(long secondsAfterSlot) {
+        while (fleet.wallClock().instant().isBefore(SLOT.plusSeconds(secondsAfterSlot))) {
+            fleet.advanceSeconds(1);
+            pollers.values().forEach(poller -> poller.poll(fleet.wallClock().instant()));
+        }
+    }
+
+    private void storeFails() {
+        fleet.store().silent = true;
+    }
+
+    private void storeReturns() {
+        fleet.store().silent = false;
+        for (String node : List.of("web1", "web2")) {
+            fleet.job(node, "a").onReconnected("mysql");
+        }
+    }
+
+    /** No time passes during the action, so the nodes' own retries do not reach the store. */
+    private void whileNodesAreCutOff(Runnable action) {
+        fleet.store().silent = false;
+        action.run();
+        fleet.store().silent = true;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, whenBusy: skip", "90, whenBusy: queue", "295, catchUp: 6h", "90, onInterrupt: fail"})
+    void dailySlotRunsOnceAfterAnOutage(int seconds, String key) throws Exception {
+        start(DAILY + ", " + key, "web1", "web2");
+        storeFails();
+        advanceTo(seconds);
+        assertThat(replies).containsExactly("waiting", "waiting");
+
+        storeReturns();
+        advanceTo(seconds + 30);
+        fleet.exit(0, 0);
+        advanceTo(900);
+
+        assertThat(fleet.published("lock-won", "triggerId")).containsExactly(SLOT_ID);
+        assertThat(fleet.published("lock-won", "source")).containsExactly("schedule");
+        assertThat(fleet.published("skipped", "reason")).doesNotContain("unavailable");
+        assertThat(replies).hasSize(2);
+        assertThat(operator.problems()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2 1 * * *, 300", "'2,5 1 * * *', 480", "'2,3 1 * * *', 360"})
+    void newestSlotIsGivenUpAfterItsGracePeriod(String schedule, int deadline) throws Exception {
+        start("schedule: '" + schedule + "'", "web1");
+        storeFails();
+        advanceTo(deadline);
+        assertThat(fleet.published("skipped", "reason")).isEmpty();
+
+        advanceTo(deadline + 3);
+        storeReturns();
+        advanceTo(deadline + 60);
+
+        assertThat(fleet.published("skipped", "reason")).containsExactly("unavailable");
+        assertThat(Long.parseLong(fleet.published("skipped", "waitedMs").get(0)))
+                .isBetween(300_000L, 303_000L);
+        assertThat(fleet.runs()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'@every 5s'", "'* * * * *'", "'*/2 * * * *'"})
+    void slotsMergeSilentlyIntoTheNewest(String schedule) throws Exception {
+        start("whenBusy: queue, schedule: " + schedule, "web1");
+        storeFails();
+        advanceTo(600);
+
+        assertThat(replies).hasSize(sentSlots).containsOnly("waiting");
+        storeReturns();
+        advanceTo(603);
+        assertThat(fleet.published("lock-won", "triggerId")).containsExactly("1970-01-01T01:12Z");
+        assertThat(fleet.published("skipped", "triggerId")).isEmpty();
+        assertThat(fleet.job("web1", "a").status().getInteger("waiting")).isZero();
+    }
+
+    @Test
+    void outageKeepsOneSlotInMemory() throws Exception {
+        start("schedule: '@every 5s'", "web1");
+        storeFails();
+
+        advanceTo(600);
+
+        assertThat(fleet.job("web1", "a").status().getInteger("waiting")).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"http", "schedule"})
+    void otherTriggerBehindAWaitingSlotIsAnsweredSoon(String source) throws Exception {
+        start(DAILY, "web1");
+        storeFails();
+        advanceTo(20);
+
+        send("web1", new Trigger("a", Optional.of("manual"), source, true));
+        advanceTo(24);
+
+        assertThat(replies).containsExactly("waiting", "skipped");
+        assertThat(fleet.published("skipped", "triggerId")).containsExactly("manual");
+    }
+
+    /** The wait is longer than {@code triggers.remember}, and an {@code exec} has replaced the last run. */
+    @ParameterizedTest
+    @CsvSource({SLOT_ID + ", skip", SLOT_ID + ", queue", "manual, skip", "manual, queue"})
+    void nodeThatWasCutOffAloneRepeatsNothing(String id, String whenBusy) throws Exception {
+        start(DAILY + ", whenBusy: " + whenBusy, "web1");
+        storeFails();
+        advanceTo(id.equals(SLOT_ID) ? 0 : 30);
+        whileNodesAreCutOff(() -> {
+            fleet.trigger("web2", "a", id);
+            fleet.exit(0, 0);
+            fleet.lockBriefly("a", "backup");
+        });
+        advanceTo(90);
+
+        storeReturns();
+        advanceTo(200);
+
+        assertThat(fleet.runs()).containsExactly("a@web2#1");
+        assertThat(fleet.published("skipped", "reason")).containsExactly("duplicate");
+    }
+
+    @Test
+    void lockOfAnotherProgramDoesNotReplaceTheSlot() throws Exception {
+        start(DAILY, "web1");
+        storeFails();
+        advanceTo(30);
+        whileNodesAreCutOff(() -> operator.exec("--all").exit(0));
+
+        storeReturns();
+        advanceTo(60);
+
+        assertThat(fleet.published("lock-won", "triggerId")).contains(SLOT_ID);
+    }
+
+    @Test
+    void cancelDropsTheWaitingSlot() throws Exception {
+        start(DAILY, "web1");
+        storeFails();
+        advanceTo(30);
+        whileNodesAreCutOff(() -> fleet.operations().dismissMissedRuns("a").result());
+
+        storeReturns();
+        advanceTo(200);
+
+        assertThat(fleet.runs()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void slotThatFellIntoAPauseIsRecordedAsDropped(boolean resumed) throws Exception {
+        start(DAILY, "web1");
+        operator.pause("a", resumed ? Duration.ofHours(1) : Duration.ofSeconds(20));
+        storeFails();
+        advanceTo(30);
+        if (resumed) {
+            whileNodesAreCutOff(() -> operator.resume("a"));
+        }
+
+        storeReturns();
+        advanceTo(90);
+
+        assertThat(fleet.runs()).isEmpty();
+        assertThat(fleet.published("skipped", "reason")).containsExactly("paused");
+        assertThat(DroppedTrigger.outstanding(fleet.ledger("a")).orElseThrow()).isBetween(SLOT, SLOT.plusSeconds(1));
+        assertThat(operator.problems()).containsExactly("missed-run a");
+    }
+
+    @Test
+    void pauseThatBeganAndEndedAfterTheSlotDoesNotDropIt() throws Exception {
+        start(DAILY, "web1");
+        storeFails();
+        advanceTo(10);
+        whileNodesAreCutOff(() -> operator.pause("a", Duration.ofSeconds(5)));
+        advanceTo(30);
+
+        storeReturns();
+        advanceTo(60);
+
+        assertThat(fleet.runs()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"skip, 1", "queue, 2"})
+    void slotDuringARunFollowsWhenBusy(String whenBusy, int runs) throws Exception {
+        start(DAILY + ", whenBusy: " + whenBusy, "web1");
+        fleet.trigger("web2", "a", "manual");
+        storeFails();
+        advanceTo(10);
+        whileNodesAreCutOff(() -> fleet.exit(0, 0));
+        advanceTo(20);
+
+        storeReturns();
+        advanceTo(60);
+
+        assertThat(fleet.runs()).hasSize(runs);
+    }
+
+    /** The run's lock has expired, and its node reconnects a few seconds after the one whose slot waits. */
+    @Test
+    void lateSlotDoesNotRepeatARunWhoseResultIsNotStoredYet() throws Exception {
+        start(DAILY, "web1");
+        storeFails();
+        advanceTo(0);
+        whileNodesAreCutOff(() -> fleet.trigger("web2", "a", SLOT_ID));
+        fleet.exit(0, 0);
+        advanceTo(90);
+        fleet.store().beforeWrite =
+                write -> fleet.store().silent = write.ownerToken().startsWith("web2:");
+
+        storeReturns();
+        for (int i = 0; i < 300; i++) {
+            fleet.time().advance(Duration.ofMillis(10));
+            fleet.store().silent = false;
+        }
+        fleet.store().beforeWrite = write -> {};
+        advanceTo(200);
+
+        assertThat(fleet.runs()).containsExactly("a@web2#1");
+    }
+
+    @Test
+    void stopGivesUpTheSlotAtOnce() throws Exception {
+        start(DAILY, "web1");
+        storeFails();
+        advanceTo(10);
+
+        Future<Void> stopped = fleet.job("web1", "a").stop();
+
+        assertThat(stopped.succeeded()).isTrue();
+        assertThat(fleet.published("skipped", "reason")).containsExactly("unavailable");
+    }
+
+    @Test
+    void removedJobDoesNotWaitForItsSlot() throws Exception {
+        start(DAILY, "web1");
+        storeFails();
+        advanceTo(10);
+
+        Future<Void> retired = fleet.job("web1", "a").retire();
+        advanceTo(12);
+
+        assertThat(retired.succeeded()).isTrue();
+        assertThat(fleet.published("skipped", "reason")).containsExactly("unavailable");
+    }
+
+    @Test
+    void disabledJobLeavesNoPendingRun() throws Exception {
+        start(DAILY, "web1");
+        storeFails();
+        advanceTo(10);
+
+        operator.reload(yaml(DAILY + ", enabled: false"));
+        advanceTo(20);
+        storeReturns();
+        advanceTo(60);
+
+        assertThat(fleet.ledger("a").hasPendingRun()).isFalse();
+    }
+}

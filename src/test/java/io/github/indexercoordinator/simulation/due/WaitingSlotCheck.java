@@ -1,0 +1,111 @@
+package io.github.indexercoordinator.simulation.due;
+
+import static io.github.indexercoordinator.simulation.World.MS;
+import static io.github.indexercoordinator.simulation.World.SECOND;
+
+import io.github.indexercoordinator.simulation.World;
+import io.github.indexercoordinator.trigger.Trigger;
+import io.vertx.core.json.JsonObject;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The rule: a slot waits for a lock store until its grace period ends or its node stops. It then runs only if it would
+ * have run on time, and if no run has started since.
+ */
+final class WaitingSlotCheck {
+    /** The retry after the grace period, and its timeouts. */
+    private static final long LAST_TRY = 3 * SECOND + 4 * Connection.TIMEOUT;
+    /** A slot that is decided sooner is on time. */
+    private static final long LATE = 2 * SECOND + 2 * Connection.TIMEOUT;
+    /** How long after a slot a run may start and still not cover it. */
+    private static final long DELIVERY = 100 * MS;
+
+    private final World world;
+    private final Facts facts;
+    private final PauseCheck pauses;
+    /** The newest slot that waits, by node process and job. */
+    private final Map<Key, Slot> waiting = new HashMap<>();
+    /** Every slot that has waited on any node, by job and id. */
+    private final Map<String, Slot> waited = new HashMap<>();
+
+    private record Key(Host node, String job) {}
+
+    /** @param paused whether the job was paused at the slot's time */
+    record Slot(Trigger trigger, long at, boolean paused) {
+        String id() {
+            return trigger.id().orElseThrow();
+        }
+
+        long deadline() {
+            return at + trigger.slotGrace().orElseThrow().toMillis() * MS;
+        }
+    }
+
+    WaitingSlotCheck(World world, Facts facts, PauseCheck pauses) {
+        this.world = world;
+        this.facts = facts;
+        this.pauses = pauses;
+    }
+
+    void waits(Host node, Trigger trigger, long sentAt) {
+        Key key = new Key(node, trigger.job());
+        Slot slot = new Slot(trigger, sentAt, pauses.wasPausedAt(trigger.job(), sentAt));
+        facts.count(waiting.put(key, slot) == null ? "waiting slots" : "merged slots");
+        waited.putIfAbsent(trigger.job() + " " + slot.id(), slot);
+        node.after(slot.deadline() + LAST_TRY - world.now(), () -> {
+            if (slot.equals(waiting.get(key))) {
+                facts.fault("slot waits after its grace period", slot);
+            }
+        });
+    }
+
+    /** Takes a node's {@code lock-won}, {@code queued} or {@code skipped}. Returns the waiting slot that it decides. */
+    Optional<Slot> decided(Host node, JsonObject event, boolean stopping) {
+        Key key = new Key(node, event.getString("indexer"));
+        Slot slot = waiting.get(key);
+        if (slot == null || !slot.id().equals(event.getString("triggerId")) || !isOfSchedule(event)) {
+            return Optional.empty();
+        }
+        waiting.remove(key);
+        facts.count("waiting slot: " + event.getString("event") + " " + event.getString("reason"));
+        if ("unavailable".equals(event.getString("reason")) && !stopping && world.now() < slot.deadline()) {
+            facts.fault("slot given up within its grace period", slot);
+        }
+        return Optional.of(slot);
+    }
+
+    /** Takes the {@code lock-won} of a run that is starting. Retries and repeats keep the id of their slot. */
+    void started(JsonObject lockWon) {
+        String job = lockWon.getString("indexer");
+        Slot slot = waited.get(job + " " + lockWon.getString("triggerId"));
+        if (slot == null || !isOfSchedule(lockWon) || lockWon.getInteger("attempt", 1) > 1) {
+            return;
+        }
+        facts.count("runs of slots that had waited");
+        if (facts.any(work -> work.isRunOf(job) && work.completed() && serves(work, slot))) {
+            violated("slot that had waited ran after another run had served it", slot);
+        } else if (slot.paused && world.now() > slot.at + LATE) {
+            violated("slot that fell into a pause ran later", slot);
+        }
+    }
+
+    private static boolean isOfSchedule(JsonObject event) {
+        return "schedule".equals(event.getString("source"));
+    }
+
+    private static boolean serves(Work run, Slot slot) {
+        return run.triggerId.equals(slot.id()) || run.startedAt > slot.at + DELIVERY;
+    }
+
+    private void violated(String what, Slot slot) {
+        if (facts.lostDataSince(slot.at) || (slot.paused && pauses.isUncertain(slot.trigger.job()))) {
+            facts.exception(what + ", because a store lost or missed a write", slot);
+        } else if (facts.stores.wereSplit(slot.at, world.now())) {
+            facts.exception(what + ", in a split", slot);
+        } else {
+            facts.fault(what, slot);
+        }
+    }
+}
