@@ -176,7 +176,7 @@ public final class JobWorker {
     }
 
     private boolean wouldLoseStoredTrigger() {
-        return !resources.hasSharedStore() && resources.hostIsClosing().getAsBoolean();
+        return resources.hostIsClosing().getAsBoolean() && !resources.hasSharedStore();
     }
 
     /** Only a race that could start a run waits for the job's turn in its group. */
