@@ -98,9 +98,16 @@ record ShopIndexes(ShopJobs jobs, ShopDatabase database, RebuildWaits waits) imp
                     Map<String, IndexerState> states = new HashMap<>(stored);
                     unfinished.forEach(index -> states.put(index, new IndexerState("invalid", "")));
                     RebuildOrder order = new RebuildOrder(RebuildOrder.Shop.of(jobs), locks, states, waits);
-                    due.stream().sorted(order.sourcesFirst()).forEachOrdered(job -> order.admit(job, WHOLE_CALL));
-                    return order.finish();
+                    return obstaclesOf(due, order);
                 }));
+    }
+
+    private static Map<String, String> obstaclesOf(List<String> due, RebuildOrder order) {
+        Map<String, String> obstacles = new LinkedHashMap<>();
+        for (String job : due.stream().sorted(order.sourcesFirst()).toList()) {
+            order.enqueue(job, WHOLE_CALL).ifPresent(other -> obstacles.put(job, other));
+        }
+        return obstacles;
     }
 
     private static boolean isHeldBy(String ownerToken, LockStatus lock) {

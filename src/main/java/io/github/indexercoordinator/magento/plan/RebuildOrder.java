@@ -1,15 +1,10 @@
 package io.github.indexercoordinator.magento.plan;
 
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.StandardIndexers;
-import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LockStatus;
-import io.github.indexercoordinator.lock.PartialRuns;
-import io.github.indexercoordinator.lock.RunInfo;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -21,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * Keeps the rebuilds of an index and of its source apart if their jobs share no lock. {@code OverlapWatch.php} would
@@ -35,13 +29,11 @@ public final class RebuildOrder {
     private final Map<String, IndexerState> states;
     private final RebuildWaits waits;
     private final IndexReaders readers;
-    private final Map<String, Job> jobs = new LinkedHashMap<>();
+    private final Map<String, RebuildJob> jobs = new LinkedHashMap<>();
     /** By job, the jobs whose work it needs, directly or not. */
     private final Map<String, Set<String>> needs = new HashMap<>();
     /** The jobs that have been chosen so far, and go before the remaining ones. */
-    private final List<Job> ahead = new ArrayList<>();
-
-    private final Map<String, String> waiting = new LinkedHashMap<>();
+    private final List<RebuildJob> ahead = new ArrayList<>();
 
     /**
      * How the shop's jobs relate to its indexes.
@@ -57,21 +49,6 @@ public final class RebuildOrder {
         }
     }
 
-    /** @param work the indexes that its current or next run rebuilds */
-    private record Job(IndexerSettings settings, LockStatus lock, Set<String> work) {
-        String id() {
-            return settings.id();
-        }
-
-        boolean isPaused() {
-            return lock.remainingPause().isPresent();
-        }
-
-        boolean sharesLockWith(Job other) {
-            return !Collections.disjoint(settings.lockNames(), other.settings.lockNames());
-        }
-    }
-
     /** @param locks the own lock of each job that rebuilds indexes */
     public RebuildOrder(
             Shop shop, Map<IndexerSettings, LockStatus> locks, Map<String, IndexerState> states, RebuildWaits waits) {
@@ -79,43 +56,13 @@ public final class RebuildOrder {
         this.states = states;
         this.waits = waits;
         readers = new IndexReaders(shop.builds());
-        locks.forEach((job, lock) -> jobs.put(job.id(), new Job(job, lock, workOf(job.id(), lock))));
+        locks.forEach((job, lock) -> jobs.put(job.id(), RebuildJob.of(job, lock, shop, states)));
         findNeeds();
-    }
-
-    private Set<String> workOf(String job, LockStatus lock) {
-        Optional<RunInfo> run = currentRun(lock);
-        Set<String> work = new HashSet<>();
-        for (String index : shop.related().apply(job)) {
-            IndexerState state = states.getOrDefault(index, IndexerState.UNKNOWN);
-            // Magento marks an index valid before the run has checked it for overlaps.
-            if (state.invalid() || state.working() || (run.isPresent() && hasChangedDuring(run.get(), state))) {
-                work.add(index);
-            }
-        }
-        if (run.isPresent()
-                && !PartialRuns.rebuildsOnlyInvalid(lock.ledger(), run.get().origin())) {
-            work.addAll(shop.builds().apply(job));
-        }
-        return work;
-    }
-
-    private static Optional<RunInfo> currentRun(LockStatus lock) {
-        return lock.currentRun().filter(run -> run.kind() == RunKind.JOB);
-    }
-
-    private static boolean hasChangedDuring(RunInfo run, IndexerState state) {
-        return state.changedAt().filter(at -> !at.isBefore(startOf(run))).isPresent();
-    }
-
-    /** In whole seconds, like Magento's times. */
-    private static Instant startOf(RunInfo run) {
-        return Instant.ofEpochMilli(run.startedAtMillis()).truncatedTo(ChronoUnit.SECONDS);
     }
 
     private void findNeeds() {
         jobs.keySet().forEach(job -> needs.put(job, new HashSet<>()));
-        for (Job source : jobs.values()) {
+        for (RebuildJob source : jobs.values()) {
             Set<String> affected = readers.of(source.work());
             jobs.values().stream()
                     .filter(job -> !job.sharesLockWith(source) && !Collections.disjoint(job.work(), affected))
@@ -136,7 +83,7 @@ public final class RebuildOrder {
         return needsOf(dependent).contains(source) && !needsOf(source).contains(dependent);
     }
 
-    private List<Job> sourcesOf(String job) {
+    private List<RebuildJob> sourcesOf(String job) {
         return jobs.values().stream().filter(other -> precedes(other.id(), job)).toList();
     }
 
@@ -156,8 +103,8 @@ public final class RebuildOrder {
 
     /** Uses only the shared state, so that all nodes agree on whose turn it is. */
     private boolean isOverdue(String id) {
-        List<Job> sources = sourcesOf(id);
-        Job job = jobs.get(id);
+        List<RebuildJob> sources = sourcesOf(id);
+        RebuildJob job = jobs.get(id);
         if (job == null || sources.isEmpty()) {
             return false;
         }
@@ -169,12 +116,10 @@ public final class RebuildOrder {
         return sources.stream().allMatch(source -> latestStartInGroupOf(source).isAfter(waitingSince));
     }
 
-    private Instant latestStartInGroupOf(Job job) {
+    private Instant latestStartInGroupOf(RebuildJob job) {
         return jobs.values().stream()
                 .filter(job::sharesLockWith)
-                .map(member -> member.lock().ledger().last().info())
-                .filter(run -> run.kind() == RunKind.JOB)
-                .map(RebuildOrder::startOf)
+                .map(RebuildJob::lastStart)
                 .max(Comparator.naturalOrder())
                 .orElse(Instant.EPOCH);
     }
@@ -182,91 +127,65 @@ public final class RebuildOrder {
     /** Lets the jobs with a queued trigger go before all others, because they can start at any moment. */
     public void expectQueuedRuns() {
         jobs.values().stream()
-                .filter(job -> job.lock().queuedTrigger().isPresent())
-                .filter(job -> !job.isPaused())
+                .filter(job -> job.lock().queuedTrigger().isPresent() && !job.isPausedOrDisabled())
                 .forEach(ahead::add);
     }
 
-    /**
-     * Decides on a job that is due. Call this in the order of one of the comparators, because the job then goes before
-     * those that follow, unless it is paused.
-     *
-     * @param period names the current period, such as a minute. A job waits only a few of them for a run to start.
-     * @return whether the job may be triggered now
-     */
-    @CanIgnoreReturnValue
-    public boolean admit(String id, String period) {
-        Job job = jobs.get(id);
-        if (job == null || job.isPaused()) {
-            return true;
-        }
-        Optional<Job> obstacle = runningObstacleTo(id).or(() -> expectedObstacleTo(id, period));
-        obstacle.ifPresent(other -> waiting.put(id, other.id()));
-        ahead.add(job);
-        return obstacle.isEmpty();
+    /** Ends the waits of the jobs that have nothing left to rebuild, as after a different node has triggered them. */
+    public void endNeedlessWaits() {
+        jobs.values().stream().filter(job -> job.work().isEmpty()).forEach(job -> waits.end(job.id()));
     }
 
-    private Optional<Job> runningObstacleTo(String id) {
-        for (Job other : jobs.values()) {
-            if (currentRun(other.lock()).isPresent() && mustStayApart(id, other.id())) {
+    /**
+     * Gives a job that is due its place in the order. Call this in the order of one of the comparators, because the job
+     * then goes before those that follow, unless it is paused or disabled.
+     *
+     * @param period names the current period, such as a minute. A job waits only a few of them for a run to start.
+     * @return the job for which it must wait; empty if it may be triggered now
+     */
+    public Optional<String> enqueue(String id, String period) {
+        RebuildJob job = jobs.get(id);
+        if (job == null || job.isPausedOrDisabled()) {
+            return Optional.empty();
+        }
+        ahead.add(job);
+        for (RebuildJob other : jobs.values()) {
+            if (other.isRunning() && mustStayApart(job, other)) {
                 String run = other.lock().holder().map(Holder::ownerToken).orElseThrow();
                 if (waits.tryToExtend(id, run)) {
-                    return Optional.of(other);
+                    return Optional.of(other.id());
                 }
             }
         }
-        return Optional.empty();
-    }
-
-    private Optional<Job> expectedObstacleTo(String id, String period) {
-        Optional<Job> expected =
-                ahead.stream().filter(other -> mustStayApart(id, other.id())).findFirst();
-        if (expected.isPresent() && waits.tryToExtend(id, period)) {
-            return expected;
+        for (RebuildJob other : ahead) {
+            if (mustStayApart(job, other) && waits.tryToExtend(id, period)) {
+                return Optional.of(other.id());
+            }
         }
+        waits.end(id);
         return Optional.empty();
     }
 
-    private boolean mustStayApart(String job, String other) {
-        return precedes(job, other) || precedes(other, job);
+    private boolean mustStayApart(RebuildJob job, RebuildJob other) {
+        return precedes(job.id(), other.id()) || precedes(other.id(), job.id());
     }
 
     /** Whether the job has had to wait for a run that is in progress, or that has ended after this time. */
     public boolean wasHeldBack(String id, Instant since) {
-        Job job = jobs.get(id);
-        if (job == null || !job.settings().policy().enabled() || job.isPaused()) {
+        RebuildJob job = jobs.get(id);
+        if (job == null || job.isPausedOrDisabled()) {
             return false;
         }
         return jobs.values().stream()
                 .filter(other -> !other.id().equals(id))
-                .anyMatch(other -> mustWaitFor(job, recentWorkOf(other, since)));
+                .anyMatch(other -> mustWaitFor(job, other.workSince(since)));
     }
 
-    private Set<String> recentWorkOf(Job job, Instant since) {
-        if (currentRun(job.lock()).isPresent()) {
-            return job.work();
-        }
-        RunInfo last = job.lock().ledger().last().info();
-        if (last.kind() != RunKind.JOB || last.endedAtMillis() <= since.toEpochMilli()) {
-            return Set.of();
-        }
-        return shop.related().apply(job.id()).stream()
-                .filter(index -> hasChangedDuring(last, states.getOrDefault(index, IndexerState.UNKNOWN)))
-                .collect(Collectors.toSet());
-    }
-
-    private boolean mustWaitFor(Job job, Set<String> otherWork) {
+    private boolean mustWaitFor(RebuildJob job, Set<String> otherWork) {
         if (shop.followers().contains(job.id()) && !Collections.disjoint(otherWork, StandardIndexers.CATALOG)) {
             return true;
         }
         return !Collections.disjoint(readers.of(otherWork), job.work())
                 || !Collections.disjoint(readers.of(job.work()), otherWork);
-    }
-
-    /** Ends the poll. Returns, by job that was not admitted, the job for which it waits. */
-    @CanIgnoreReturnValue
-    public Map<String, String> finish() {
-        waits.endAllExcept(waiting.keySet());
-        return waiting;
     }
 }

@@ -28,7 +28,7 @@ public final class RebuildWaits {
         return causes.contains(cause);
     }
 
-    synchronized void endAllExcept(Set<String> jobs) {
-        causesByJob.keySet().retainAll(jobs);
+    synchronized void end(String job) {
+        causesByJob.remove(job);
     }
 }

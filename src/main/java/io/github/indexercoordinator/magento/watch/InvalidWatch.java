@@ -90,6 +90,7 @@ final class InvalidWatch {
             Map<IndexerSettings, LockStatus> own = new LinkedHashMap<>();
             indexers.forEach(job -> own.put(job, read.get(job.id())));
             RebuildOrder order = new RebuildOrder(shop, own, known, waits);
+            order.endNeedlessWaits();
             order.expectQueuedRuns();
             Map<String, IndexerState> wrong = new HashMap<>(known);
             wrong.values().removeIf(state -> !state.invalid() && !state.working());
@@ -100,7 +101,7 @@ final class InvalidWatch {
                     .toList()) {
                 done = done.compose(previous -> consider(job, poll));
             }
-            return done.andThen(considered -> order.finish());
+            return done;
         });
     }
 
@@ -170,7 +171,7 @@ final class InvalidWatch {
 
     private Future<Boolean> triggerInTurn(IndexerSettings indexer, RebuildOrder order) {
         String minute = SLOT.id(wallClock.instant());
-        if (!order.admit(indexer.id(), minute)) {
+        if (order.enqueue(indexer.id(), minute).isPresent()) {
             return Future.succeededFuture(true);
         }
         Trigger trigger = Trigger.from(TriggerOrigin.REINDEX_REQUIRED, indexer.id(), minute);

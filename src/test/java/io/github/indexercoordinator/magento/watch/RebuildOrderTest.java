@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.event.TriggerOrigin;
+import io.github.indexercoordinator.lock.DisabledMark;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.Ledger;
@@ -53,6 +54,7 @@ final class RebuildOrderTest {
     private final Map<String, LastRun> lastRuns = new HashMap<>();
     private final Map<String, String> owners = new HashMap<>();
     private final Set<String> paused = new HashSet<>();
+    private final Set<String> disabled = new HashSet<>();
     private final Set<String> queued = new HashSet<>();
     private final List<String> triggered = new ArrayList<>();
     private final RebuildWaits waits = new RebuildWaits();
@@ -179,6 +181,38 @@ final class RebuildOrderTest {
 
         assertThat(polls(5)).containsOnly(CATEGORIES);
         assertThat(poll()).containsExactly(CATEGORIES, ATTRIBUTES);
+    }
+
+    @Test
+    void waitEndsAlthoughTheDependentIsBusyAtSomePolls() {
+        mark("invalid", ATTRIBUTES, CATEGORIES);
+        assertThat(polls(4)).containsOnly(CATEGORIES);
+
+        owners.put(ATTRIBUTES, "exec");
+        assertThat(poll()).containsOnly(CATEGORIES);
+        owners.remove(ATTRIBUTES);
+
+        assertThat(polls(2)).contains(ATTRIBUTES);
+    }
+
+    @Test
+    void waitStartsAgainAfterADifferentNodeHasRebuiltTheDependent() {
+        mark("invalid", ATTRIBUTES, CATEGORIES);
+        assertThat(polls(5)).containsOnly(CATEGORIES);
+        mark("valid", ATTRIBUTES);
+        assertThat(poll()).containsOnly(CATEGORIES);
+
+        mark("invalid", ATTRIBUTES);
+        assertThat(polls(5)).containsOnly(CATEGORIES);
+    }
+
+    @Test
+    void queuedRunOfAJobThatOtherNodesHaveDisabledDelaysNothing() {
+        mark("invalid", ATTRIBUTES, CATEGORIES);
+        disabled.add(CATEGORIES);
+        queued.add(CATEGORIES);
+
+        assertThat(poll()).contains(ATTRIBUTES);
     }
 
     @Test
@@ -323,6 +357,9 @@ final class RebuildOrderTest {
         long wantedFence = queued.contains(lock) ? last.fence() + 1 : 0;
         Pause pause = paused.contains(lock) ? new Pause(1, 60_000_000, "ops", "", 0) : Pause.NONE;
         Ledger ledger = new Ledger(last, wantedFence, 0, Ledger.NONE.nextTrigger(), pause, Map.of(), Map.of());
+        if (disabled.contains(lock)) {
+            ledger = ledger.with(DisabledMark.FIELD, 1, true);
+        }
         Optional<Holder> holder = Optional.ofNullable(owners.get(lock))
                 .map(owner -> new Holder(
                         lock,
