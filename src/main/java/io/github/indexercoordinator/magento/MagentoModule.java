@@ -122,6 +122,12 @@ public final class MagentoModule {
          */
         Future<Map<String, String>> waitingJobs(List<String> due, List<String> unfinished, Optional<String> caller);
 
+        /**
+         * The same for a caller that does not wait. It also considers queued runs, and has only those jobs whose index
+         * is stored as invalid, because a node's poll triggers no others.
+         */
+        Future<Map<String, String>> jobsLeftToPolls(List<String> due);
+
         /** By index whose application lock is held, a description of the holder. Never fails. */
         Future<Map<String, String>> lockHolders();
 

@@ -102,6 +102,22 @@ record ShopIndexes(ShopJobs jobs, ShopDatabase database, RebuildWaits waits) imp
                 }));
     }
 
+    @Override
+    public Future<Map<String, String>> jobsLeftToPolls(List<String> due) {
+        return new StatesInDatabase(database)
+                .readIndexers(jobs.indexers())
+                .compose(states -> jobs.rebuildLocks().map(locks -> {
+                    RebuildOrder order = new RebuildOrder(RebuildOrder.Shop.of(jobs), locks, states, waits);
+                    order.expectQueuedRuns();
+                    Map<String, String> obstacles = obstaclesOf(due, order);
+                    obstacles
+                            .keySet()
+                            .removeIf(job -> !states.getOrDefault(job, IndexerState.UNKNOWN)
+                                    .invalid());
+                    return obstacles;
+                }));
+    }
+
     private static Map<String, String> obstaclesOf(List<String> due, RebuildOrder order) {
         Map<String, String> obstacles = new LinkedHashMap<>();
         for (String job : due.stream().sorted(order.sourcesFirst()).toList()) {

@@ -4,9 +4,15 @@ import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static io.github.indexercoordinator.testing.Eventually.pollSlowly;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.indexercoordinator.cli.client.StoreSession;
+import io.github.indexercoordinator.cli.reindex.ReindexPreflight;
+import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.testing.CoordinatorProcess;
+import io.github.indexercoordinator.time.SystemBootClock;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,19 +61,63 @@ final class RebuildOrderIT extends ReindexFixture {
 
     @Test
     void noWaitLeavesTheDependentToTheNodes() throws Exception {
-        startSettledNode();
+        startPollingNode();
         shop.set("fault-rebuild-" + CATEGORIES, "pause");
 
-        run(0, "reindex --no-wait " + ATTRIBUTES + " " + CATEGORIES);
+        try (CoordinatorProcess reindex = start("reindex --no-wait " + ATTRIBUTES + " " + CATEGORIES)) {
+            assertThat(reindex.exitCode()).as(reindex::err).isZero();
+            assertThat(reindex.out()).hasLineCount(1).startsWith("invalidated; the nodes rebuild ");
+            assertThat(reindex.err()).contains(ATTRIBUTES + ": the nodes start it after " + CATEGORY_TREE);
+        }
         shop.awaitTrace("pause rebuild-" + CATEGORIES);
         awaitPollOfTheShop();
         assertNotStarted(ATTRIBUTES);
 
         shop.set("fault-rebuild-" + CATEGORIES, "");
-        pollSlowly("the nodes rebuild it", () -> {
-            nodes.forEach(Node::pollShop);
-            return isValid(ATTRIBUTES);
-        });
+        awaitRebuildByThePolls(ATTRIBUTES);
+        assertThat(rebuilds()).containsExactly(GRID, CATEGORIES, CATEGORY_TREE, ATTRIBUTES);
+    }
+
+    @Test
+    void noWaitTriggersEveryJobIfTheNodesDoNotPoll() throws Exception {
+        reconfigure("indexCron: true", "indexCron: false");
+        reconfigure("  index_cron:", "  #index_cron:");
+        Node node = startNode();
+        reconfigure("indexCron: false", "indexCron: true");
+        reconfigure("  #index_cron:", "  index_cron:");
+
+        run(0, "reindex --no-wait " + ATTRIBUTES + " " + CATEGORIES);
+
+        node.events().first("lock-won", CATEGORY_TREE);
+        node.events().first("lock-won", ATTRIBUTES);
+        awaitState(ATTRIBUTES, "valid");
+    }
+
+    @Test
+    void noWaitTriggersAJobWhoseIndexHasNoStoredState() throws Exception {
+        startPollingNode();
+        shop.database().tell("DELETE FROM m2_indexer_state WHERE indexer_id = '" + ATTRIBUTES + "'");
+
+        run(0, "reindex --no-wait " + ATTRIBUTES + " " + CATEGORIES);
+
+        nodes.get(0).events().first("lock-won", ATTRIBUTES);
+    }
+
+    @Test
+    void noWaitLeavesTheDependentOfAQueuedRunToTheNodes() throws Exception {
+        startPollingNode();
+        Files.writeString(shop.root().resolve("import"), "echo started; read line");
+        try (CoordinatorProcess exec = start("exec -q --group=catalog --wait=1m -- sh import")) {
+            eventually("it holds the group", () -> exec.out().endsWith("\n"));
+            run(0, "reindex --no-wait " + CATEGORIES);
+            run(0, "reindex --no-wait " + ATTRIBUTES);
+            awaitPollOfTheShop();
+            assertNotStarted(ATTRIBUTES);
+            exec.type("\n");
+            assertThat(exec.exitCode()).isZero();
+        }
+
+        awaitRebuildByThePolls(ATTRIBUTES);
         assertThat(rebuilds()).containsExactly(GRID, CATEGORIES, CATEGORY_TREE, ATTRIBUTES);
     }
 
@@ -88,6 +138,25 @@ final class RebuildOrderIT extends ReindexFixture {
         }
         assertThat(rebuilds()).containsExactly(GRID, ATTRIBUTES, CATEGORIES, CATEGORY_TREE);
         assertThat(shop.database().state(ATTRIBUTES)).isEqualTo("valid");
+    }
+
+    /** A command learns of the node's first poll only from the next heartbeat. */
+    private void startPollingNode() throws Exception {
+        startSettledNode();
+        Configuration configuration = load();
+        try (StoreSession session = StoreSession.open(configuration, SystemBootClock.ofThisHost())) {
+            ReindexPreflight preflight = new ReindexPreflight(session, configuration);
+            pollSlowly(
+                    "the node reports its poll",
+                    () -> preflight.check(List.of(GRID), Optional.empty()).nodesPoll());
+        }
+    }
+
+    private void awaitRebuildByThePolls(String index) throws Exception {
+        pollSlowly("the nodes rebuild " + index, () -> {
+            nodes.forEach(Node::pollShop);
+            return isValid(index);
+        });
     }
 
     /** The poll that triggers an unrelated rebuild has also decided on the other indexes. */

@@ -14,7 +14,10 @@ import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.magento.MagentoModule.Indexes;
 import io.github.indexercoordinator.magento.MagentoModule.Indexes.Status;
 import io.github.indexercoordinator.monitor.fleet.FleetSources;
+import io.github.indexercoordinator.monitor.fleet.Problem;
+import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.fleet.members.Member;
+import io.github.indexercoordinator.monitor.fleet.members.NodeReport;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.monitor.fleet.snapshot.JobStatus;
 import io.github.indexercoordinator.monitor.poll.FleetReader;
@@ -49,27 +52,45 @@ public record ReindexPreflight(StoreSession session, Configuration configuration
         if (all.isEmpty()) {
             throw refusal(ExitCode.CONFIGURATION, "no indexer has a job; set magento.discover: true");
         }
-        ReindexScope scope = new ReindexScope(
-                shop,
-                all,
-                all.stream()
-                        .flatMap(index ->
-                                Stream.ofNullable(configuration.indexers().get(index)))
-                        .toList());
+        List<IndexerSettings> jobs = all.stream()
+                .flatMap(index -> Stream.ofNullable(configuration.indexers().get(index)))
+                .toList();
+        ReindexScope scope = new ReindexScope(shop, all, jobs, /* nodesPoll= */ false);
         refuse(
                 all.stream().filter(index -> scope.jobsFor(List.of(index)).isEmpty()),
                 ExitCode.CONFIGURATION,
                 "no job rebuilds %s; set magento.discover: true, or name the indexers");
 
-        FleetSnapshot fleet = session.ask(
-                servers -> new FleetReader(configuration, FleetSources.of(servers.stores())).read(scope.jobs()));
+        FleetSnapshot fleet =
+                session.ask(servers -> new FleetReader(configuration, FleetSources.of(servers.stores())).read(jobs));
         checkJobs(scope, fleet);
         if (caller.isPresent()) {
             checkCaller(scope, fleet, caller.get().ownerToken());
             checkRunSlots(scope, fleet, caller.get());
         }
         checkStates(scope);
-        return scope;
+        return new ReindexScope(shop, all, jobs, nodesPoll(fleet));
+    }
+
+    /** A node with a different configuration may lack {@code indexCron}, or may have disabled a job. */
+    private boolean nodesPoll(FleetSnapshot fleet) {
+        return fleet.liveNodes().stream()
+                .allMatch(node -> node.configuration().equals(configuration.hash())
+                        && !node.usesOtherDatabase(fleet.database())
+                        && node.report()
+                                .filter(ReindexPreflight::hasReadTheIndexes)
+                                .isPresent());
+    }
+
+    /** A node knows this kind of problem only after a successful poll. A missing database, grant or job is critical. */
+    private static boolean hasReadTheIndexes(NodeReport report) {
+        String kind = ProblemKind.MAGENTO_SETUP.label();
+        if (!report.kinds().contains(kind) || report.unknownKinds().contains(kind)) {
+            return false;
+        }
+        return report.problems().stream()
+                .filter(problem -> problem.is(ProblemKind.MAGENTO_SETUP))
+                .noneMatch(problem -> problem.severity() == Problem.Severity.CRITICAL);
     }
 
     private static void checkJobs(ReindexScope scope, FleetSnapshot fleet) throws CommandFailure {

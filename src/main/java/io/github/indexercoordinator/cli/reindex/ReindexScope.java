@@ -19,8 +19,10 @@ import java.util.stream.Collectors;
  *
  * @param all the indexes, each before its dependents
  * @param jobs the jobs of those indexes that have one, in the same order
+ * @param nodesPoll whether the nodes are known to trigger the jobs of invalid indexes themselves
  */
-public record ReindexScope(MagentoModule.Indexes shop, List<String> all, List<IndexerSettings> jobs) {
+public record ReindexScope(
+        MagentoModule.Indexes shop, List<String> all, List<IndexerSettings> jobs, boolean nodesPoll) {
 
     /** Waits for a statement on Magento's database, and throws a {@link CommandFailure} if it fails. */
     static <T> T askShop(StoreSession session, Supplier<Future<T>> statement) throws Exception {

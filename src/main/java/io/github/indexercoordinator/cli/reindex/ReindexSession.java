@@ -79,24 +79,39 @@ public final class ReindexSession {
     }
 
     /**
-     * Invalidates the indexes, and returns once the nodes have confirmed the triggers. The nodes themselves trigger the
-     * jobs that must wait for another rebuild.
+     * Invalidates the indexes, and returns once the nodes have confirmed the triggers. A job that must wait for
+     * another rebuild is left to the nodes' polls, but only if they are known to trigger it.
      */
     public ExitCode start() throws Exception {
-        List<String> jobs = new ArrayList<>(idsOf(scope.jobsFor(scope.all())));
-        jobs.removeAll(readWaitingJobs(jobs, scope.all(), Optional.empty()).keySet());
         invalidate();
+        List<String> jobs = new ArrayList<>(idsOf(scope.jobsFor(scope.all())));
+        Map<String, String> obstacles = readJobsLeftToPolls(jobs);
+        jobs.removeAll(obstacles.keySet());
         Map<String, Verdict> verdicts = Map.of();
         if (!jobs.isEmpty()) {
             verdicts = trigger(jobs, Optional.empty()).join();
         }
         ExitCode code = failureAmong(verdicts).orElse(ExitCode.DONE);
         if (code == ExitCode.DONE) {
+            // Scripts may expect a single line on standard output.
+            obstacles.forEach((job, other) -> progress.note(job + ": the nodes start it after " + other));
             progress.say("invalidated; the nodes rebuild " + String.join(" ", scope.all()));
         } else {
             explainWhatRemains(/* paused= */ false);
         }
         return code;
+    }
+
+    /** Empty if in doubt, because building an index twice does less harm than not building it. */
+    private Map<String, String> readJobsLeftToPolls(List<String> due) throws Exception {
+        if (!scope.nodesPoll()) {
+            return Map.of();
+        }
+        try {
+            return session.ask(servers -> scope.shop().jobsLeftToPolls(due).otherwise(Map.of()));
+        } catch (CommandFailure outage) {
+            return Map.of();
+        }
     }
 
     /**
@@ -203,7 +218,8 @@ public final class ReindexSession {
                 .toList();
         Set<String> due = new LinkedHashSet<>(idsOf(scope.jobsFor(unfinished)));
         due.addAll(jobs);
-        Map<String, String> obstacles = readWaitingJobs(List.copyOf(due), unfinished, caller);
+        Map<String, String> obstacles =
+                session.ask(servers -> scope.shop().waitingJobs(List.copyOf(due), unfinished, caller));
         List<String> waiting = jobs.stream().filter(obstacles::containsKey).toList();
         for (String job : waiting) {
             if (announcedWaits.add(job)) {
@@ -211,11 +227,6 @@ public final class ReindexSession {
             }
         }
         return waiting;
-    }
-
-    private Map<String, String> readWaitingJobs(List<String> due, List<String> unfinished, Optional<String> caller)
-            throws Exception {
-        return session.ask(servers -> scope.shop().waitingJobs(due, unfinished, caller));
     }
 
     private static List<String> idsOf(List<IndexerSettings> jobs) {
