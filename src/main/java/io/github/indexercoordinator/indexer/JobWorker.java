@@ -262,9 +262,7 @@ public final class JobWorker {
 
     private void skipUndecided() {
         triggers.skipOverdue();
-        if (retirement != null || !eligible()) {
-            triggers.skipWaitingSlot(); // A reload has removed or disabled the job on this node.
-        }
+        skipSlotAfterReload();
     }
 
     private void onRefused(RaceOutcome.Refused refused) {
@@ -343,7 +341,7 @@ public final class JobWorker {
     }
 
     private void retryIn(Duration delay) {
-        polls.schedule(policy -> policy.afterUndecidedRace(delay));
+        polls.schedule(policy -> policy.afterUndecidedRace(triggers.withinGracePeriod(delay)));
     }
 
     private void startRun(RaceOutcome.Granted granted) {
@@ -493,7 +491,15 @@ public final class JobWorker {
     public void reconfigure(IndexerSettings next) {
         reloaded = next;
         retirement = null;
+        skipSlotAfterReload();
         polls.schedule(PollPolicy::afterReload);
+    }
+
+    /** Gives up the waiting slot of a job that this node may no longer run. A race in progress may still decide it. */
+    private void skipSlotAfterReload() {
+        if (!racing() && (retirement != null || !eligible())) {
+            triggers.skipWaitingSlot();
+        }
     }
 
     /** Only the old race knows the token of the locks that it may have left, so it frees them first. */
@@ -555,6 +561,7 @@ public final class JobWorker {
     public Future<Void> retire() {
         Promise<Void> retired = Promise.promise();
         retirement = retired;
+        skipSlotAfterReload();
         retireIfIdle();
         return retired.future();
     }

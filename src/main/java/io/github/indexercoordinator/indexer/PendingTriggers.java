@@ -10,11 +10,13 @@ import io.github.indexercoordinator.lock.Decision.Kind;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.TriggerRequest;
 import io.github.indexercoordinator.time.BootClock;
+import io.github.indexercoordinator.trigger.ScheduledSlot;
 import io.github.indexercoordinator.trigger.Trigger;
 import io.github.indexercoordinator.trigger.TriggerRouter;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -37,6 +39,8 @@ final class PendingTriggers {
     /** A grace period often ends with the next slot, which gets this long to arrive and replace the waiting one. */
     private static final Duration NEXT_SLOT_DELAY = Duration.ofSeconds(1);
 
+    private static final Duration MIN_RETRY_DELAY = Duration.ofMillis(500);
+
     private final RunResources resources;
     private final Supplier<RunEvents> events;
     private final Function<TriggerRequest, Optional<Holder>> coveredBy;
@@ -56,9 +60,16 @@ final class PendingTriggers {
             return new Pending(trigger, request, since, decision -> {}, /* isWaitingSlot= */ true);
         }
 
+        /** When it stops waiting for the lock stores, by the boot clock. */
+        Duration deadline() {
+            return trigger.slot()
+                    .map(slot ->
+                            request.slotAt().orElseThrow().plus(slot.grace()).plus(NEXT_SLOT_DELAY))
+                    .orElseGet(() -> since.plus(TriggerRequest.STORE_WAIT));
+        }
+
         boolean isOverdue(Duration now) {
-            Duration limit = trigger.slotGrace().map(NEXT_SLOT_DELAY::plus).orElse(TriggerRequest.STORE_WAIT);
-            return now.minus(since).compareTo(limit) > 0;
+            return now.compareTo(deadline()) > 0;
         }
     }
 
@@ -76,12 +87,9 @@ final class PendingTriggers {
     void add(Trigger trigger, IndexerSettings job, Consumer<JsonObject> reply) {
         Duration now = resources.clock().now();
         Duration receivedAt = now.plus(BootClock.STEP).minus(mergeWindow(trigger, job));
-        TriggerRequest request = new TriggerRequest(
-                trigger.id(),
-                trigger.source(),
-                receivedAt,
-                trigger.followUp(),
-                trigger.slotGrace().isPresent());
+        Optional<Duration> slotAt = trigger.slot().map(slot -> receivedAt.minus(age(slot)));
+        TriggerRequest request =
+                new TriggerRequest(trigger.id(), trigger.source(), receivedAt, trigger.followUp(), slotAt);
         Consumer<JsonObject> safeReply = decision -> {
             try {
                 reply.accept(decision);
@@ -95,11 +103,17 @@ final class PendingTriggers {
         }
     }
 
+    /** The wall clock may have been set back since the slot was raised. */
+    private Duration age(ScheduledSlot slot) {
+        return Collections.max(List.of(
+                Duration.ZERO, Duration.between(slot.at(), resources.wallClock().instant())));
+    }
+
     /** Replies to the slots without deciding them, so that they hold no place in the {@link TriggerRouter}. */
     private void letSlotsWait() {
         for (int i = 0; i < pending.size(); i++) {
             Pending slot = pending.get(i);
-            if (slot.request().scheduled() && !slot.isWaitingSlot()) {
+            if (slot.trigger().slot().isPresent() && !slot.isWaitingSlot()) {
                 pending.set(i, slot.asWaitingSlot());
                 String job = slot.trigger().job();
                 slot.reply().accept(JsonObject.of("event", "waiting", "indexer", job));
@@ -189,6 +203,18 @@ final class PendingTriggers {
         dropOutdatedSlots();
         Duration now = resources.clock().now();
         skipAsUnavailable(next -> next.isOverdue(now));
+    }
+
+    /** Shortens the delay of the next race, so that a waiting slot has a last try at the end of its grace period. */
+    Duration withinGracePeriod(Duration delay) {
+        Duration now = resources.clock().now();
+        return pending.stream()
+                .filter(Pending::isWaitingSlot)
+                .map(slot -> slot.deadline().minus(NEXT_SLOT_DELAY).minus(now))
+                .map(left -> Collections.max(List.of(left, MIN_RETRY_DELAY)))
+                .filter(left -> left.compareTo(delay) < 0)
+                .findFirst()
+                .orElse(delay);
     }
 
     /** Gives up the slot that waits for the lock stores. Call it between races. */

@@ -84,6 +84,10 @@ final class Attempt {
         Reading reading = merge(views, copies);
         // Unlike a run, a pause is valid even if this attempt stores nothing.
         race.memory().learnPause(reading.ledger().pause());
+        Optional<Duration> resultWait = waitForLastResult(reading.ledger().last(), writable);
+        if (resultWait.isPresent()) {
+            return done(new RaceOutcome.Recovering(resultWait.get(), Optional.empty()));
+        }
         Obstacles obstacles = reading.obstacles();
         if (obstacles.heldBack()) {
             race.memory().stopPredicting();
@@ -115,6 +119,23 @@ final class Attempt {
         return answer.granted() && !locking.isComplete(views.keySet())
                 ? lockAndRunAgain(views, reading)
                 : write(trackingRun(answer, locks), reading);
+    }
+
+    /**
+     * No caller waits for a late slot's answer. Like a poll, it reaches the stores as soon as they are back, when holders
+     * have restored nothing yet.
+     */
+    private boolean actsAsPoll() {
+        return triggers.stream().allMatch(trigger -> trigger.isLateSlot(readAt));
+    }
+
+    /** A late slot depends on when the last run has ended, which that run's node may be about to store. */
+    private Optional<Duration> waitForLastResult(LastRun last, List<LockStore> writable) {
+        boolean resultIsMissing = last.fence() > 0 && last.info().endedAtMillis() == 0;
+        if (triggers.isEmpty() || !actsAsPoll() || !resultIsMissing) {
+            return Optional.empty();
+        }
+        return race.memory().reconnects().delay(race, last, writable, readAt);
     }
 
     private Reading merge(Map<LockStore, View> views, Map<LockStore, Copy> copies) {
@@ -160,8 +181,7 @@ final class Attempt {
             waits.add(race.recovery().restartPollDelay());
         }
         race.recovery().waitForHolder(reading, readAt).ifPresent(waits::add);
-        // Like a poll, a late slot reaches the stores as soon as they are back, when holders have restored nothing yet.
-        if (triggers.stream().allMatch(trigger -> trigger.isLateSlot(readAt))) {
+        if (actsAsPoll()) {
             race.memory()
                     .reconnects()
                     .delay(race, reading.ledger().last(), writable, readAt)
@@ -323,7 +343,7 @@ final class Attempt {
     }
 
     private Future<Optional<RaceOutcome>> unavailable() {
-        Duration retryIn = triggers.isEmpty()
+        Duration retryIn = actsAsPoll()
                 ? Collections.min(List.of(race.terms().ttl(), race.recovery().restoreTime()))
                 : Duration.ofMillis(MIN_RETRY_MS + race.random().nextInt(MIN_RETRY_MS));
         return done(new RaceOutcome.Unavailable(retryIn));

@@ -168,14 +168,11 @@ public final class Decision {
         if (isTakenByExec(ledger, trigger) || slot.isSupersededIn(ledger)) {
             return Want.ofSlot(0, request);
         }
-        if (!terms.queuesWhenBusy() && slot.fellIntoLastRun(ledger)) {
-            return Want.ofSlot(0, request);
+        if (!terms.queuesWhenBusy() && slot.fellIntoLastRun(ledger, running)) {
+            return Want.ofSlot(ledger.fence(), request);
         }
         if (slot.fellIntoPause(ledger)) {
             return new Want(0, request, /* isFollowUp= */ false, Optional.of(slot.at()));
-        }
-        if (running && !terms.queuesWhenBusy()) {
-            return Want.ofSlot(ledger.fence(), request);
         }
         long earliestRun = Math.min(slot.earliestRunMicros(), locks.earliestClockMicros());
         return Want.ofSlot(nextRunAfter(earliestRun, ledger), request);

@@ -18,22 +18,27 @@ record LateSlot(Instant at) {
 
     /** Empty for any other trigger, and for a slot that is on time. */
     static Optional<LateSlot> of(TriggerRequest trigger, LockObservation locks) {
-        if (!trigger.isLateSlot(locks.readAt())) {
-            return Optional.empty();
-        }
         Instant now = Instant.EPOCH.plus(locks.clockMicros(), ChronoUnit.MICROS);
-        return Optional.of(new LateSlot(now.minus(locks.readAt().minus(trigger.receivedAt()))));
+        return trigger.slotAt()
+                .filter(slotAt -> trigger.isLateSlot(locks.readAt()))
+                .map(slotAt -> new LateSlot(now.minus(locks.readAt().minus(slotAt))));
     }
 
-    /** Whether a start or a {@code cancel} has followed the slot. */
+    /** Whether a start or a {@code cancel} has followed the slot. A run of only a part of the work does not count. */
     boolean isSupersededIn(Ledger ledger) {
+        if (!PartialRuns.isWhole(ledger, ledger.last().info().request())) {
+            return !Cancellation.lastTime(ledger).isBefore(at);
+        }
         return !DroppedTrigger.settledUntil(ledger).isBefore(at);
     }
 
-    /** Whether the job's last run, which has completed since, was in progress at the slot's time. */
-    boolean fellIntoLastRun(Ledger ledger) {
+    /** Whether the job's last run was in progress at the slot's time, and either still is or has completed. */
+    boolean fellIntoLastRun(Ledger ledger, boolean running) {
         RunInfo last = ledger.last().info();
-        return last.kind() == RunKind.JOB && last.outcome().completed() && last.endedAtMillis() > at.toEpochMilli();
+        if (last.kind() != RunKind.JOB || last.startedAtMillis() > at.toEpochMilli()) {
+            return false;
+        }
+        return running || (last.outcome().completed() && last.endedAtMillis() > at.toEpochMilli());
     }
 
     boolean fellIntoPause(Ledger ledger) {

@@ -29,7 +29,7 @@ public sealed interface RaceOutcome {
      * A lock that looks free may be in use, as after a data loss. No lock is granted until its holder has had time to
      * restore it.
      *
-     * @param queued present if triggers took part. They are stored, and run after the wait.
+     * @param queued present if the triggers are stored, so that they run after the wait
      */
     record Recovering(Duration retryIn, Optional<Answer> queued) implements RaceOutcome {}
 }

@@ -11,10 +11,15 @@ import java.util.Optional;
  * @param source who sent it, as free text
  * @param receivedAt by the boot clock, rounded up
  * @param followUp present if a node derived the trigger from stored state
- * @param scheduled whether it is a slot of the job's schedule. Any sender can claim that source.
+ * @param slotAt present for a slot of the job's schedule: its time by the boot clock. The source does not show that,
+ *     because any sender can choose it.
  */
 public record TriggerRequest(
-        Optional<String> id, String source, Duration receivedAt, Optional<FollowUp> followUp, boolean scheduled) {
+        Optional<String> id,
+        String source,
+        Duration receivedAt,
+        Optional<FollowUp> followUp,
+        Optional<Duration> slotAt) {
     /** How long a trigger waits for the lock stores. A schedule's slot waits longer, and is then a late slot. */
     public static final Duration STORE_WAIT = Duration.ofSeconds(2);
 
@@ -25,7 +30,7 @@ public record TriggerRequest(
     }
 
     public TriggerRequest(Optional<String> id, String source, Duration receivedAt, Optional<FollowUp> followUp) {
-        this(id, source, receivedAt, followUp, /* scheduled= */ false);
+        this(id, source, receivedAt, followUp, Optional.empty());
     }
 
     /** The key of a trigger id in a ledger: the first 16 hex digits of its SHA-256. */
@@ -35,7 +40,7 @@ public record TriggerRequest(
 
     /** Whether it is a {@link LateSlot} at this time of the boot clock. */
     boolean isLateSlot(Duration now) {
-        return scheduled && now.minus(receivedAt).compareTo(STORE_WAIT) > 0;
+        return slotAt.isPresent() && now.minus(receivedAt).compareTo(STORE_WAIT) > 0;
     }
 
     Ledger.Request request(long clock) {

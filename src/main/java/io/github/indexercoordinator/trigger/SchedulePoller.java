@@ -5,6 +5,7 @@ import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.config.Timetable;
 import io.github.indexercoordinator.event.LogLine;
 import io.github.indexercoordinator.trigger.SlotWatch.Sight;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -60,7 +61,8 @@ public final class SchedulePoller {
     private void act(ScheduledJob job, Sight sight) {
         if (sight instanceof Sight.Come come) {
             String id = TriggerSlot.ofScheduled(come.slot(), job.schedule());
-            triggers.accept(Trigger.ofSlot(job.id(), id, job.schedule().graceAfter(come.slot())));
+            Duration grace = job.schedule().graceAfter(come.slot());
+            triggers.accept(Trigger.ofSlot(job.id(), id, new ScheduledSlot(come.slot(), grace)));
         } else if (sight instanceof Sight.Missed missed) {
             LogLine.at(LOG, Level.WARN)
                     .addKeyValue("indexer", job.id())

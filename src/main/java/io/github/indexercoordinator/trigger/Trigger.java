@@ -4,7 +4,6 @@ import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.event.TriggerOrigin;
 import io.github.indexercoordinator.lock.FollowUp;
 import io.vertx.core.json.JsonObject;
-import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -16,7 +15,7 @@ import java.util.Optional;
  * @param source {@code redis}, {@code eventbus}, {@code http}, or a text that the sender chose
  * @param broadcast whether every node receives the same trigger
  * @param followUp present for a retry, a catch-up or a dependent run, which nodes derive from stored state
- * @param slotGrace present for a slot of the job's schedule: how long it waits for the lock stores
+ * @param slot present if the job's schedule has raised it
  */
 public record Trigger(
         String job,
@@ -24,7 +23,7 @@ public record Trigger(
         String source,
         boolean broadcast,
         Optional<FollowUp> followUp,
-        Optional<Duration> slotGrace) {
+        Optional<ScheduledSlot> slot) {
     public Trigger {
         source = RunKind.jobSource(source);
     }
@@ -43,14 +42,14 @@ public record Trigger(
     }
 
     /** A slot of the job's schedule, which every node raises with the same id. */
-    static Trigger ofSlot(String job, String id, Duration grace) {
+    static Trigger ofSlot(String job, String id, ScheduledSlot slot) {
         return new Trigger(
                 job,
                 Optional.of(id),
                 SchedulePoller.SOURCE,
                 /* broadcast= */ true,
                 Optional.empty(),
-                Optional.of(grace));
+                Optional.of(slot));
     }
 
     /** A trigger that this node raises itself, and whose origin selects how the run is handled. */
@@ -80,7 +79,7 @@ public record Trigger(
                                 json.getString("source"),
                                 position,
                                 json.getString("sequence", json.getString("source")))),
-                Optional.ofNullable(json.getLong("slotGraceMs")).map(Duration::ofMillis));
+                Optional.ofNullable(json.getJsonObject("scheduledSlot")).map(ScheduledSlot::fromJson));
     }
 
     /** The trigger as a message between verticles. */
@@ -88,7 +87,7 @@ public record Trigger(
         JsonObject json =
                 new JsonObject().put("indexer", job).put("id", id.orElse(null)).put("source", source);
         followUp.ifPresent(derived -> json.put("followUp", derived.position()).put("sequence", derived.sequence()));
-        slotGrace.ifPresent(grace -> json.put("slotGraceMs", grace.toMillis()));
+        slot.ifPresent(scheduled -> json.put("scheduledSlot", scheduled.toJson()));
         return broadcast ? json.put("broadcast", true) : json;
     }
 

@@ -3,6 +3,7 @@ package io.github.indexercoordinator.indexer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.config.LiveConfiguration;
+import io.github.indexercoordinator.event.TriggerOrigin;
 import io.github.indexercoordinator.lock.DroppedTrigger;
 import io.github.indexercoordinator.testing.ObservedFleet;
 import io.github.indexercoordinator.testing.VirtualFleet;
@@ -261,7 +262,18 @@ final class WaitingSlotTest {
         assertThat(fleet.runs()).hasSize(runs);
     }
 
-    /** The run's lock has expired, and its node reconnects a few seconds after the one whose slot waits. */
+    /** The nodes' reads succeed, but web2 can store its result only three seconds later. */
+    private void storeReturnsBeforeWeb2Writes() {
+        fleet.store().beforeWrite =
+                write -> fleet.store().silent = write.ownerToken().startsWith("web2:");
+        storeReturns();
+        for (int i = 0; i < 300; i++) {
+            fleet.time().advance(Duration.ofMillis(10));
+            fleet.store().silent = false;
+        }
+        fleet.store().beforeWrite = write -> {};
+    }
+
     @Test
     void lateSlotDoesNotRepeatARunWhoseResultIsNotStoredYet() throws Exception {
         start(DAILY, "web1");
@@ -270,18 +282,85 @@ final class WaitingSlotTest {
         whileNodesAreCutOff(() -> fleet.trigger("web2", "a", SLOT_ID));
         fleet.exit(0, 0);
         advanceTo(90);
-        fleet.store().beforeWrite =
-                write -> fleet.store().silent = write.ownerToken().startsWith("web2:");
 
-        storeReturns();
-        for (int i = 0; i < 300; i++) {
-            fleet.time().advance(Duration.ofMillis(10));
-            fleet.store().silent = false;
-        }
-        fleet.store().beforeWrite = write -> {};
+        storeReturnsBeforeWeb2Writes();
         advanceTo(200);
 
         assertThat(fleet.runs()).containsExactly("a@web2#1");
+    }
+
+    /** The run's lock outlasts the shorter outage, and expires in the longer one. */
+    @ParameterizedTest
+    @CsvSource({"-2, 10, 2", "-2, 90, 2", "5, 10, 1", "5, 90, 1"})
+    void slotIsSkippedOnlyIfTheLastRunEndedAfterIt(int runEnd, int outageEnd, int runs) throws Exception {
+        start(DAILY, "web1");
+        fleet.trigger("web2", "a", "manual");
+        storeFails();
+        advanceTo(runEnd);
+        fleet.exit(0, 0);
+        advanceTo(outageEnd);
+
+        storeReturnsBeforeWeb2Writes();
+        advanceTo(outageEnd + 30);
+
+        assertThat(fleet.runs()).hasSize(runs);
+    }
+
+    @Test
+    void slotDuringARunOfAPausedJobIsNoMissedRun() throws Exception {
+        start(DAILY, "web1");
+        fleet.trigger("web2", "a", "manual");
+        operator.pause("a", Duration.ofHours(1));
+        storeFails();
+        advanceTo(10);
+
+        storeReturns();
+        advanceTo(40);
+
+        assertThat(fleet.published("skipped", "reason")).containsExactly("paused");
+        assertThat(DroppedTrigger.outstanding(fleet.ledger("a"))).isEmpty();
+    }
+
+    @Test
+    void partialRunDoesNotReplaceTheSlot() throws Exception {
+        start(DAILY, "web1");
+        storeFails();
+        advanceTo(30);
+        whileNodesAreCutOff(() -> {
+            send("web2", Trigger.from(TriggerOrigin.CHANGELOG, "a", "changes"));
+            fleet.exit(0, 0);
+        });
+
+        storeReturns();
+        advanceTo(60);
+
+        assertThat(fleet.published("lock-won", "triggerId")).containsExactly("changes", SLOT_ID);
+    }
+
+    @Test
+    void slotThatTheNodeNoticedLateKeepsItsOwnTime() throws Exception {
+        start(DAILY, "web1");
+        operator.pause("a", Duration.ofSeconds(10));
+        storeFails();
+        fleet.advanceSeconds(25);
+        advanceTo(40);
+
+        storeReturns();
+        advanceTo(90);
+
+        assertThat(fleet.published("skipped", "reason")).containsExactly("paused");
+    }
+
+    @Test
+    void storeThatReturnsWithoutAReconnectGetsALastTry() throws Exception {
+        start(DAILY, "web1");
+        storeFails();
+        advanceTo(299);
+
+        fleet.store().silent = false;
+        advanceTo(330);
+
+        assertThat(fleet.runs()).hasSize(1);
     }
 
     @Test

@@ -95,7 +95,7 @@ final class DueRunCheck {
     void answered(Trigger trigger, long sentAt, JsonObject decision) {
         String reason = decision.getString("event").equals("skipped") ? decision.getString("reason") : "";
         boolean accepted = Set.of("", "held", "duplicate").contains(reason);
-        if (trigger.slotGrace().isPresent() && reason.equals("duplicate")) {
+        if (trigger.slot().isPresent() && reason.equals("duplicate")) {
             // A late slot counts as served by an exec of its job, like a slot that was missed.
             accepted = !facts.any(
                     work -> work.kind != Work.Kind.RUN && work.countsFor(trigger.job()) && work.startedAt >= sentAt);

@@ -39,7 +39,7 @@ final class WaitingSlotCheck {
         }
 
         long deadline() {
-            return at + trigger.slotGrace().orElseThrow().toMillis() * MS;
+            return at + trigger.slot().orElseThrow().grace().toMillis() * MS;
         }
     }
 
