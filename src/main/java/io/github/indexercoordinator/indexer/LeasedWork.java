@@ -62,6 +62,7 @@ final class LeasedWork implements Lease.Listener {
     private @Nullable GuardedProcess process;
     private @Nullable StatementWait statementWait;
     private Duration scanPatienceBeforeStop = SCAN_PATIENCE;
+    private Duration recordedAt;
     private boolean mayBeRunning;
     private boolean released;
     private boolean stopping;
@@ -95,6 +96,7 @@ final class LeasedWork implements Lease.Listener {
         run = grant.run();
         lease = new Lease(lockTerms, grant, host.stores(), memory, host.timers(), host.clock(), host.random(), this);
         connections = new RunConnections(host.database(), host.timers());
+        recordedAt = host.clock().now();
     }
 
     void startRenewing() {
@@ -194,6 +196,7 @@ final class LeasedWork implements Lease.Listener {
     /** Records the database connections of the running process, if there is one. */
     void recordConnections() {
         if (process != null) {
+            recordedAt = host.clock().now();
             connections.record(process);
         }
     }
@@ -367,7 +370,16 @@ final class LeasedWork implements Lease.Listener {
 
     @Override
     public Runnable renewing(String store) {
+        if (isRecordOverdue()) {
+            // Renewals are failing. When the lease ends, the guard may kill the process before the last scan.
+            recordConnections();
+        }
         return owner.renewing(store);
+    }
+
+    private boolean isRecordOverdue() {
+        Duration limit = lockTerms.heartbeat().multipliedBy(3).dividedBy(2);
+        return host.clock().now().minus(recordedAt).compareTo(limit) > 0;
     }
 
     @Override

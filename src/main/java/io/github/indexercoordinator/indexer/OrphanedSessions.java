@@ -2,6 +2,7 @@ package io.github.indexercoordinator.indexer;
 
 import io.github.indexercoordinator.guard.TcpConnection;
 import io.github.indexercoordinator.store.link.DatabaseSessions;
+import io.github.indexercoordinator.store.link.DatabaseSessions.Leftovers;
 import io.github.indexercoordinator.store.link.DatabaseSessions.Session;
 import io.vertx.core.Future;
 import java.util.HashSet;
@@ -81,6 +82,13 @@ final class OrphanedSessions {
             inMaintenance = remaining.inMaintenance();
             return true;
         });
+    }
+
+    /** Leaves the remaining sessions to attempts in the background, unless the database has shown them to be futile. */
+    void killLater(String job, String runId) {
+        if (!knownOnesAreGone() && whyFutile().isEmpty()) {
+            database.killLater(new Leftovers(job, runId, Set.copyOf(sessions), Set.copyOf(unidentified)));
+        }
     }
 
     /** Whether no statement of the processes can be running. */

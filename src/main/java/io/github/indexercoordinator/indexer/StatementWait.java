@@ -23,8 +23,8 @@ import org.slf4j.spi.LoggingEventBuilder;
  * maintenance, which cannot be interrupted.
  *
  * <p>Statements are left behind if they cannot be identified or killed, if they may outlast the lease, or if this process
- * must exit. The wait then ends at once, so that the run's result is stored, and the locks are left to expire. Use it from
- * the host's context.
+ * must exit. The wait then ends at once, so that the run's result is stored, and the locks are left to expire. However the
+ * wait ends, the remaining sessions are still killed in the background. Use it from the host's context.
  */
 final class StatementWait {
     private static final Logger LOG = LoggerFactory.getLogger(StatementWait.class);
@@ -60,7 +60,7 @@ final class StatementWait {
     /** Completes when {@link Lease#release} may be called. Makes one attempt even if the lease has ended. Never fails. */
     Future<Void> start() {
         poll();
-        return done.future();
+        return done.future().andThen(ended -> sessions.killLater(lock, run.id()));
     }
 
     boolean haveStatementsEnded() {

@@ -3,6 +3,7 @@ package io.github.indexercoordinator.e2e;
 import static io.github.indexercoordinator.testing.Eventually.answer;
 import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.testing.ClassArchive;
@@ -261,6 +262,46 @@ final class StoppedRunSessionsIT {
 
         awaitLog("no early takeover");
         assertThat(isLocked()).isTrue();
+    }
+
+    /** The server keeps a session without a client while its statement runs, as it keeps any in a partition. */
+    @ParameterizedTest
+    @CsvSource({"MariaDB, kept", "MariaDB, removed", "MySQL, kept"})
+    void returningNodeKillsTheSessionOfARunWhoseLeaseHasExpired(String product, String job) throws Exception {
+        startServer(product);
+        mysql.tell("CREATE USER node@'127.0.0.1'; GRANT ALL ON *.* TO node@'127.0.0.1'");
+        mysql.tell("CREATE TABLE stock (n INT PRIMARY KEY); INSERT INTO stock VALUES (1)");
+        user = "node";
+        run("BEGIN; UPDATE stock SET n = 2; DO BENCHMARK(1000000000000, 1)", "6s", "1h");
+        eventually("the statement runs", () -> mysql.runs("BENCHMARK"));
+
+        mysql.tell("ALTER USER node@'127.0.0.1' ACCOUNT LOCK");
+        eventually("the node has lost MySQL and its lease", () -> {
+            killSessionsOf("node");
+            return node.lastLines(200).toString().contains("statements may");
+        });
+        if (job.equals("removed")) {
+            Path file = folder.resolve("web1.yaml");
+            Files.writeString(file, Files.readString(file).replace("  work:", "  other:"));
+            Signal.send("HUP", node.process().pid());
+            awaitLog("configuration reloaded");
+        } else {
+            awaitLog("its lock has expired");
+        }
+        assertThat(mysql.runs("BENCHMARK")).isTrue();
+        mysql.tell("ALTER USER node@'127.0.0.1' ACCOUNT UNLOCK");
+
+        eventually("the session is killed", () -> !mysql.runs("BENCHMARK"));
+        assertThat(mysql.tell("SELECT n FROM stock FOR UPDATE")).isEqualTo("1");
+    }
+
+    private void killSessionsOf(String account) throws Exception {
+        String ids = mysql.tell("SELECT COALESCE(GROUP_CONCAT(ID), '') FROM information_schema.PROCESSLIST"
+                + " WHERE USER = '" + account + "'");
+        for (String id : ids.split(",", -1)) {
+            // The session may have ended by itself.
+            var unused = catchThrowable(() -> mysql.tell("KILL " + id));
+        }
     }
 
     private void assertStoredAndStillLocked(String outcome) throws Exception {

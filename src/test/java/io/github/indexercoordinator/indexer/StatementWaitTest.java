@@ -160,6 +160,55 @@ final class StatementWaitTest {
         assertThat(fleet.published("released", "outcome")).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"expiry", "revocation", "exit"})
+    void sessionsAreKilledLaterIfTheWaitEndsWithoutTheDatabase(String end) throws Exception {
+        database.down = true;
+        startRun();
+        fleet.advanceSeconds(4);
+        assertThat(database.killedLater).isEmpty();
+
+        if (end.equals("revocation")) {
+            String owner = fleet.store().owner("work");
+            LockEvent event = new LockEvent(owner, "work", "lock-revoked", "{}", false);
+            var unused = fleet.operations().revoke(new Revoke(List.of("work"), owner, true, "ops", event));
+        } else if (end.equals("exit")) {
+            fleet.job("web1", "work").abandonStatements();
+        }
+        fleet.advanceSeconds(end.equals("expiry") ? 14 : 1);
+
+        assertThat(database.killedLater)
+                .singleElement()
+                .satisfies(left -> assertThat(left.sessions()).containsExactly(new Session(50_000, "client")));
+    }
+
+    @Test
+    void connectionThatNoRenewalHasSeenIsKnownIfTheGuardStopsTheCommandFirst() throws Exception {
+        fleet.useDatabase(database);
+        fleet.start("lock: { ttl: 15s, heartbeat: 2s, killGrace: 1s }\njobs: { work: {} }", "web1");
+        fleet.trigger("web1", "work", "first");
+        fleet.command(0).connect(3306);
+        fleet.command(0).stopped().onSuccess(stopped -> fleet.command(0).ended(143));
+        database.down = true;
+        fleet.store().silent = true;
+        fleet.advanceSeconds(10);
+
+        fleet.command(0).scansAs(Future.succeededFuture(Set.of()));
+        fleet.advanceSeconds(10);
+
+        assertThat(database.killedLater).hasSize(1);
+    }
+
+    @Test
+    void refusedKillIsNotRepeatedLater() throws Exception {
+        database.refusesKills = true;
+        startRun();
+
+        fleet.advanceSeconds(60);
+
+        assertThat(database.killedLater).isEmpty();
+    }
+
     @Test
     void stoppingNodeRenewsDuringMaintenanceUntilItMustExit() throws Exception {
         database.inMaintenance.add(new Session(50_000, "client"));

@@ -5,8 +5,10 @@ import io.github.indexercoordinator.store.link.DatabaseSessions;
 import io.github.indexercoordinator.store.link.DatabaseSessions.Session;
 import io.vertx.core.Future;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -19,6 +21,7 @@ public class FakeSessions implements DatabaseSessions {
 
     public final Set<Session> killed = new HashSet<>();
     public final Set<Session> inMaintenance = new HashSet<>();
+    public final List<Leftovers> killedLater = new ArrayList<>();
     public boolean hasProcessPrivilege = true;
     public boolean behindProxy;
     public boolean refusesKills;
@@ -50,6 +53,11 @@ public class FakeSessions implements DatabaseSessions {
     @Override
     public Future<Map<Session, Boolean>> list() {
         return Future.succeededFuture(Map.copyOf(sessions));
+    }
+
+    @Override
+    public void killLater(Leftovers leftovers) {
+        killedLater.add(leftovers);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.store.link.DatabaseSessions;
+import io.github.indexercoordinator.store.link.DatabaseSessions.Leftovers;
 import io.github.indexercoordinator.store.link.DatabaseSessions.Session;
 import io.github.indexercoordinator.time.BootClock;
 import io.vertx.core.Future;
@@ -92,6 +93,7 @@ final class OrphanedRun {
             log().log("the early takeover of a run is waiting for {}", waitsFor);
         }
         if (waited.compareTo(run.ttl()) > 0) {
+            killSessionsLater();
             return freed ? finish() : leaveToExpire("timed out waiting for " + waitsFor);
         }
         if (emptySearches < EMPTY_SEARCHES) {
@@ -105,6 +107,14 @@ final class OrphanedRun {
         }
         waitsFor = "the lock stores";
         return obstacle().isEmpty() ? free() : leaveToExpire(obstacle());
+    }
+
+    private void killSessionsLater() {
+        boolean processesExited = emptySearches >= EMPTY_SEARCHES;
+        if (processesExited && !statementsEnded && !run.sessions().isEmpty()) {
+            Leftovers leftovers = new Leftovers(run.job(), runId(), run.sessions(), Set.of());
+            node.database().ifPresent(database -> database.killLater(leftovers));
+        }
     }
 
     private boolean isAbsentFrom(ProcessTable processes) {

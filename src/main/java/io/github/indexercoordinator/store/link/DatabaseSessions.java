@@ -80,4 +80,17 @@ public interface DatabaseSessions {
 
     /** Kills these sessions as far as that damages no table. Repeat it until none remains: a rollback takes time. */
     Future<Remaining> kill(Set<Session> sessions);
+
+    /**
+     * What a run may have left on the server. All of its processes have exited.
+     *
+     * @param unidentified the connections whose sessions may be missing from {@code sessions}
+     */
+    record Leftovers(String job, String runId, Set<Session> sessions, Set<TcpConnection> unidentified) {}
+
+    /**
+     * Keeps trying to kill these sessions in the background, for a limited time. The attempts continue if the job is
+     * removed, and do not delay this process's exit.
+     */
+    default void killLater(Leftovers leftovers) {}
 }

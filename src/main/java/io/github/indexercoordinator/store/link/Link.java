@@ -169,6 +169,15 @@ final class Link<S extends Link.Session> {
         return Optional.ofNullable(latestSession).flatMap(Session::peer);
     }
 
+    /** Runs an action on the link's context after a delay, unless the link is closed by then. */
+    void after(Duration delay, Runnable action) {
+        context.runOnContext(hop -> vertx.setTimer(delay.toMillis(), due -> {
+            if (!closed) {
+                action.run();
+            }
+        }));
+    }
+
     /** Runs a command on the current session. */
     <T extends @Nullable Object> Future<T> use(Function<S, Future<T>> command) {
         // A promise of the caller's context brings the answer back there, as Vert.x's own clients do it.

@@ -95,6 +95,11 @@ public final class MysqlLink {
         return link.peer();
     }
 
+    /** Runs an action after a delay, even if the caller's verticle is undeployed, unless the link is closed by then. */
+    void after(Duration delay, Runnable action) {
+        link.after(delay, action);
+    }
+
     /** Sends one statement without parameters. */
     public Future<RowSet<Row>> query(String sql) {
         return use(session -> session.query(sql));

@@ -11,6 +11,8 @@ import io.vertx.core.Vertx;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +38,9 @@ public final class MysqlSessions implements DatabaseSessions {
 
     /** Fails without the PROCESS privilege, whereas the process list would silently omit other users' sessions. */
     private static final String REQUIRE_PROCESS = "SELECT 1 FROM information_schema.INNODB_TRX LIMIT 1";
+
+    /** The process list counts whole seconds, by the server's clock. */
+    private static final Duration TIME_TOLERANCE = Duration.ofSeconds(2);
 
     private final boolean sameUser;
     private final Vertx vertx;
@@ -108,10 +113,14 @@ public final class MysqlSessions implements DatabaseSessions {
 
     /** @param clients called after the list was read, on a thread that may block */
     private Future<Optional<Set<Session>>> match(Supplier<Set<InetSocketAddress>> clients) {
-        return link.use(session -> ProcessList.all(session).map(rows -> new Listing(rows, session.localAddress())))
+        return readListing()
                 .compose(list -> vertx.executeBlocking(
                         () -> directRoute(list).map(route -> sessionsOf(clients.get(), route, list.rows())),
                         /* ordered= */ false));
+    }
+
+    private Future<Listing> readListing() {
+        return link.use(session -> ProcessList.all(session).map(rows -> new Listing(rows, session.localAddress())));
     }
 
     private Optional<ClientRoute> directRoute(Listing list) {
@@ -178,6 +187,65 @@ public final class MysqlSessions implements DatabaseSessions {
     private Future<?> kill(MysqlSession own, Session session) {
         LOG.debug("killing session {}, whose client is gone", session.id());
         return own.query(MysqlSession.killStatement(session.id())).onFailure(this::tell);
+    }
+
+    @Override
+    public void killLater(Leftovers leftovers) {
+        SessionCleanup.Server server = new SessionCleanup.Server() {
+            @Override
+            public Future<Optional<Set<Session>>> findOrphans(Leftovers remaining, Duration age) {
+                return MysqlSessions.this.findOrphans(remaining, age);
+            }
+
+            @Override
+            public Future<Remaining> kill(Set<Session> sessions) {
+                return MysqlSessions.this.kill(sessions);
+            }
+
+            @Override
+            public void after(Duration delay, Runnable action) {
+                link.after(delay, action);
+            }
+        };
+        new SessionCleanup(leftovers, server, () -> Duration.ofNanos(System.nanoTime())).start();
+    }
+
+    /**
+     * The sessions that still belong to a run that ended some time ago. Since then, the server may have restarted and
+     * reused their ids, and other clients may have reused their ports.
+     *
+     * @param age at most the time since the run's processes exited
+     * @return empty as for {@link #identify}
+     */
+    Future<Optional<Set<Session>>> findOrphans(Leftovers run, Duration age) {
+        return readListing()
+                .compose(list -> vertx.executeBlocking(
+                        () -> directRoute(list).map(route -> orphansOf(run, age, route, list.rows())),
+                        /* ordered= */ false));
+    }
+
+    private Set<Session> orphansOf(Leftovers run, Duration age, ClientRoute route, List<Entry> rows) {
+        // The server's address is ignored, because a failover may have changed it.
+        List<TcpConnection> open = tcp.all().stream()
+                .filter(connection ->
+                        connection.remote().getPort() == link.address().port())
+                .toList();
+        Set<Session> orphans = new HashSet<>();
+        for (Entry row : rows) {
+            Session session = row.session();
+            // A port alone proves nothing: a container behind this host's address may be using it now.
+            boolean predatesExit = row.seconds() >= age.minus(TIME_TOLERANCE).toSeconds();
+            boolean wasOwn =
+                    run.sessions().contains(session) || (predatesExit && isAmong(session, run.unidentified(), route));
+            if (wasOwn && !isAmong(session, open, route)) {
+                orphans.add(session);
+            }
+        }
+        return orphans;
+    }
+
+    private static boolean isAmong(Session session, Collection<TcpConnection> connections, ClientRoute route) {
+        return connections.stream().anyMatch(connection -> route.shows(session.client(), connection.local()));
     }
 
     @Override

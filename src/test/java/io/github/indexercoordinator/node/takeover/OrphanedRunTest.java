@@ -93,6 +93,21 @@ final class OrphanedRunTest {
     }
 
     @Test
+    void sessionsThatOutlastTheWaitAreKilledLater() {
+        database.down = true;
+        database.sessions.put(OWN, false);
+        OrphanedRun run = orphan("");
+        assertThat(frees(run)).isFalse();
+
+        time.advance(TTL.plusSeconds(1));
+        var unused = run.advance(new ProcessTable(proc));
+
+        assertThat(database.killedLater)
+                .singleElement()
+                .satisfies(left -> assertThat(left.sessions()).containsExactly(OWN));
+    }
+
+    @Test
     void waitsForEveryKindOfProcess() throws IOException {
         OrphanedRun run = orphan("");
         write("200/stat", stat("S", 100, 1));

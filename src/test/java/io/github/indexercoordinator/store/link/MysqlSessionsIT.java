@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import ch.qos.logback.classic.Level;
 import io.github.indexercoordinator.config.TlsSettings;
 import io.github.indexercoordinator.guard.TcpConnection;
+import io.github.indexercoordinator.store.link.DatabaseSessions.Leftovers;
 import io.github.indexercoordinator.store.link.DatabaseSessions.Session;
 import io.github.indexercoordinator.testing.FaultProxy;
 import io.github.indexercoordinator.testing.LogCapture;
@@ -104,6 +105,56 @@ final class MysqlSessionsIT {
         assertThat(other.tell("SELECT 1")).isEqualTo("1");
     }
 
+    /** As after a restart of the server, when a later run gets the same id and port. */
+    @Test
+    void sessionWhoseClientIsConnectedIsNoOrphan() throws Exception {
+        String uri = MariadbProcess.shared().uri("shop");
+        Session takeover = sessionOf(new MysqlProbe(vertx, uri));
+        Leftovers run = new Leftovers("work", "1", Set.of(takeover), closed(takeover));
+
+        assertThat(answer(sessions(uri, "").findOrphans(run, Duration.ZERO))).contains(Set.of());
+    }
+
+    @Test
+    void orphanNeedsItsIdOrAStatementFromBeforeTheExit() throws Exception {
+        MariadbProcess server = MariadbProcess.shared();
+        MysqlSessions sessions = sessions(server.uri("shop"), "");
+        Session orphan = leaveRunning("DO BENCHMARK(1000000000000, 1)", server);
+        Leftovers byId = new Leftovers("work", "1", Set.of(orphan), Set.of());
+        Leftovers byPort = new Leftovers("work", "1", Set.of(), closed(orphan));
+        Leftovers reusedId = new Leftovers("work", "1", Set.of(new Session(orphan.id(), "127.0.0.1:1")), Set.of());
+        try {
+            assertThat(answer(sessions.findOrphans(byId, Duration.ofHours(1)))).contains(Set.of(orphan));
+            assertThat(answer(sessions.findOrphans(byPort, Duration.ZERO))).contains(Set.of(orphan));
+            assertThat(answer(sessions.findOrphans(byPort, Duration.ofHours(1))))
+                    .contains(Set.of());
+            assertThat(answer(sessions.findOrphans(reusedId, Duration.ZERO))).contains(Set.of());
+        } finally {
+            answer(sessions.kill(Set.of(orphan)));
+        }
+    }
+
+    /** Starts a statement and kills its client. */
+    private Session leaveRunning(String statement, MariadbProcess server) throws Exception {
+        MysqlProbe admin = new MysqlProbe(vertx, server.uri("shop"));
+        Process client = new ProcessBuilder(
+                        server.client().toString(),
+                        "--no-defaults",
+                        "-utest",
+                        "-h127.0.0.1",
+                        "-P" + server.port(),
+                        "-e",
+                        statement)
+                .start();
+        try {
+            eventually("the statement runs", () -> admin.runs(statement));
+        } finally {
+            client.destroyForcibly().waitFor();
+        }
+        String row = " FROM information_schema.PROCESSLIST WHERE INFO = '" + statement + "'";
+        return new Session(Long.parseLong(admin.tell("SELECT ID" + row)), admin.tell("SELECT HOST" + row));
+    }
+
     @Test
     void behindAProxyAMatchingPortProvesNothing() throws Exception {
         try (FaultProxy proxy =
@@ -114,6 +165,8 @@ final class MysqlSessionsIT {
 
             assertThat(answer(sessions.identify(Set.of(addressOf(other))))).isEmpty();
             assertThat(answer(sessions.identifyClosed(closed(other)))).isEmpty();
+            Leftovers run = new Leftovers("work", "1", Set.of(other), closed(other));
+            assertThat(answer(sessions.findOrphans(run, Duration.ZERO))).isEmpty();
         }
     }
 
