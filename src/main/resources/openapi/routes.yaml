@@ -44,7 +44,7 @@ paths:
           description: The job is unknown.
         "503":
           $ref: "#/components/responses/Error"
-          description: "The trigger was not accepted. Repeat it with the same id, later or on another node."
+          description: "The trigger was not confirmed, but the job may still run. Retry with the same id, later or on another node."
         default: { $ref: "#/components/responses/Error" }
 
   /api/status:

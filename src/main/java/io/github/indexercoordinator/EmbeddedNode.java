@@ -130,6 +130,9 @@ public final class EmbeddedNode {
      * Requests a run on the fleet. Each call has its own trigger id, so {@code minInterval} does not apply. If the job
      * is running, its {@code whenBusy} setting decides.
      *
+     * <p>After {@code skipped} with the reason {@code unavailable}, the job may still run, so a second call can cause a
+     * second run. To retry safely, send the event's {@code triggerId} as the id of a trigger on the event bus.
+     *
      * @param name the job's name
      * @return the {@code lock-won}, {@code queued}, {@code skipped} or {@code trigger-rejected} event, without waiting
      *     for the run; fails with an {@link IllegalStateException} after {@link #close}

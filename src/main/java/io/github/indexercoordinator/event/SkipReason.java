@@ -12,7 +12,7 @@ public enum SkipReason {
     PAUSED,
     /** The node is stopping. */
     DRAINING,
-    /** Not enough lock stores responded. */
+    /** Not enough lock stores responded. The job may still run, because a write may have succeeded without a reply. */
     UNAVAILABLE,
     /** Every node that started the run has died. */
     GIVEN_UP,

@@ -140,7 +140,10 @@ final class TriggerIT {
         for (String options : List.of("", " -q", " --json", " --wait")) {
             Spoken spoken = trigger("price stock" + options);
             assertThat(spoken.exitCode()).isEqualTo(69);
-            assertThat(spoken.err()).hasLineCount(1).startsWith("price, stock: not started");
+            assertThat(spoken.err())
+                    .hasLineCount(1)
+                    .startsWith("price, stock: not started")
+                    .contains("may still run", "same id");
         }
     }
 

@@ -91,14 +91,14 @@ final class TriggerAnswers {
 
     /** The result if the trigger was skipped because of a pause or a run that it did not cause. */
     Optional<Verdict> skip() {
-        return mostSignificant(SkipReason::deliberate).flatMap(TriggerAnswers::verdict);
+        return mostSignificant(SkipReason::deliberate).flatMap(this::verdict);
     }
 
     /** Why no node accepted the trigger; empty if none refused it. */
     Optional<Verdict> refusal() {
         return mostSignificant(reason -> !reason.deliberate())
                 .filter(skipped -> skipped.reason() != SkipReason.NOT_ELIGIBLE || rejection.isEmpty())
-                .flatMap(TriggerAnswers::verdict)
+                .flatMap(this::verdict)
                 .or(() -> rejection.map(error -> Verdict.refusal(ExitCode.USAGE, error)));
     }
 
@@ -114,7 +114,7 @@ final class TriggerAnswers {
                 }));
     }
 
-    private static Optional<Verdict> verdict(Skipped skipped) {
+    private Optional<Verdict> verdict(Skipped skipped) {
         return switch (skipped.reason()) {
             case DUPLICATE -> Optional.empty(); // The result of the earlier run counts.
             case HELD, PAUSED, DISABLED ->
@@ -122,10 +122,17 @@ final class TriggerAnswers {
             case GIVEN_UP ->
                 Optional.of(Verdict.refusal(
                         ExitCode.RUN_FAILED, "given up: the run was interrupted and will not be repeated"));
-            case UNAVAILABLE -> notStarted("a lock store is unavailable or rejects writes");
+            case UNAVAILABLE ->
+                Optional.of(Verdict.refusal(
+                        ExitCode.UNAVAILABLE, mayStillRun("a lock store is unavailable or rejects writes")));
             case DRAINING -> notStarted("the nodes that could run it are shutting down");
             case NOT_ELIGIBLE -> notStarted(NodeProfile.NO_ELIGIBLE_NODE);
         };
+    }
+
+    /** Explains {@link SkipReason#UNAVAILABLE}. */
+    String mayStillRun(String cause) {
+        return "not started yet: " + cause + "; the job may still run, so retry with the same id (" + triggerId + ")";
     }
 
     private static Optional<Verdict> notStarted(String cause) {

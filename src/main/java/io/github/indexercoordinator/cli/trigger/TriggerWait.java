@@ -39,7 +39,8 @@ final class TriggerWait {
     private static final Duration RESTORE_TIME = Duration.ofMinutes(5);
 
     /** A node's refusal, without its advice for HTTP clients. Released nodes send the cause only as text. */
-    private static final Pattern NOT_STARTED = Pattern.compile("The job was not started: (.+?)\\.(?: See /api|$)");
+    private static final Pattern NOT_STARTED =
+            Pattern.compile("The job (?:was not started|has not started yet): (.+?)\\.(?: See /api|$)");
 
     private static final Verdict COVERED =
             Verdict.result(ExitCode.HELD, "skipped: another run has covered this trigger");
@@ -141,14 +142,17 @@ final class TriggerWait {
     }
 
     /** If the node says why the job did not start, the route that the trigger took is of no interest. */
-    private static String explain(String whyOverHttp, Throwable failure) {
+    private String explain(String whyOverHttp, Throwable failure) {
         Matcher refusal = NOT_STARTED.matcher(String.valueOf(failure.getMessage()));
         if (!refusal.find()) {
             return whyOverHttp + "; " + failure.getMessage();
         }
         String cause = refusal.group(1);
-        boolean lacksRedis = whyOverHttp.startsWith(FleetHistory.REDIS_UNAVAILABLE) && cause.contains("lock stores");
-        return "not started: " + (lacksRedis ? FleetHistory.REDIS_UNAVAILABLE : cause);
+        if (!cause.contains("lock stores")) {
+            return "not started: " + cause;
+        }
+        boolean lacksRedis = whyOverHttp.startsWith(FleetHistory.REDIS_UNAVAILABLE);
+        return answers.mayStillRun(lacksRedis ? FleetHistory.REDIS_UNAVAILABLE : cause);
     }
 
     private void start() {

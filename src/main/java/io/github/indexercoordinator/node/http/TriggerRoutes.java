@@ -99,7 +99,7 @@ public record TriggerRoutes(
     private static void decided(RoutingContext request, Trigger trigger, JsonObject decision) {
         boolean includeDecision = !request.queryParam("decision").isEmpty();
         TriggerDecisions.skipReason(decision)
-                .flatMap(TriggerRoutes::refusal)
+                .flatMap(reason -> refusal(reason, trigger))
                 .ifPresentOrElse(
                         request::fail,
                         () -> accepted(
@@ -109,13 +109,22 @@ public record TriggerRoutes(
                                         : responseBody(trigger)));
     }
 
-    private static Optional<HttpException> refusal(SkipReason reason) {
+    private static Optional<HttpException> refusal(SkipReason reason, Trigger trigger) {
         return switch (reason) {
-            case UNAVAILABLE -> notStarted("its lock stores are unavailable. See /api/status, and retry later");
+            case UNAVAILABLE -> Optional.of(unavailable(trigger));
             case NOT_ELIGIBLE -> notStarted(NodeProfile.NO_ELIGIBLE_NODE);
             case DRAINING -> Optional.of(stopping());
             case HELD, DUPLICATE, PAUSED, DISABLED, GIVEN_UP -> Optional.empty();
         };
+    }
+
+    /** A store may have applied the lock's write although its reply was lost. The caller may not know the id. */
+    private static HttpException unavailable(Trigger trigger) {
+        return new HttpException(
+                503,
+                "The job has not started yet: its lock stores are unavailable. See /api/status."
+                        + " The job may still run, so retry with the same id ("
+                        + trigger.id().orElseThrow() + ").");
     }
 
     private static Optional<HttpException> notStarted(String why) {

@@ -84,19 +84,31 @@ final class TriggerWaitTest implements TriggerWait.Source {
         assertThat(code()).isEqualTo(expected);
     }
 
+    @Test
+    void refusalOverHttpNamesOneCause() {
+        httpAnswer = Future.failedFuture(
+                "the node at URL refused the request: The job was not started: no live node may run it.");
+        wait.askNode("Redis is unavailable: refused");
+        assertThat(wait.verdict().result())
+                .isEqualTo(Verdict.refusal(ExitCode.UNAVAILABLE, "not started: no live node may run it"));
+    }
+
+    /** The first wording is that of released nodes. */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             value = {
-                "Redis is unavailable: refused | its lock stores are unavailable. See /api/status, and retry later | Redis is unavailable",
-                "no node is subscribed | its lock stores are unavailable. See /api/status, and retry later | its lock stores are unavailable",
-                "Redis is unavailable: refused | no live node may run it | no live node may run it"
+                "Redis is unavailable: refused | was not started     | Redis is unavailable",
+                "Redis is unavailable: refused | has not started yet | Redis is unavailable",
+                "no node is subscribed         | has not started yet | its lock stores are unavailable"
             })
-    void refusalOverHttpNamesOneCause(String reason, String answer, String cause) {
-        httpAnswer =
-                Future.failedFuture("the node at URL refused the request: The job was not started: " + answer + ".");
+    void unavailableOverHttpNamesTheIdForARetry(String reason, String wording, String cause) {
+        httpAnswer = Future.failedFuture("the node at URL refused the request: The job " + wording
+                + ": its lock stores are unavailable. See /api/status.");
         wait.askNode(reason);
-        assertThat(wait.verdict().result()).isEqualTo(Verdict.refusal(ExitCode.UNAVAILABLE, "not started: " + cause));
+        String message =
+                "not started yet: " + cause + "; the job may still run, so retry with the same id (" + ID + ")";
+        assertThat(wait.verdict().result()).isEqualTo(Verdict.refusal(ExitCode.UNAVAILABLE, message));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.node.http;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -140,6 +141,19 @@ class TriggerRoutesTest {
         assertProblem(503, answer);
         assertTrue(answer.body().contains("stopping"));
         assertTrue(taken.isEmpty());
+    }
+
+    @Test
+    void unavailableAnswerNamesTheIdForARetry(Vertx vertx) throws IOException {
+        vertx.eventBus()
+                .consumer(
+                        TriggerRouter.address("price"),
+                        message -> message.reply(JsonObject.of("event", "skipped", "reason", "unavailable")));
+
+        RawHttp.Answer answer = http.send("POST", "/api/triggers/price", "");
+
+        assertProblem(503, answer);
+        assertThat(answer.body()).contains("may still run, so retry with the same id (made-id)");
     }
 
     @Test
