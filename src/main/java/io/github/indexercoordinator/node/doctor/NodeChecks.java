@@ -25,14 +25,14 @@ public final class NodeChecks {
         if (fleet.nodes().isEmpty() && !fleet.isUnreadable()) {
             String advice = fleet.stores().stream().allMatch(StoreStatus::isUp)
                     ? "check the store user's permissions"
-                    : "fix the store that is down first";
+                    : "restore this host's access to the lock stores first";
             findings.add(Finding.warning(NODES, "the list of nodes could not be read", advice));
         }
         if (lacksLocalNode(fleet)) {
             findings.add(Finding.warning(
                     NODES,
                     "this server's node, " + fleet.configuration().node() + ", is not running",
-                    ServiceAdvice.instruction("start") + ", unless this server needs no node"));
+                    ServiceAdvice.instruction("start") + ", unless this server needs no node" + fallbackAdvice(fleet)));
         }
         HealthRules.evaluate(fleet).problems().forEach(problem -> findings.add(finding(problem, fleet)));
         return findings;
@@ -44,6 +44,17 @@ public final class NodeChecks {
         return !running.isEmpty()
                 && !running.contains(fleet.configuration().node())
                 && !fleet.hasSkippedHeartbeat(fleet.configuration().node());
+    }
+
+    /** Without Redis, {@code trigger} reaches MySQL only through a node's HTTP API. */
+    private static String fallbackAdvice(FleetSnapshot fleet) {
+        boolean hasBothStores = fleet.stores().stream().anyMatch(StoreStatus::isRedis)
+                && fleet.stores().stream().anyMatch(StoreStatus::isMysql);
+        if (!hasBothStores) {
+            return "";
+        }
+        return ". Without one, trigger fails while Redis is down, unless COORDINATOR_NODE is the URL of a node"
+                + " whose http.host is reachable from here, and this host has that node's http.token";
     }
 
     private static Finding version(Member node, String version) {

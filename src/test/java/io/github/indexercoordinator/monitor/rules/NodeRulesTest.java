@@ -160,6 +160,23 @@ final class NodeRulesTest {
     }
 
     @Test
+    void doctorSaysWhatTriggerNeedsToFallBackWithoutALocalNode() throws Exception {
+        SnapshotBuilder fleet = new SnapshotBuilder("");
+        fleet.node("web1", Duration.ofDays(2), fleet.configuration, new JsonObject());
+        assertThat(NodeChecks.of(fleet.build(), "0.2.0"))
+                .noneMatch(finding -> finding.advice().contains("COORDINATOR_NODE"));
+
+        fleet.otherStores.add(new StoreStatus("mysql", false, Optional.empty(), Optional.empty()));
+
+        assertThat(NodeChecks.of(fleet.build(), "0.2.0"))
+                .filteredOn(finding -> finding.grade() != Finding.Grade.OK)
+                .singleElement()
+                .returns(Finding.Grade.WARNING, Finding::grade)
+                .satisfies(finding ->
+                        assertThat(finding.advice()).contains("COORDINATOR_NODE", "http.host", "http.token"));
+    }
+
+    @Test
     void doctorWarnsOfDistantVersions() throws Exception {
         FleetSnapshot fleet = new SnapshotBuilder("").build();
         assertThat(NodeChecks.of(fleet, "0.3.1")).extracting(Finding::grade).containsOnly(Finding.Grade.OK);
@@ -185,6 +202,6 @@ final class NodeRulesTest {
                 read.removed());
         assertThat(NodeChecks.of(withoutNodes, "0.2.0"))
                 .extracting(Finding::advice)
-                .contains("fix the store that is down first");
+                .contains("restore this host's access to the lock stores first");
     }
 }
