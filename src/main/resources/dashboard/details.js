@@ -146,7 +146,7 @@ function holder(lock) {
 
 function alive(indexer, now) {
   const rest = leaseLeft(indexer, now);
-  if (indexer.lock.unanswered) return "unknown, because all lock stores are down";
+  if (indexer.lock.unanswered) return "unknown, because this node reaches no lock store";
   if (rest === null) return "no expiry";
   if (state(indexer) === "revoked") return `revoked; expires in ${left(rest)}`;
   const renewed = ago(renewedAgo(indexer, now));

@@ -75,7 +75,7 @@ export function stateWords(indexer, model, now = Date.now()) {
   const lock = indexer.lock;
   const last = indexer.runs[0];
   switch (state(indexer)) {
-    case "running": if (lock.unanswered) return [`running on ${lock.holder}`, "all lock stores are down"];
+    case "running": if (lock.unanswered) return [`running on ${lock.holder}`, "this node reaches no lock store"];
       return [`running on ${lock.holder}`, progress(indexer, now)];
     case "locked": return ["locked", `by ${lock.blockedBy}${lock.waiting || indexer.queued.length ? "; a run is queued" : ""}`];
     case "silent": return [`held by ${lock.holder}`, leaseLeft(indexer, now) > 0
@@ -83,7 +83,7 @@ export function stateWords(indexer, model, now = Date.now()) {
     case "revoked": return ["stopping", `requested by ${lock.lastDetail ?? "an operator"}; ${freeIn(indexer, now)}`];
     case "stopping": return ["stopping", `on ${lock.holder}; ${freeIn(indexer, now)}`];
     case "foreign": return ["locked externally", lock.holderOwner ?? ""];
-    case "unknown": return ["unknown", last ? `${last.outcome ? `last run on ${last.node}: ${outcome(last)}` : `${last.node} started a run`}, ${ago(serverNow - (last.end ?? last.start))}` : "all lock stores are down"];
+    case "unknown": return ["unknown", last ? `${last.outcome ? `last run on ${last.node}: ${outcome(last)}` : `${last.node} started a run`}, ${ago(serverNow - (last.end ?? last.start))}` : "this node reaches no lock store"];
     case "waiting": return ["waiting", waitingFor(indexer, model)];
     case "disabled": return ["disabled", lock?.state === "waiting" || lock?.retryPending ? "a pending run starts when the job is enabled" : lastRunWords(last, serverNow)];
     case "paused": return ["paused", pausedBy(lock.paused, now - lock.lookedAt)];

@@ -123,8 +123,8 @@ export function line(event) {
       ? ["warn", `${who} stops `, event.indexer, ": the run was cancelled"]
       : ["bad", `${who} lost the lock of `, event.indexer, `: ${lossCause(event.cause)}`];
     case "lock-revoked": return ["warn", `${event.by ?? "An operator"} ${event.holder ? "cancelled" : "revoked the lock of"} `, event.indexer, event.holder ? ` on ${event.holder}` : ""];
-    case "store-down": return ["bad", `${who}: ${event.store} is down`, "", event.error ? `: ${local(event.error)}` : ""];
-    case "store-up": return ["good", `${who}: ${event.store} is up again`, "", ""];
+    case "store-down": return ["bad", `${who} cannot use ${event.store}`, "", event.error ? `: ${local(event.error)}` : ""];
+    case "store-up": return ["good", `${who} can use ${event.store} again`, "", ""];
     case "trigger-rejected": return ["warn", `${who} rejected a trigger`, "", event.error ? `: ${event.error}` : ""];
     default: return ["", `${who}: ${event.event} `, event.indexer ?? "", ""];
   }
@@ -138,7 +138,7 @@ function whyQueued(event) {
     "max-runs": "the node has reached maxRuns",
     draining: "the node is stopping",
     recovery: "a lock store is recovering from data loss",
-    store: "a lock store is down",
+    store: "a node cannot use a lock store",
   };
   return reasons[event.reason] ?? `waiting for ${event.holder ? `the run on ${event.holder}` : "the lock"}`;
 }

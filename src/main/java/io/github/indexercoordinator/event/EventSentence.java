@@ -44,9 +44,9 @@ final class EventSentence {
         } else if (event instanceof LockRevoked revoked) {
             return "was cancelled by " + revoked.by();
         } else if (event instanceof StoreDown down) {
-            return "the lock store " + down.store() + " is down: " + down.error();
+            return "this node cannot use the lock store " + down.store() + ": " + down.error();
         } else if (event instanceof StoreUp up) {
-            return "the lock store " + up.store() + " is available again";
+            return "this node can use the lock store " + up.store() + " again";
         } else if (event instanceof TriggerRejected rejected) {
             return "a trigger was rejected: " + rejected.error();
         }

@@ -36,7 +36,7 @@ public enum QueueReason {
             case MAX_RUNS -> "waiting for a node below maxRuns";
             case DRAINING -> "waiting for a node that is not stopping";
             case RECOVERY -> "waiting because a lock store has restarted, lost its data or become unreachable";
-            case STORE -> "waiting because a lock store is down";
+            case STORE -> "waiting because a node cannot use a lock store";
         };
     }
 }

@@ -132,7 +132,7 @@ final class ExecFallbackIT extends TwoStores {
         site.redis.kill();
         Spoken spoken = typed("redis: { uris: [%s], required: true }".formatted(uri));
         assertEquals(ExitCode.UNAVAILABLE.value(), spoken.exitCode());
-        assertTrue(spoken.err().startsWith("a required lock store is down: "), spoken.err());
+        assertTrue(spoken.err().startsWith("a required lock store is unavailable: "), spoken.err());
         assertTrue(site.launcher.idle());
         assertEquals("", inMysql("price"));
     }

@@ -303,7 +303,8 @@ final class StatusIT extends OneRedis {
         connect("web3", site.configurationHash());
         site.probe.tell("config", "set", "maxmemory", 1);
         try {
-            assertTrue(done("status").startsWith("redis is down, so no job can start: OOM "), done("status"));
+            assertTrue(
+                    done("status").startsWith("this host cannot use redis, so it starts no job: OOM "), done("status"));
         } finally {
             site.probe.tell("config", "set", "maxmemory", 0);
         }

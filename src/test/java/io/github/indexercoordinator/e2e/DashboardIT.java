@@ -171,7 +171,7 @@ final class DashboardIT {
     void whatRedisHasMissedIsNamedUntilItRuns() throws Exception {
         open();
         redis.kill();
-        page.awaitText("#attention-list", "redis is down");
+        page.awaitText("#attention-list", "cannot use redis");
         assertEquals("unavailable", node.request("price", "t-1").getString("reason"));
         redis.start();
         page.awaitText(PRICE_PROBLEM, "missed a run");
@@ -684,7 +684,7 @@ final class DashboardIT {
         fleet.probe().tell("PUBLISH", "indexer:events:store-down", down.encode());
         page.click("#runs-table-box summary");
         page.awaitText("#runs-table", markup);
-        page.awaitText("#said", markup + ": " + markup + " is down");
+        page.awaitText("#said", markup + " cannot use " + markup);
         assertEquals(0, page.value("document.querySelectorAll('main img, #said img').length"));
         assertEquals(List.of(), page.problems());
     }

@@ -266,7 +266,8 @@ public final class ExecSession implements Exec.Workload {
         List<String> why = members.stream()
                 .flatMap(member -> servers.stores().health().error(member.name()).stream())
                 .toList();
-        String who = why.size() < members.size() ? "a required lock store is down: " : "no lock store responds: ";
+        String who =
+                why.size() < members.size() ? "a required lock store is unavailable: " : "no lock store responds: ";
         return who + (why.isEmpty() ? "no reply within commandTimeout" : String.join("; ", why));
     }
 

@@ -161,6 +161,10 @@ record MessageText(String node, String dashboard, Map<String, String> jobs, Next
                     .filter(end.at()::isAfter)
                     .map(since -> " after " + TimeText.of(Duration.between(since, end.at())))
                     .orElse("");
+            if (problem.is(ProblemKind.STORE_DOWN)) {
+                // The store may have been up throughout. The summary names the node that could not use it.
+                return "Resolved" + after + ". The problem was: " + problem.summary();
+            }
             return "Resolved: " + problem.subject() + " is back" + after + ".";
         }
         String heading = end.cancelledBy()

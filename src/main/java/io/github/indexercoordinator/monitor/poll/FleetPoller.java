@@ -159,7 +159,7 @@ final class FleetPoller {
 
     private Future<?> publish(Configuration configuration) {
         if (allStoresDown()) {
-            return Future.failedFuture("all lock stores are down");
+            return Future.failedFuture("no lock store responds");
         }
         FleetSnapshot own = snapshot(configuration, List.of(), SharedLocks.UNKNOWN);
         self.setAvailable(own.canLock() && !(own.lacksMysql() && configuration.hasJobsThatRequireMysql()));

@@ -44,7 +44,7 @@ public final class StoreDownRule implements HealthRule {
 
     private static Problem outage(StoreStatus store, FleetSnapshot fleet) {
         if (!fleet.canLock()) {
-            return problem(store, Problem.Severity.CRITICAL, " is down, so no job can start");
+            return problem(store, Problem.Severity.CRITICAL, cannotUse(store, fleet) + ", so it starts no job");
         }
         List<Member> cutOff = new ArrayList<>();
         if (canSplit(fleet)) {
@@ -53,13 +53,26 @@ public final class StoreDownRule implements HealthRule {
         }
         boolean magentoWaits = stopsMagentoJobs(store, fleet);
         if (!cutOff.isEmpty()) {
-            return split(store, magentoWaits ? " is down, so Magento's jobs wait" : " is down", cutOff);
+            return split(store, cannotUse(store, fleet) + (magentoWaits ? ", so Magento's jobs wait" : ""), cutOff);
         }
         if (magentoWaits) {
-            return problem(store, Problem.Severity.CRITICAL, " is down" + MAGENTO_WAITS);
+            return problem(store, Problem.Severity.CRITICAL, cannotUse(store, fleet) + MAGENTO_WAITS);
         }
         return ofSomeNodes(store, fleet)
                 .orElseGet(() -> problem(store, Problem.Severity.WARNING, harmlessEffect(store, fleet)));
+    }
+
+    /** The reader cannot tell an outage of the store from a fault of its own network, so it speaks only for itself. */
+    private static String cannotUse(StoreStatus store, FleetSnapshot fleet) {
+        return reader(fleet) + " cannot use " + store.name();
+    }
+
+    private static String unreachable(StoreStatus store, String from) {
+        return store.name() + " is unreachable from " + from;
+    }
+
+    private static String reader(FleetSnapshot fleet) {
+        return fleet.observer().isPresent() ? fleet.configuration().node() : "this host";
     }
 
     /** While other nodes reach every store, the affected node's own report says what that means for its runs. */
@@ -78,8 +91,8 @@ public final class StoreDownRule implements HealthRule {
     private static String harmlessEffect(StoreStatus store, FleetSnapshot fleet) {
         // Magento's jobs never run without MySQL. As they do not wait, some node still reaches it.
         return store.isMysql() && fleet.configuration().hasJobsThatRequireMysql()
-                ? " is unreachable from this host"
-                : " is down, and jobs run without it";
+                ? unreachable(store, reader(fleet))
+                : cannotUse(store, fleet) + ", and jobs run without it";
     }
 
     private static boolean stopsMagentoJobs(StoreStatus store, FleetSnapshot fleet) {
@@ -95,7 +108,7 @@ public final class StoreDownRule implements HealthRule {
                                 .map(own -> problem(
                                         asReported(store, own),
                                         Problem.Severity.CRITICAL,
-                                        " is unreachable from " + node.name() + MAGENTO_WAITS)))
+                                        unreachable(store, node.name()) + MAGENTO_WAITS)))
                         .findFirst()
                 : Optional.empty();
     }
@@ -116,7 +129,7 @@ public final class StoreDownRule implements HealthRule {
                 .filter(node -> !cutOff.isEmpty())
                 .flatMap(node -> reported(node, store).stream()
                         .map(own -> asReported(store, own))
-                        .map(seen -> split(seen, " is unreachable from " + node.name(), cutOff)))
+                        .map(seen -> split(seen, unreachable(store, node.name()), cutOff)))
                 .findFirst();
     }
 
@@ -157,9 +170,9 @@ public final class StoreDownRule implements HealthRule {
 
     private static Problem split(StoreStatus store, String state, List<Member> cutOff) {
         String others = cutOff.size() > 1 ? " and " + (cutOff.size() - 1) + " more" : "";
-        String effect = "%s, and jobs can run twice because %s%s may be using only %s"
+        String summary = "%s, and jobs can run twice because %s%s may be using only %s"
                 .formatted(state, cutOff.get(0).name(), others, store.name());
-        return problem(store, Problem.Severity.CRITICAL, effect);
+        return problem(store, Problem.Severity.CRITICAL, summary);
     }
 
     /**
@@ -176,7 +189,7 @@ public final class StoreDownRule implements HealthRule {
                 String effect = othersCanRun && allowsHeadStart(store, stores)
                         ? ", which leaves its runs to the nodes that reach both stores for up to 30 s"
                         : "";
-                problems.add(problem(store, Problem.Severity.WARNING, " is unreachable from " + node + effect)
+                problems.add(problem(store, Problem.Severity.WARNING, unreachable(store, node) + effect)
                         .withQuiet(isUnconfirmed(store, now)));
             }
         }
@@ -197,12 +210,12 @@ public final class StoreDownRule implements HealthRule {
                 .orElse(true);
     }
 
-    private static Problem problem(StoreStatus store, Problem.Severity severity, String effect) {
+    private static Problem problem(StoreStatus store, Problem.Severity severity, String summary) {
         Problem problem = new Problem(
                 ProblemKind.STORE_DOWN,
                 severity,
                 store.name(),
-                store.name() + effect + store.error().map(error -> ": " + error).orElse(""),
+                summary + store.error().map(error -> ": " + error).orElse(""),
                 store.remedy()
                                 .orElse("Check " + (store.isRedis() ? "Redis" : "MySQL")
                                         + " and the network; nodes reconnect automatically")

@@ -117,7 +117,8 @@ final class TwoStoresTest {
                 .extracting(Problem::severity)
                 .containsExactly(Problem.Severity.WARNING, Problem.Severity.CRITICAL);
         assertThat(outages("mysql").get(1).summary())
-                .isEqualTo("mysql is down, and jobs can run twice because web2 may be using only mysql: no answer");
+                .isEqualTo(
+                        "web1 cannot use mysql, and jobs can run twice because web2 may be using only mysql: no answer");
         assertThat(outages("redis")).last().returns(Problem.Severity.CRITICAL, Problem::severity);
     }
 

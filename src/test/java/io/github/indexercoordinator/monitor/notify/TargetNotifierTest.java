@@ -21,16 +21,37 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class TargetNotifierTest extends NotifierFixture {
     @Test
-    void recoveryMailSaysHowLongTheStoreWasDown() {
+    void recoveryMailSaysHowLongWhichNodeLackedTheStore() {
         pass(
                 28,
-                Problem.critical(ProblemKind.STORE_DOWN, "redis", "redis is down, so no job can start", "")
+                Problem.critical(ProblemKind.STORE_DOWN, "redis", "web2 cannot use redis", "")
                         .withSince(now.plusSeconds(1)));
         pass(60);
 
         assertThat(RecordingNotifier.TEXT.forMail(received.get(1)))
-                .contains("Resolved: redis is back after 28 s.")
-                .doesNotContain("is down");
+                .contains("Resolved after 28 s. The problem was: web2 cannot use redis")
+                .doesNotContain("is back");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 3", "false, 1"})
+    void outageThatEachNodeWordsDifferentlyIsSentOncePerSender(boolean quorumLost, int senderCount) {
+        pass(5);
+        for (int second = 0; second < 120; second++) {
+            for (int i = 0; i < nodes.size(); i++) {
+                Problem own = Problem.critical(ProblemKind.STORE_DOWN, "redis", "web" + i + " cannot use redis", "");
+                nodes.get(i).update(report(List.of(own), Set.of(), quorumLost), wanted, remind);
+            }
+            now = now.plusSeconds(1);
+            if (second == 30 && !quorumLost) {
+                nodes.remove(0);
+                nodes.add(node("web4"));
+            }
+        }
+        pass(60);
+
+        assertThat(messages()).filteredOn("opened redis"::equals).hasSize(senderCount);
+        assertThat(messages()).hasSize(2 * senderCount);
     }
 
     @ParameterizedTest

@@ -47,10 +47,25 @@ final class MissingStoreTest {
 
         assertThat(seenByWeb1(fleet, "mysql"))
                 .extracting(Problem::summary)
-                .containsExactly("mysql is down, and jobs run without it: refused");
+                .containsExactly("web1 cannot use mysql, and jobs run without it: refused");
         assertThat(seenByCommand(fleet, ""))
                 .extracting(Problem::summary)
                 .containsExactly("mysql is unreachable from web1: refused");
+    }
+
+    @Test
+    void readerWithoutAnyStoreSpeaksOnlyForItself() throws Exception {
+        SnapshotBuilder fleet = new SnapshotBuilder("");
+        fleet.observer = fleet.build().liveNodes().get(0).report();
+        fleet.storeError = Optional.of("refused");
+        assertThat(fleet.report().problems())
+                .extracting(Problem::summary)
+                .containsExactly("web1 cannot use redis, so it starts no job: refused");
+
+        fleet.observer = Optional.empty();
+        assertThat(fleet.report().problems())
+                .extracting(Problem::summary)
+                .containsExactly("this host cannot use redis, so it starts no job: refused");
     }
 
     @Test
