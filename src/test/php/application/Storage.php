@@ -35,6 +35,17 @@ final class Storage
         return $statement->fetchAll(PDO::FETCH_COLUMN);
     }
 
+    /**
+     * @param list<mixed> $values
+     * @return list<array<string, mixed>>
+     */
+    private function rows(string $sql, array $values = []): array
+    {
+        $statement = $this->database->prepare($this->checked($sql));
+        $statement->execute($values);
+        return $statement->fetchAll(PDO::FETCH_ASSOC);
+    }
+
     private function checked(string $sql): string
     {
         $this->faultInCaller();
@@ -60,7 +71,7 @@ final class Storage
             getTransactionLevel: fn () => (int) $this->database->inTransaction(),
             rollBack: fn () => $this->query('ROLLBACK'),
             isTableExists: fn ($table) => (bool) $this->query('SHOW TABLES LIKE ?', [$table]),
-            fetchAll: fn ($sql) => $this->database->query($this->checked($sql))->fetchAll(PDO::FETCH_ASSOC),
+            fetchAll: $this->rows(...),
             insertMultiple: $this->insert(...),
         ));
     }

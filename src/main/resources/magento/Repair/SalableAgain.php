@@ -128,7 +128,9 @@ final class SalableAgain
         $unsalable = [];
         foreach ($this->indexes($this->salability->websitesByStock()) as $stock => $index) {
             $unsalable[$stock] = $index->unsalableAmong($family);
-            $record->add($stock, $unsalable[$stock]);
+            $record->addUnwatched($stock, $unsalable[$stock]);
+            // A sold-out product returns only with a stock update or a rebuild, so the scan need not check it.
+            $record->add($stock, $unsalable[$stock]->without($index->soldOutAmong($unsalable[$stock]->ids())));
         }
         return $unsalable;
     }

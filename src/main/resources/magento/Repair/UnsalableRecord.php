@@ -8,12 +8,13 @@ use IndexerCoordinator\Cron\Catalog\IdSet;
 use IndexerCoordinator\Cron\Shop\Database;
 use RuntimeException;
 
-/** The stored state of SalableAgain. */
+/** The stored state of SalableAgain. Only index_cron writes it, so there is one writer at a time. */
 final class UnsalableRecord
 {
     private const FLAG = 'unsalable';
-    /** Keeps the record below 12 MB. A catalog without gaps in its ids needs one block for 63 products. */
-    private const MAX_BLOCKS = 400000;
+    private const UNSALABLE = 'unsalable';
+    private const WATCHED = 'watched';
+    private const KINDS = [self::UNSALABLE, self::WATCHED];
 
     /** @var array<int, list<int>>|null by stock, its websites at the last scheduled run */
     public ?array $websites;
@@ -22,63 +23,67 @@ final class UnsalableRecord
 
     /** @var array<string, mixed> */
     private array $stored;
-    /** @var array<int, array<int, int>> */
-    private array $unsalable;
-    /** @var array<int, array<int, int>> */
-    private array $watched;
+    private IdSetRows $rows;
+    /** @var array<string, IdSet> by kind and stock, such as "watched 2" */
+    private array $sets;
 
     public function __construct(private Database $database)
     {
         $this->stored = $database->flag(self::FLAG);
         $this->websites = $this->stored['websites'] ?? null;
         $this->rebuilds = $this->stored['rebuilds'] ?? null;
-        $this->unsalable = $this->stored['unsalable'] ?? [];
-        $this->watched = $this->stored['watched'] ?? [];
+        $this->rows = new IdSetRows($database, self::FLAG . '_');
+        $this->sets = $this->rows->sets();
     }
 
     /** The products that were not salable when they were last read. */
     public function unsalable(int $stock): IdSet
     {
-        return new IdSet($this->unsalable[$stock] ?? []);
+        return $this->get(self::UNSALABLE, $stock);
     }
 
     /** Those of them that the next scheduled run checks. */
     public function watched(int $stock): IdSet
     {
-        return new IdSet($this->watched[$stock] ?? []);
+        return $this->get(self::WATCHED, $stock);
     }
 
     /** Adds unsalable products, and watches them. */
     public function add(int $stock, IdSet $products): void
     {
-        $this->addUnwatched($stock, $products);
-        $this->watched[$stock] = $this->watched($stock)->with($products)->blocks;
+        $this->watchOnly($stock, $this->watched($stock)->with($products));
     }
 
     public function addUnwatched(int $stock, IdSet $products): void
     {
-        $this->unsalable[$stock] = $this->unsalable($stock)->with($products)->blocks;
+        $this->put(self::UNSALABLE, $stock, $this->unsalable($stock)->with($products));
     }
 
     /** Like add(), but stops watching all other products. */
     public function watchOnly(int $stock, IdSet $products): void
     {
-        unset($this->watched[$stock]);
-        $this->add($stock, $products);
+        $this->addUnwatched($stock, $products);
+        $this->put(self::WATCHED, $stock, $products);
     }
 
     public function forget(int $stock, IdSet $products): void
     {
-        $this->unsalable[$stock] = $this->unsalable($stock)->without($products)->blocks;
-        $this->watched[$stock] = $this->watched($stock)->without($products)->blocks;
+        foreach (self::KINDS as $kind) {
+            $this->put($kind, $stock, $this->get($kind, $stock)->without($products));
+        }
     }
 
     /** @param array<int, list<int>> $websites by stock. The products of other stocks are forgotten. */
     public function assign(array $websites): void
     {
         $this->websites = $websites;
-        $this->unsalable = array_intersect_key($this->unsalable, $websites);
-        $this->watched = array_intersect_key($this->watched, $websites);
+        $kept = [];
+        foreach (array_keys($websites) as $stock) {
+            foreach (self::KINDS as $kind) {
+                $kept[self::key($kind, $stock)] = $this->get($kind, $stock);
+            }
+        }
+        $this->sets = $kept;
     }
 
     /** Fails if the products did not fit into the record. Only the next rebuild causes a new attempt. */
@@ -99,16 +104,29 @@ final class UnsalableRecord
     public function save(): void
     {
         $record = ['websites' => $this->websites, 'rebuilds' => $this->rebuilds];
-        if (array_sum(array_map('count', [...$this->unsalable, ...$this->watched])) > self::MAX_BLOCKS) {
+        // The products come first, so that the comparison after a rebuild is repeated if the run is killed.
+        if (!$this->rows->save($this->sets)) {
             $record['overflow'] = true;
-        } else {
-            $record['unsalable'] = array_filter($this->unsalable);
-            $record['watched'] = array_filter($this->watched);
         }
         if ($record != $this->stored) {
             $this->database->setFlag(self::FLAG, $record);
             $this->stored = $record;
         }
         $this->requireComplete();
+    }
+
+    private function get(string $kind, int $stock): IdSet
+    {
+        return $this->sets[self::key($kind, $stock)] ?? new IdSet([]);
+    }
+
+    private function put(string $kind, int $stock, IdSet $products): void
+    {
+        $this->sets[self::key($kind, $stock)] = $products;
+    }
+
+    private static function key(string $kind, int $stock): string
+    {
+        return "$kind $stock";
     }
 }

@@ -136,8 +136,10 @@ final class Database
         $prefix = self::FLAG_PREFIX . $start;
         $pattern = addcslashes($prefix, '_') . '%';
         $records = [];
-        foreach ($this->column('SELECT flag_code FROM {flag} WHERE flag_code LIKE ?', [$pattern]) as $code) {
-            $records[substr($code, strlen($prefix))] = (array) $this->flags->getFlagData($code);
+        $sql = $this->withTables('SELECT flag_code, flag_data FROM {flag} WHERE flag_code LIKE ?');
+        foreach ($this->resource->getConnection()->fetchAll($sql, [$pattern]) as $row) {
+            $record = json_decode($row['flag_data'] ?: 'null', true, flags: JSON_THROW_ON_ERROR);
+            $records[substr($row['flag_code'], strlen($prefix))] = (array) $record;
         }
         return $records;
     }
