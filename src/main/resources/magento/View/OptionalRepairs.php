@@ -7,6 +7,7 @@ namespace IndexerCoordinator\Cron\View;
 use IndexerCoordinator\Cron\Catalog\Ids;
 use IndexerCoordinator\Cron\Changelog\RebuildCheckpoint;
 use IndexerCoordinator\Cron\Repair\Repair;
+use IndexerCoordinator\Cron\Repair\SalableAgain;
 use IndexerCoordinator\Cron\Shop\Shop;
 use Throwable;
 
@@ -17,6 +18,8 @@ use Throwable;
 final class OptionalRepairs
 {
     private const FLAG = 'skipped_repairs';
+    /** By repair, its own row. Version 1.0 retries every entry of the common row, and fails on an unknown repair. */
+    private const OWN_FLAGS = [SalableAgain::NAME => 'skipped_salable_again'];
 
     /** Keeps the record small, because each slice may write it. More products need a rebuild. */
     private const MAX_PRODUCTS = 20000;
@@ -32,7 +35,7 @@ final class OptionalRepairs
 
     public function __construct(private Shop $shop, private LockWaits $waits)
     {
-        $this->skipped = $shop->database->flag(self::FLAG);
+        $this->skipped = array_merge(...array_map($shop->database->flag(...), self::flags()));
     }
 
     /**
@@ -134,9 +137,19 @@ final class OptionalRepairs
     /** @param array<string, array<string, mixed>> $skipped */
     private function save(array $skipped): void
     {
-        if ($skipped !== $this->skipped) {
-            $this->shop->database->setFlag(self::FLAG, $skipped);
-            $this->skipped = $skipped;
+        foreach (self::flags() as $flag) {
+            $belongs = fn (array $entry): bool => (self::OWN_FLAGS[$entry['name']] ?? self::FLAG) === $flag;
+            $entries = array_filter($skipped, $belongs);
+            if ($entries !== array_filter($this->skipped, $belongs)) {
+                $this->shop->database->setFlag($flag, $entries);
+            }
         }
+        $this->skipped = $skipped;
+    }
+
+    /** @return list<string> */
+    private static function flags(): array
+    {
+        return [self::FLAG, ...array_values(self::OWN_FLAGS)];
     }
 }

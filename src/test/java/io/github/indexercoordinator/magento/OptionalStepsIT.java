@@ -74,6 +74,31 @@ final class OptionalStepsIT extends PhpScriptFixture {
         assertThat(scheduledRun()).contains(name + " of " + view + ": completed");
     }
 
+    /** Version 1.0 retries each entry of that row, and fails on a name that it does not know. */
+    @Test
+    void skippedRepairThatVersion1LacksStaysOutOfItsRow() throws Exception {
+        breakMethod("SalableAgain::watch");
+        shop.change(PRICE, 7);
+        failingWatchRun();
+        breakMethod("ViewRepairs::repairDeleted");
+        shop.change(PRICE, 7);
+
+        assertThat(failingWatchRun())
+                .contains("salable again of " + PRICE + ": error: skipped repair")
+                .contains("deleted products of " + PRICE + ": error: skipped repair");
+        assertThat(shop.database()
+                        .ask("SELECT flag_data FROM m2_flag WHERE flag_code = 'indexer_coordinator_skipped_repairs'"))
+                .singleElement()
+                .asString()
+                .contains("deleted products")
+                .doesNotContain("salable again");
+
+        breakMethod("");
+        scheduledRun();
+        assertThat(shop.database().ask("SELECT flag_code FROM m2_flag WHERE flag_code LIKE '%skipped%'"))
+                .isEmpty();
+    }
+
     @Test
     void repeatedRepairQueuesTheProductsThatItMissed() throws Exception {
         breakMethod("ViewDependencies::staleAfter");
