@@ -82,6 +82,16 @@ final class Products
         return $this->select(self::WHERE . ' entity_id IN (?) AND ' . self::IS_COMPOSITE, $products);
     }
 
+    /** @return list<int> all bundles that have an option */
+    public function bundles(): array
+    {
+        if (!$this->database->hasTable('catalog_product_bundle_option')) {
+            return [];
+        }
+        $parents = 'SELECT parent_id FROM {catalog_product_bundle_option}';
+        return $this->database->ids(self::WHERE . " {$this->linkColumn()} IN ($parents)");
+    }
+
     /**
      * @param list<int> $products
      * @return list<int> those that have a parent

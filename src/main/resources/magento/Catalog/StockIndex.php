@@ -72,6 +72,19 @@ final class StockIndex
         return $withheld->with($this->unsalableAmong($negative ?? []));
     }
 
+    /**
+     * @param list<int> $parents
+     * @return list<int>
+     */
+    public function oneSalableChildOfEach(array $parents): array
+    {
+        $products = new Products($this->shop->database);
+        $sql = 'SELECT MIN(e.entity_id) FROM {catalog_product_relation} r'
+            . " JOIN {catalog_product_entity} e ON e.entity_id = r.child_id JOIN {{$this->table}} s ON $this->match"
+            . " WHERE $this->isSalable = 1 AND r.parent_id IN (?) GROUP BY r.parent_id";
+        return $products->select($sql, $products->linkIds($parents));
+    }
+
     /** Changes when a rebuild replaces the table, even if a queue consumer does that after the indexer has finished. */
     public function createdAt(): string
     {

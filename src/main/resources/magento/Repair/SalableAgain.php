@@ -57,6 +57,7 @@ final class SalableAgain
         $record->requireComplete();
 
         $negative = $this->salability->withNegativeThreshold();
+        $bundles = $this->products->bundles();
         $released = $rebuilt = [];
         foreach ($indexes as $stock => $index) {
             $withheld = $index->withheld($negative);
@@ -64,6 +65,7 @@ final class SalableAgain
             if ($isRebuilt) {
                 $rebuilt = [...$rebuilt, ...$this->findRebuilt($record, $stock, $index)];
             }
+            $this->checkBundles($record, $stock, $index, $bundles);
         }
         if ($isReassigned) {
             // The record knows nothing about a website's new stock, nor about the time before the first scan.
@@ -166,6 +168,20 @@ final class SalableAgain
         $record->forget($stock, $salable);
         $record->addUnwatched($stock, $unsalable);
         return $salable->ids();
+    }
+
+    /**
+     * The queue consumer marks a bundle as unsalable with its child, but never as salable again. The child's
+     * reservation may be over already, so the stock view decides once about each bundle that has become unsalable.
+     *
+     * @param list<int> $bundles
+     */
+    private function checkBundles(UnsalableRecord $record, int $stock, StockIndex $index, array $bundles): void
+    {
+        $unsalable = $index->unsalableAmong($bundles);
+        $unchecked = $unsalable->without($record->checkedBundles($stock));
+        $this->views->changed($index->oneSalableChildOfEach($unchecked->ids()), [self::viewOf($stock)]);
+        $record->setCheckedBundles($stock, $unsalable);
     }
 
     /**

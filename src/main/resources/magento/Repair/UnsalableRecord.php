@@ -14,7 +14,8 @@ final class UnsalableRecord
     private const FLAG = 'unsalable';
     private const UNSALABLE = 'unsalable';
     private const WATCHED = 'watched';
-    private const KINDS = [self::UNSALABLE, self::WATCHED];
+    private const BUNDLES = 'bundles';
+    private const KINDS = [self::UNSALABLE, self::WATCHED, self::BUNDLES];
 
     /** @var array<int, list<int>>|null by stock, its websites at the last scheduled run */
     public ?array $websites;
@@ -46,6 +47,18 @@ final class UnsalableRecord
     public function watched(int $stock): IdSet
     {
         return $this->get(self::WATCHED, $stock);
+    }
+
+    /** The unsalable bundles that the scan has had indexed again. */
+    public function checkedBundles(int $stock): IdSet
+    {
+        return $this->get(self::BUNDLES, $stock);
+    }
+
+    public function setCheckedBundles(int $stock, IdSet $bundles): void
+    {
+        $this->addUnwatched($stock, $bundles);
+        $this->put(self::BUNDLES, $stock, $bundles);
     }
 
     /** Adds unsalable products, and watches them. */
