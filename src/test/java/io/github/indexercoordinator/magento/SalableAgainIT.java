@@ -188,7 +188,7 @@ final class SalableAgainIT extends PhpScriptFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {7, 20_000})
+    @ValueSource(ints = {7, 20_000, 60_000})
     void productWithoutUnitsReturnsIfItsThresholdIsNegative(int lastWithThreshold) throws Exception {
         sql("""
                 INSERT INTO m2_cataloginventory_stock_item (product_id, use_config_min_qty, min_qty)
@@ -236,10 +236,50 @@ final class SalableAgainIT extends PhpScriptFixture {
         assertThat(rows(2, 100)).isEqualTo(LISTED);
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, false", "2, false", "1, true", "2, true"})
+    void bundleReturnsAfterEachReservationThatNoRunHasSeen(int stock, boolean isRemoved) throws Exception {
+        makeBundle(100);
+        for (int reservation = 0; reservation < 2; reservation++) {
+            // The queue consumer marks the child as salable again, but not the bundle.
+            setSalable(stock, 100, false);
+            if (isRemoved) {
+                shop.change(PRICE, 100);
+                watchRun();
+                assertThat(rows(stock, 100)).isEmpty();
+            }
+            shop.set("trace", "");
+
+            scheduledRun();
+
+            assertThat(indexed(PRICE)).contains(100);
+            assertThat(rows(stock, 100)).isEqualTo(LISTED);
+            assertThat(purged()).contains("cat_p_100", "cat_c_3");
+        }
+        assertNextRunIsIdle();
+    }
+
+    @Test
+    void bundleThatStaysOutOfStockIsCheckedOnceThroughOneChild() throws Exception {
+        makeBundle(100);
+        sql("INSERT INTO m2_catalog_product_relation (parent_id, child_id) VALUES (100, 2), (100, 3)");
+        // The stock view now leaves the bundle as it is.
+        shop.set("availability", "");
+        setSalable(2, 1, false);
+        setSalable(2, 100, false);
+
+        scheduledRun();
+
+        assertThat(indexed(INVENTORY)).containsExactly(502);
+        assertNextRunIsIdle();
+        markRebuilt("2030-01-01");
+        assertNextRunIsIdle();
+    }
+
     @Test
     void firstRunReturnsWhatAnEarlierReleaseHasHidden() throws Exception {
         sql("""
-                DELETE FROM m2_flag WHERE flag_code = 'indexer_coordinator_unsalable';
+                DELETE FROM m2_flag WHERE flag_code LIKE 'indexer_coordinator_unsalable%';
                 DELETE FROM m2_price_ws1 WHERE entity_id IN (7, 8) AND website_id = 2;
                 DELETE FROM m2_document WHERE entity_id IN (7, 8) AND website_id = 2;
                 DELETE FROM m2_cataloginventory_stock_status WHERE product_id = 8""");
@@ -324,6 +364,58 @@ final class SalableAgainIT extends PhpScriptFixture {
     }
 
     @Test
+    void smallUpdateWritesASmallPartOfALargeRecord() throws Exception {
+        sql("""
+                INSERT INTO m2_catalog_product_entity (entity_id, sku, price)
+                SELECT seq * 63, seq, 1 FROM seq_100_to_20000""");
+        markRebuilt("2030-01-01");
+        scheduledRun();
+        logWritesOfTheRecord();
+
+        setSalable(2, 7, false);
+        shop.change(PRICE, 7);
+        watchRun();
+
+        assertThat(writtenBytes()).singleElement().matches(bytes -> bytes < 4000);
+    }
+
+    @Test
+    void updateOfProductsThatAreKnownToBeSoldOutWritesNothing() throws Exception {
+        sql("""
+                INSERT INTO m2_catalog_product_relation (parent_id, child_id) VALUES (100, 2);
+                UPDATE m2_inventory_stock_2 SET quantity = 0, is_salable = 0 WHERE sku = 'sku-2'""");
+        saveStock(2, 2);
+        scheduledRun();
+        scheduledRun();
+        logWritesOfTheRecord();
+
+        shop.change(PRICE, 1);
+        saveStock(2, 2);
+        watchRun();
+        scheduledRun();
+
+        assertThat(writtenBytes()).isEmpty();
+    }
+
+    @Test
+    void runThatStoresOnlyAPartOfTheRecordComparesTheRebuildAgain() throws Exception {
+        sql("""
+                DELETE FROM m2_inventory_stock_2 WHERE sku IN ('sku-7', 'sku-70');
+                DELETE FROM m2_document WHERE entity_id IN (7, 70) AND website_id = 2;
+                ALTER TABLE m2_flag ADD CONSTRAINT fault CHECK (flag_code <> 'indexer_coordinator_unsalable_1')""");
+        markRebuilt("2030-01-01");
+        run(1, PhpScript.UPDATE_VIEWS);
+        sql("ALTER TABLE m2_flag DROP CONSTRAINT fault");
+        scheduledRun();
+
+        sql("INSERT INTO m2_inventory_stock_2 (sku) VALUES ('sku-7'), ('sku-70')");
+        markRebuilt("2030-01-02");
+        scheduledRun();
+
+        assertThat(List.of(rows(2, 7), rows(2, 70))).containsOnly(LISTED);
+    }
+
+    @Test
     void scanDoesNotWaitForLockedStockRows() throws Exception {
         setSalable(2, 7, false);
         markRebuilt("2030-01-01");
@@ -364,7 +456,7 @@ final class SalableAgainIT extends PhpScriptFixture {
     void catalogThatExceedsTheRecordFailsTheRunsWithoutStoppingTheViews() throws Exception {
         sql("""
                 INSERT INTO m2_catalog_product_entity (entity_id, sku, price)
-                SELECT seq * 1000, seq, 1 FROM seq_1_to_200001""");
+                SELECT seq * 1000, seq, 1 FROM seq_1_to_260000""");
         markRebuilt("2030-01-01");
         assertThat(run(1, PhpScript.UPDATE_VIEWS)).contains("Too many products are not salable");
 
@@ -396,8 +488,27 @@ final class SalableAgainIT extends PhpScriptFixture {
         }
     }
 
+    private void makeBundle(int product) throws Exception {
+        sql("""
+                UPDATE m2_catalog_product_entity SET type_id = 'bundle' WHERE entity_id = %1$d;
+                CREATE TABLE m2_catalog_product_bundle_option SELECT %1$d AS parent_id""".formatted(product));
+    }
+
     private void markRebuilt(String time) throws Exception {
         sql("UPDATE m2_indexer_state SET updated = '%s' WHERE indexer_id = '%s'".formatted(time, INVENTORY));
+    }
+
+    private void logWritesOfTheRecord() throws Exception {
+        sql("""
+                CREATE TABLE written (code TEXT, bytes INT);
+                CREATE TRIGGER log_write AFTER INSERT ON m2_flag FOR EACH ROW
+                INSERT INTO written VALUES (NEW.flag_code, LENGTH(NEW.flag_data))""");
+    }
+
+    private List<Integer> writtenBytes() throws Exception {
+        return shop.database().ask("SELECT bytes FROM written WHERE code LIKE '%unsalable%'").stream()
+                .map(Integer::valueOf)
+                .toList();
     }
 
     private List<String> rows(int website, int product) throws Exception {
