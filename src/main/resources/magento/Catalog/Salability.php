@@ -17,6 +17,8 @@ final class Salability
 {
     private const DEFAULT_STOCK = StockIndex::DEFAULT_STOCK;
     private const BATCH = 10000;
+    /** Above this, reading the threshold of each unsalable product is about as cheap as looking these products up. */
+    private const MAX_NEGATIVE = 50000;
 
     private Database $database;
 
@@ -69,8 +71,8 @@ final class Salability
     public function withNegativeThreshold(): ?array
     {
         $products = $this->database->ids('SELECT product_id FROM {cataloginventory_stock_item} item'
-            . " WHERE {$this->shop->stockOption('min_qty')} < 0 LIMIT " . self::BATCH);
-        return count($products) < self::BATCH ? $products : null;
+            . " WHERE {$this->shop->stockOption('min_qty')} < 0 LIMIT " . self::MAX_NEGATIVE);
+        return count($products) < self::MAX_NEGATIVE ? $products : null;
     }
 
     /** @return list<int> the non-default stocks that a website sells from */
