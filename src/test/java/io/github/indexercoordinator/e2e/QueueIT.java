@@ -51,7 +51,7 @@ final class QueueIT {
 
     /** This needs all nodes to receive the trigger at about the same time, which an overloaded host prevents. */
     @Test
-    @Tag("gate")
+    @Tag("quiet")
     void triggerWithoutAnIdThatEveryNodeReceivesIsRunOnce() throws Exception {
         eventually("every node has read the last run", this::haveReadTheLedger);
         fleet.trigger("price");
