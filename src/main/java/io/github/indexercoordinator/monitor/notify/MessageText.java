@@ -162,8 +162,8 @@ record MessageText(String node, String dashboard, Map<String, String> jobs, Next
                     .map(since -> " after " + TimeText.of(Duration.between(since, end.at())))
                     .orElse("");
             if (problem.is(ProblemKind.STORE_DOWN)) {
-                // The store may have been up throughout. The summary names the node that could not use it.
-                return "Resolved" + after + ". The problem was: " + problem.summary();
+                // The store may have been up throughout. Only a node's access to it is known.
+                return "Resolved: access to " + problem.subject() + " is restored" + after + ".";
             }
             return "Resolved: " + problem.subject() + " is back" + after + ".";
         }

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class TargetNotifierTest extends NotifierFixture {
     @Test
-    void recoveryMailSaysHowLongWhichNodeLackedTheStore() {
+    void recoveryMailDoesNotClaimThatTheStoreWasDown() {
         pass(
                 28,
                 Problem.critical(ProblemKind.STORE_DOWN, "redis", "web2 cannot use redis", "")
@@ -29,7 +29,7 @@ final class TargetNotifierTest extends NotifierFixture {
         pass(60);
 
         assertThat(RecordingNotifier.TEXT.forMail(received.get(1)))
-                .contains("Resolved after 28 s. The problem was: web2 cannot use redis")
+                .contains("Resolved: access to redis is restored after 28 s.")
                 .doesNotContain("is back");
     }
 
