@@ -2,6 +2,7 @@ package io.github.indexercoordinator.store.link;
 
 import static io.github.indexercoordinator.store.link.DatabaseSessions.isRefusal;
 
+import io.github.indexercoordinator.event.LogLine;
 import io.github.indexercoordinator.guard.TcpConnection;
 import io.github.indexercoordinator.guard.TcpTable;
 import io.github.indexercoordinator.store.link.DatabaseSessions.Session;
@@ -25,6 +26,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * The sessions that other programs on this host have with a MySQL server. May be used from any thread.
@@ -235,10 +237,20 @@ public final class MysqlSessions implements DatabaseSessions {
             Session session = row.session();
             // A port alone proves nothing: a container behind this host's address may be using it now.
             boolean predatesExit = row.seconds() >= age.minus(TIME_TOLERANCE).toSeconds();
-            boolean wasOwn =
-                    run.sessions().contains(session) || (predatesExit && isAmong(session, run.unidentified(), route));
-            if (wasOwn && !isAmong(session, open, route)) {
+            boolean identified = run.sessions().contains(session);
+            boolean mayBeOwn = identified || isAmong(session, run.unidentified(), route);
+            if (!mayBeOwn || isAmong(session, open, route)) {
+                continue;
+            }
+            if (identified || predatesExit) {
                 orphans.add(session);
+            } else {
+                LogLine.at(LOG, Level.WARN)
+                        .addKeyValue("indexer", run.job())
+                        .addKeyValue("run", run.runId())
+                        .addKeyValue("session", session.id())
+                        .log("this MySQL session may belong to a stopped run, but is not killed because that is"
+                                + " uncertain; check whether it holds row locks");
             }
         }
         return orphans;
