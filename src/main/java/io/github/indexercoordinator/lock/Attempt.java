@@ -111,7 +111,12 @@ final class Attempt {
         }
         Optional<Duration> wait = waitForHolders(answer, reading, writable);
         if (wait.isPresent()) {
-            return basis == Basis.PREDICTION ? retry() : queueDuringRecovery(reading, locks, wait.get());
+            if (basis == Basis.PREDICTION) {
+                return retry();
+            }
+            return triggers.isEmpty()
+                    ? pollDuringRecovery(answer, reading, wait.get())
+                    : queueDuringRecovery(reading, locks, wait.get());
         }
         if (answer.granted() && claim.contradicts(answer.ledger().last())) {
             return basis == Basis.PREDICTION ? retry() : retract(reading);
@@ -322,12 +327,26 @@ final class Attempt {
                 .compose(outcome -> outcome.isEmpty() || claim.unconfirmed().isEmpty() ? retry() : unavailable());
     }
 
+    /**
+     * Restores which triggers have had their run, without waiting for holders. Another node's late slot could otherwise
+     * repeat one of them when the wait ends.
+     */
+    private Future<Optional<RaceOutcome>> pollDuringRecovery(Answer answer, Reading reading, Duration wait) {
+        RaceOutcome outcome = new RaceOutcome.Recovering(wait, Optional.empty());
+        Ledger known = answer.ledger();
+        boolean isLost = reading.copies().values().stream()
+                .anyMatch(copy -> copy.ledger().settledFence() < known.settledFence());
+        if (answer.kind() != Kind.SETTLED || !isLost) {
+            return done(outcome);
+        }
+        Ledger settled = Ledger.NONE.cancelledUpTo(known.settledFence()).withTriggerIds(known.triggerIds());
+        return race.recovery()
+                .storeTriggers(reading, settled, claim.token())
+                .compose(result -> result == WriteRound.Result.CONFLICT ? retry() : done(outcome));
+    }
+
     /** Decides as if a group's lock were taken, which queues the triggers until the wait is over. */
     private Future<Optional<RaceOutcome>> queueDuringRecovery(Reading reading, LockObservation locks, Duration wait) {
-        if (triggers.isEmpty()) {
-            return done(new RaceOutcome.Recovering(wait, Optional.empty()));
-        }
-
         Answer answer =
                 race.rule().decide(AtMostOnce.hideMark(reading.ledger()), triggers, locks.blocked(), claim.token());
         return race.recovery()

@@ -204,7 +204,8 @@ final class WaitingSlotTest {
         start(DAILY, "web1");
         storeFails();
         advanceTo(30);
-        whileNodesAreCutOff(() -> fleet.operations().dismissMissedRuns("a").result());
+        whileNodesAreCutOff(
+                () -> assertThat(operator.cancel("a").dismissedMissedRun()).isTrue());
 
         storeReturns();
         advanceTo(200);
@@ -361,6 +362,35 @@ final class WaitingSlotTest {
         advanceTo(330);
 
         assertThat(fleet.runs()).hasSize(1);
+    }
+
+    @Test
+    void cancelBeforeTheSlotDropsNothing() throws Exception {
+        start(DAILY, "web1");
+
+        assertThat(operator.cancel("a").dismissedMissedRun()).isFalse();
+    }
+
+    /** Only web2 remembers the run, and it restores the whole ledger only after the wait for holders. */
+    @Test
+    void slotIsNotRepeatedAfterTheStoreHasLostItsRun() throws Exception {
+        start(DAILY, "web1");
+        storeFails();
+        advanceTo(0);
+        whileNodesAreCutOff(() -> {
+            fleet.trigger("web2", "a", SLOT_ID);
+            fleet.exit(0, 0);
+        });
+        advanceTo(10);
+        fleet.store().forget();
+
+        storeReturns();
+        advanceTo(12);
+        assertThat(fleet.ledger("a").fence()).as("the loss stays visible").isZero();
+        assertThat(fleet.ledger("a").hasPendingRun()).isFalse();
+        advanceTo(200);
+
+        assertThat(fleet.runs()).containsExactly("a@web2#1");
     }
 
     @Test

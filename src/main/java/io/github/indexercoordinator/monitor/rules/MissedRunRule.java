@@ -123,11 +123,26 @@ public final class MissedRunRule extends JobRule {
                 .withQuiet(true));
     }
 
-    /** Whether an outage has dropped a trigger that is still outstanding, even if the job is listed as overdue instead. */
+    /**
+     * Whether an outage has dropped a trigger that is still outstanding, even if the job is listed as overdue instead, or
+     * may be holding back a slot.
+     */
     public static boolean hasMissedRunInOutage(String job, FleetSnapshot fleet) {
         return fleet.jobs().stream()
                 .filter(status -> status.name().equals(job))
-                .anyMatch(status -> isOutstanding(status, lastMissedInOutage(status, fleet), fleet.at()));
+                .anyMatch(status -> mayHaveWaitingSlot(status)
+                        || isOutstanding(status, lastMissedInOutage(status, fleet), fleet.at()));
+    }
+
+    /** No store shows such a slot. It waits in the memory of a node that is cut off, or has only just reconnected. */
+    private static boolean mayHaveWaitingSlot(JobStatus job) {
+        boolean isDueAtSlots = job.settings().schedule().isPresent()
+                && job.settings().policy().expectEvery().isEmpty();
+        return isDueAtSlots
+                && job.due()
+                        .filter(due ->
+                                !job.readAt().isBefore(due.at()) && job.readAt().isBefore(due.overdueAt()))
+                        .isPresent();
     }
 
     private static Instant lastMissedInOutage(JobStatus job, FleetSnapshot fleet) {
