@@ -328,7 +328,7 @@ final class Attempt {
     }
 
     /**
-     * Restores which triggers have had their run, without waiting for holders. Another node's late slot could otherwise
+     * Restores which trigger ids have had their run, without waiting for holders. Another node's late slot could otherwise
      * repeat one of them when the wait ends.
      */
     private Future<Optional<RaceOutcome>> pollDuringRecovery(Answer answer, Reading reading, Duration wait) {
@@ -336,7 +336,7 @@ final class Attempt {
         Ledger known = answer.ledger();
         boolean isLost = reading.copies().values().stream()
                 .anyMatch(copy -> copy.ledger().settledFence() < known.settledFence());
-        if (answer.kind() != Kind.SETTLED || !isLost) {
+        if (answer.kind() != Kind.SETTLED || known.triggerIds().isEmpty() || !isLost) {
             return done(outcome);
         }
         Ledger settled = Ledger.NONE.cancelledUpTo(known.settledFence()).withTriggerIds(known.triggerIds());
