@@ -127,8 +127,8 @@ final class Attempt {
     }
 
     /**
-     * No caller waits for a late slot's answer. Like a poll, it reaches the stores as soon as they are back, when holders
-     * have restored nothing yet.
+     * No caller waits for a late slot's answer. Like a poll, it reaches the stores as soon as they are back, when
+     * holders have restored nothing yet.
      */
     private boolean actsAsPoll() {
         return triggers.stream().allMatch(trigger -> trigger.isLateSlot(readAt));
@@ -328,8 +328,8 @@ final class Attempt {
     }
 
     /**
-     * Restores which trigger ids have had their run, without waiting for holders. Another node's late slot could otherwise
-     * repeat one of them when the wait ends.
+     * Restores which trigger ids have had their run, without waiting for holders. Another node's late slot could
+     * otherwise repeat one of them when the wait ends.
      */
     private Future<Optional<RaceOutcome>> pollDuringRecovery(Answer answer, Reading reading, Duration wait) {
         RaceOutcome outcome = new RaceOutcome.Recovering(wait, Optional.empty());

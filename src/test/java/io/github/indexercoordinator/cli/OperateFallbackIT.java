@@ -162,7 +162,7 @@ final class OperateFallbackIT extends TwoStores {
         site.redis.kill();
         String text = unwrapped(done("status customer"));
         assertThat(text).containsPattern("customer  running  .* on web2");
-        assertTrue(text.contains("  this host cannot use redis, and jobs run without it: "), text);
+        assertTrue(text.contains("  redis is unavailable to this host, and jobs run without it: "), text);
         assertThat(done("status --json")).contains("\"missing\":[\"nodes\"]");
         JsonObject status = status();
         assertNull(status.getValue("skipped24h"));

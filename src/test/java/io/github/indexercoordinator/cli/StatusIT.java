@@ -304,7 +304,8 @@ final class StatusIT extends OneRedis {
         site.probe.tell("config", "set", "maxmemory", 1);
         try {
             assertTrue(
-                    done("status").startsWith("this host cannot use redis, so it starts no job: OOM "), done("status"));
+                    done("status").startsWith("redis is unavailable to this host, which starts no job: OOM "),
+                    done("status"));
         } finally {
             site.probe.tell("config", "set", "maxmemory", 0);
         }

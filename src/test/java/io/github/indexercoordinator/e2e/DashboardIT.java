@@ -171,7 +171,7 @@ final class DashboardIT {
     void whatRedisHasMissedIsNamedUntilItRuns() throws Exception {
         open();
         redis.kill();
-        page.awaitText("#attention-list", "cannot use redis");
+        page.awaitText("#attention-list", "redis is unavailable to");
         assertEquals("unavailable", node.request("price", "t-1").getString("reason"));
         redis.start();
         page.awaitText(PRICE_PROBLEM, "missed a run");

@@ -101,8 +101,8 @@ final class DashboardStoryIT {
         // Until the killed node counts as gone, its last heartbeat reports both stores, and it gets a head start.
         pollSlowly(
                 "web1 knows that no node has both stores",
-                () -> web1.http("GET", "/api/status").body().contains("cannot use redis"));
-        page.awaitText("#attention-list", "cannot use redis");
+                () -> web1.http("GET", "/api/status").body().contains("redis is unavailable to"));
+        page.awaitText("#attention-list", "redis is unavailable to");
         web1.request("search", "t-4");
         page.awaitText(row("search") + " .badge", "running on web1");
         page.awaitText("#runs-table", "MySQL only");

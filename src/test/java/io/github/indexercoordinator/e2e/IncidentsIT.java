@@ -118,7 +118,7 @@ final class IncidentsIT {
     private static void storeIsDown(MonitoredFleet fleet) throws Exception {
         fleet.awaitNotifications("resolved");
         fleet.setStoreDown(true);
-        fleet.awaitProblem("store-down", fleet.store, "so it starts no job");
+        fleet.awaitProblem("store-down", fleet.store, "which starts no job");
         assertThat(fleet.problems()).hasSize(1);
         assertThat(fleet.get("/metrics")).contains("indexer_nodes_gone NaN");
 

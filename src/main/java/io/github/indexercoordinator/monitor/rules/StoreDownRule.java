@@ -44,7 +44,7 @@ public final class StoreDownRule implements HealthRule {
 
     private static Problem outage(StoreStatus store, FleetSnapshot fleet) {
         if (!fleet.canLock()) {
-            return problem(store, Problem.Severity.CRITICAL, cannotUse(store, fleet) + ", so it starts no job");
+            return problem(store, Problem.Severity.CRITICAL, unavailable(store, fleet) + ", which starts no job");
         }
         List<Member> cutOff = new ArrayList<>();
         if (canSplit(fleet)) {
@@ -53,18 +53,21 @@ public final class StoreDownRule implements HealthRule {
         }
         boolean magentoWaits = stopsMagentoJobs(store, fleet);
         if (!cutOff.isEmpty()) {
-            return split(store, cannotUse(store, fleet) + (magentoWaits ? ", so Magento's jobs wait" : ""), cutOff);
+            return split(store, unavailable(store, fleet) + (magentoWaits ? ", so Magento's jobs wait" : ""), cutOff);
         }
         if (magentoWaits) {
-            return problem(store, Problem.Severity.CRITICAL, cannotUse(store, fleet) + MAGENTO_WAITS);
+            return problem(store, Problem.Severity.CRITICAL, unavailable(store, fleet) + MAGENTO_WAITS);
         }
         return ofSomeNodes(store, fleet)
                 .orElseGet(() -> problem(store, Problem.Severity.WARNING, harmlessEffect(store, fleet)));
     }
 
-    /** The reader cannot tell an outage of the store from a fault of its own network, so it speaks only for itself. */
-    private static String cannotUse(StoreStatus store, FleetSnapshot fleet) {
-        return reader(fleet) + " cannot use " + store.name();
+    /**
+     * The reader cannot tell an outage of the store from a fault of its own network, so it speaks only for itself. The
+     * store comes first, because scripts match {@code [store-down] STORE} in the output of {@code status --check}.
+     */
+    private static String unavailable(StoreStatus store, FleetSnapshot fleet) {
+        return store.name() + " is unavailable to " + reader(fleet);
     }
 
     private static String unreachable(StoreStatus store, String from) {
@@ -92,7 +95,7 @@ public final class StoreDownRule implements HealthRule {
         // Magento's jobs never run without MySQL. As they do not wait, some node still reaches it.
         return store.isMysql() && fleet.configuration().hasJobsThatRequireMysql()
                 ? unreachable(store, reader(fleet))
-                : cannotUse(store, fleet) + ", and jobs run without it";
+                : unavailable(store, fleet) + ", and jobs run without it";
     }
 
     private static boolean stopsMagentoJobs(StoreStatus store, FleetSnapshot fleet) {

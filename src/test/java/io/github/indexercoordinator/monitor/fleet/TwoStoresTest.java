@@ -118,7 +118,7 @@ final class TwoStoresTest {
                 .containsExactly(Problem.Severity.WARNING, Problem.Severity.CRITICAL);
         assertThat(outages("mysql").get(1).summary())
                 .isEqualTo(
-                        "web1 cannot use mysql, and jobs can run twice because web2 may be using only mysql: no answer");
+                        "mysql is unavailable to web1, and jobs can run twice because web2 may be using only mysql: no answer");
         assertThat(outages("redis")).last().returns(Problem.Severity.CRITICAL, Problem::severity);
     }
 

@@ -24,7 +24,7 @@ final class TargetNotifierTest extends NotifierFixture {
     void recoveryMailDoesNotClaimThatTheStoreWasDown() {
         pass(
                 28,
-                Problem.critical(ProblemKind.STORE_DOWN, "redis", "web2 cannot use redis", "")
+                Problem.critical(ProblemKind.STORE_DOWN, "redis", "redis is unavailable to web2", "")
                         .withSince(now.plusSeconds(1)));
         pass(60);
 
@@ -39,7 +39,7 @@ final class TargetNotifierTest extends NotifierFixture {
         pass(5);
         for (int second = 0; second < 120; second++) {
             for (int i = 0; i < nodes.size(); i++) {
-                Problem own = Problem.critical(ProblemKind.STORE_DOWN, "redis", "web" + i + " cannot use redis", "");
+                Problem own = Problem.critical(ProblemKind.STORE_DOWN, "redis", "redis is unavailable to web" + i, "");
                 nodes.get(i).update(report(List.of(own), Set.of(), quorumLost), wanted, remind);
             }
             now = now.plusSeconds(1);

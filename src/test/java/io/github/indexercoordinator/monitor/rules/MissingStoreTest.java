@@ -47,7 +47,7 @@ final class MissingStoreTest {
 
         assertThat(seenByWeb1(fleet, "mysql"))
                 .extracting(Problem::summary)
-                .containsExactly("web1 cannot use mysql, and jobs run without it: refused");
+                .containsExactly("mysql is unavailable to web1, and jobs run without it: refused");
         assertThat(seenByCommand(fleet, ""))
                 .extracting(Problem::summary)
                 .containsExactly("mysql is unreachable from web1: refused");
@@ -60,12 +60,12 @@ final class MissingStoreTest {
         fleet.storeError = Optional.of("refused");
         assertThat(fleet.report().problems())
                 .extracting(Problem::summary)
-                .containsExactly("web1 cannot use redis, so it starts no job: refused");
+                .containsExactly("redis is unavailable to web1, which starts no job: refused");
 
         fleet.observer = Optional.empty();
         assertThat(fleet.report().problems())
                 .extracting(Problem::summary)
-                .containsExactly("this host cannot use redis, so it starts no job: refused");
+                .containsExactly("redis is unavailable to this host, which starts no job: refused");
     }
 
     @Test
