@@ -65,7 +65,11 @@ public record Timetable(List<Schedule> schedules) {
 
     /** How late the run of this slot may start: until the next slot, but between one and five minutes. */
     public Duration graceAfter(Instant slot) {
-        Duration interval = Duration.between(slot, next(slot));
+        return graceFor(Duration.between(slot, next(slot)));
+    }
+
+    /** The same for a slot that is this long before the next one. */
+    public static Duration graceFor(Duration interval) {
         return Collections.max(List.of(MIN_GRACE, Collections.min(List.of(interval, MAX_GRACE))));
     }
 

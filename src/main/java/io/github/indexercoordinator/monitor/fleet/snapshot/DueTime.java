@@ -91,6 +91,6 @@ public record DueTime(Instant at, Duration interval, Duration grace) {
         // The node's clock may be ahead of the store's, which dates a run shortly before its own slot.
         Instant slot = schedule.next(from.plusSeconds(30));
         Duration interval = Duration.between(slot, schedule.next(slot));
-        return new DueTime(slot, interval, schedule.graceAfter(slot)).excusing(pauses);
+        return new DueTime(slot, interval, Timetable.graceFor(interval)).excusing(pauses);
     }
 }
