@@ -44,7 +44,7 @@ public final class StoreDownRule implements HealthRule {
 
     private static Problem outage(StoreStatus store, FleetSnapshot fleet) {
         if (!fleet.canLock()) {
-            return problem(store, Problem.Severity.CRITICAL, unavailable(store, fleet) + ", which starts no job");
+            return problem(store, Problem.Severity.CRITICAL, unavailable(fleet) + ", which starts no job");
         }
         List<Member> cutOff = new ArrayList<>();
         if (canSplit(fleet)) {
@@ -53,25 +53,18 @@ public final class StoreDownRule implements HealthRule {
         }
         boolean magentoWaits = stopsMagentoJobs(store, fleet);
         if (!cutOff.isEmpty()) {
-            return split(store, unavailable(store, fleet) + (magentoWaits ? ", so Magento's jobs wait" : ""), cutOff);
+            return split(store, unavailable(fleet) + (magentoWaits ? ", so Magento's jobs wait" : ""), cutOff);
         }
         if (magentoWaits) {
-            return problem(store, Problem.Severity.CRITICAL, unavailable(store, fleet) + MAGENTO_WAITS);
+            return problem(store, Problem.Severity.CRITICAL, unavailable(fleet) + MAGENTO_WAITS);
         }
         return ofSomeNodes(store, fleet)
                 .orElseGet(() -> problem(store, Problem.Severity.WARNING, harmlessEffect(store, fleet)));
     }
 
-    /**
-     * The reader cannot tell an outage of the store from a fault of its own network, so it speaks only for itself. The
-     * store comes first, because scripts match {@code [store-down] STORE} in the output of {@code status --check}.
-     */
-    private static String unavailable(StoreStatus store, FleetSnapshot fleet) {
-        return store.name() + " is unavailable to " + reader(fleet);
-    }
-
-    private static String unreachable(StoreStatus store, String from) {
-        return store.name() + " is unreachable from " + from;
+    /** The reader cannot tell an outage of the store from a fault of its own network, so it speaks only for itself. */
+    private static String unavailable(FleetSnapshot fleet) {
+        return " is unavailable to " + reader(fleet);
     }
 
     private static String reader(FleetSnapshot fleet) {
@@ -94,8 +87,8 @@ public final class StoreDownRule implements HealthRule {
     private static String harmlessEffect(StoreStatus store, FleetSnapshot fleet) {
         // Magento's jobs never run without MySQL. As they do not wait, some node still reaches it.
         return store.isMysql() && fleet.configuration().hasJobsThatRequireMysql()
-                ? unreachable(store, reader(fleet))
-                : unavailable(store, fleet) + ", and jobs run without it";
+                ? " is unreachable from " + reader(fleet)
+                : unavailable(fleet) + ", and jobs run without it";
     }
 
     private static boolean stopsMagentoJobs(StoreStatus store, FleetSnapshot fleet) {
@@ -111,7 +104,7 @@ public final class StoreDownRule implements HealthRule {
                                 .map(own -> problem(
                                         asReported(store, own),
                                         Problem.Severity.CRITICAL,
-                                        unreachable(store, node.name()) + MAGENTO_WAITS)))
+                                        " is unreachable from " + node.name() + MAGENTO_WAITS)))
                         .findFirst()
                 : Optional.empty();
     }
@@ -132,7 +125,7 @@ public final class StoreDownRule implements HealthRule {
                 .filter(node -> !cutOff.isEmpty())
                 .flatMap(node -> reported(node, store).stream()
                         .map(own -> asReported(store, own))
-                        .map(seen -> split(seen, unreachable(store, node.name()), cutOff)))
+                        .map(seen -> split(seen, " is unreachable from " + node.name(), cutOff)))
                 .findFirst();
     }
 
@@ -173,9 +166,9 @@ public final class StoreDownRule implements HealthRule {
 
     private static Problem split(StoreStatus store, String state, List<Member> cutOff) {
         String others = cutOff.size() > 1 ? " and " + (cutOff.size() - 1) + " more" : "";
-        String summary = "%s, and jobs can run twice because %s%s may be using only %s"
+        String effect = "%s, and jobs can run twice because %s%s may be using only %s"
                 .formatted(state, cutOff.get(0).name(), others, store.name());
-        return problem(store, Problem.Severity.CRITICAL, summary);
+        return problem(store, Problem.Severity.CRITICAL, effect);
     }
 
     /**
@@ -192,7 +185,7 @@ public final class StoreDownRule implements HealthRule {
                 String effect = othersCanRun && allowsHeadStart(store, stores)
                         ? ", which leaves its runs to the nodes that reach both stores for up to 30 s"
                         : "";
-                problems.add(problem(store, Problem.Severity.WARNING, unreachable(store, node) + effect)
+                problems.add(problem(store, Problem.Severity.WARNING, " is unreachable from " + node + effect)
                         .withQuiet(isUnconfirmed(store, now)));
             }
         }
@@ -213,12 +206,13 @@ public final class StoreDownRule implements HealthRule {
                 .orElse(true);
     }
 
-    private static Problem problem(StoreStatus store, Problem.Severity severity, String summary) {
+    /** The store comes first, because scripts match {@code [store-down] STORE} in {@code status --check}. */
+    private static Problem problem(StoreStatus store, Problem.Severity severity, String effect) {
         Problem problem = new Problem(
                 ProblemKind.STORE_DOWN,
                 severity,
                 store.name(),
-                summary + store.error().map(error -> ": " + error).orElse(""),
+                store.name() + effect + store.error().map(error -> ": " + error).orElse(""),
                 store.remedy()
                                 .orElse("Check " + (store.isRedis() ? "Redis" : "MySQL")
                                         + " and the network; nodes reconnect automatically")
