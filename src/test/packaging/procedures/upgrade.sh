@@ -34,6 +34,6 @@ mentions succeeded coordinator web1 runs long
 prints 'OK.*' coordinator web1 status --check
 
 # The manual's steps opt in to the operators' group.
-on web1 bash -ec "$(grep -B1 -A1 -h '^sudo chgrp' "$PROJECT/docs/reference/upgrading-older.md")"
+on web1 bash -ec "$(grep -B1 -A1 -h '^sudo chgrp' "$PROJECT/docs/reference/upgrading.md")"
 prints '640 root indexer-coordinator\n660 www-data indexer-coordinator' permissions
 each_server journal --priority=warning
