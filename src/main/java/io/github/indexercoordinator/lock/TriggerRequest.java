@@ -26,11 +26,7 @@ public record TriggerRequest(
     private static final int KEY_DIGITS = 16;
 
     public TriggerRequest(Optional<String> id, String source, Duration receivedAt) {
-        this(id, source, receivedAt, Optional.empty());
-    }
-
-    public TriggerRequest(Optional<String> id, String source, Duration receivedAt, Optional<FollowUp> followUp) {
-        this(id, source, receivedAt, followUp, Optional.empty());
+        this(id, source, receivedAt, Optional.empty(), Optional.empty());
     }
 
     /** The key of a trigger id in a ledger: the first 16 hex digits of its SHA-256. */

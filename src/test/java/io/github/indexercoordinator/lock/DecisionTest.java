@@ -313,7 +313,7 @@ final class DecisionTest {
     }
 
     private static TriggerRequest followUp(FollowUp followUp, String id) {
-        return new TriggerRequest(Optional.of(id), followUp.cause(), ASKED, Optional.of(followUp));
+        return new TriggerRequest(Optional.of(id), followUp.cause(), ASKED, Optional.of(followUp), Optional.empty());
     }
 
     @Test
