@@ -4,7 +4,7 @@
 
   <groupId>io.github.indexercoordinator</groupId>
   <artifactId>indexer-coordinator</artifactId>
-  <version>1.0.0</version>
+  <version>1.1.0</version>
   <packaging>jar</packaging>
 
   <name>indexer-coordinator</name>
@@ -20,7 +20,7 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <project.build.outputTimestamp>2027-01-02T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-04T00:00:00Z</project.build.outputTimestamp>
     <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <axe-core.version>4.6.3</axe-core.version>
@@ -974,13 +974,8 @@
                 </goals>
                 <phase>pre-integration-test</phase>
                 <configuration>
-                  <artifactItems>
-                    <artifactItem>
-                      <groupId>io.opentelemetry</groupId>
-                      <artifactId>opentelemetry-api</artifactId>
-                      <version>1.49.0</version>
-                    </artifactItem>
-                  </artifactItems>
+                  <!-- Dependabot would update an artifactItem, and cannot ignore it without ignoring the jar's copy. -->
+                  <artifact>io.opentelemetry:opentelemetry-api:1.49.0</artifact>
                   <outputDirectory>${project.build.directory}/opentelemetry-1.49</outputDirectory>
                 </configuration>
               </execution>

@@ -19,7 +19,7 @@
     <dependency>
       <groupId>io.github.indexercoordinator</groupId>
       <artifactId>indexer-coordinator</artifactId>
-      <version>1.0.0</version>
+      <version>1.1.0</version>
     </dependency>
     <!-- Any SLF4J 2 backend works. -->
     <dependency>

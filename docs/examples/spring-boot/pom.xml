@@ -22,7 +22,7 @@
     <dependency>
       <groupId>io.github.indexercoordinator</groupId>
       <artifactId>indexer-coordinator</artifactId>
-      <version>1.0.0</version>
+      <version>1.1.0</version>
     </dependency>
     <!-- Supplies the application's MeterRegistry and its health endpoint. -->
     <dependency>
