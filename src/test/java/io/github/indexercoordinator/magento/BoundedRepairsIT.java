@@ -123,6 +123,24 @@ final class BoundedRepairsIT extends ManualReindexFixture {
     }
 
     @Test
+    void undeclaredDependentDoesNotWaitForARepairThatKeepsFailing() throws Exception {
+        invalidate(STOCK);
+        Paused ours = oursAt(STOCK);
+        finish(0, reindexManually("--reset", STOCK));
+        resume(ours);
+        scheduledRun();
+        invalidate(PRICE);
+        shop.set("fault-rebuild-" + STOCK, "always");
+
+        for (int attempt = 0; attempt < 3; attempt++) {
+            finish(1, startRebuild());
+        }
+
+        assertThat(shop.database().state(STOCK)).isEqualTo("invalid");
+        assertThat(shop.rebuilds()).contains(ours(PRICE));
+    }
+
+    @Test
     void repairDoesNotCountForAForeignRebuildThatIsStillRunning() throws Exception {
         Paused slow = manualAt(STOCK, STOCK);
         shop.reindexDuringEachRebuild(INVENTORY);
@@ -227,6 +245,23 @@ final class BoundedRepairsIT extends ManualReindexFixture {
     }
 
     @Test
+    void rebuildOfATwinThatOutlastsTheLastRepairIsReported() throws Exception {
+        Paused manual = twinOutlastsOurRebuild();
+        shop.reindexDuringEachRebuild("--reset", RULE);
+        rebuild();
+        scheduledRun();
+        rebuild();
+        shop.reindexDuringEachRebuild();
+        assertThat(rebuildsUntilQuiet()).containsOnlyOnce(RULE);
+        assertThat(unrepaired()).isEmpty();
+
+        resume(manual);
+
+        assertThat(rebuildsUntilQuiet()).isEmpty();
+        assertThat(unrepaired()).singleElement().asString().startsWith(RULE).contains(TWIN);
+    }
+
+    @Test
     void repairThatEndsDuringAScheduledRunIsNotTakenForTheEndOfTheTwin() throws Exception {
         Paused manual = twinOutlastsOurRebuild();
         scheduledRun();
@@ -279,9 +314,10 @@ final class BoundedRepairsIT extends ManualReindexFixture {
         assertThat(rebuildsUntilQuiet()).containsExactly(PRICE, SEARCH);
     }
 
-    @Test
-    void recordOfAReleaseWithoutCountsIsRepaired() throws Exception {
-        sql(Files.readString(Path.of("src/test/releases/cd60c2c9/magento-repair.sql")));
+    @ParameterizedTest
+    @ValueSource(strings = {"cd60c2c9", "ac0e0866"})
+    void recordOfAnEarlierReleaseIsRepaired(String release) throws Exception {
+        sql(Files.readString(Path.of("src/test/releases", release, "magento-repair.sql")));
 
         assertThat(rebuildsUntilQuiet()).containsExactly(PRICE, SEARCH);
         assertSettled();
