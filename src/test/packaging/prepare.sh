@@ -51,8 +51,8 @@ is_needed() {
 provide_previous_releases() {
   mkdir "$WORK/previous"
   ! is_needed 0.3.0 || provide_release 0.3.0 27bf61d7
-  ! is_needed 0.8.0 || provide_release 0.8.0 a90a12a2
   ! is_needed 0.9.0 || provide_release 0.9.0 cd60c2c9
+  ! is_needed 1.0.0 || provide_release 1.0.0 ac0e0866
 }
 
 export TMPDIR=$WORK

@@ -18,7 +18,8 @@ enum Release {
     V0_6("29ed665c"),
     V0_7("540bae4c"),
     V0_8("a90a12a2"),
-    V0_9("cd60c2c9");
+    V0_9("cd60c2c9"),
+    V1_0("ac0e0866");
 
     static final Path CURRENT_JAR = Path.of("target/indexer-coordinator.jar").toAbsolutePath();
 

@@ -67,7 +67,10 @@ final class StoredDataIT {
         "V0_8,BOTH",
         "V0_9,REDIS",
         "V0_9,MYSQL",
-        "V0_9,BOTH"
+        "V0_9,BOTH",
+        "V1_0,REDIS",
+        "V1_0,MYSQL",
+        "V1_0,BOTH"
     })
     void everyStateIsRead(Release release, Setup setup) throws Exception {
         StoredData.restore(release, stores, setup);

@@ -36,7 +36,9 @@ final class StoredOperationsIT {
         "V0_8, REDIS",
         "V0_8, MYSQL",
         "V0_9, REDIS",
-        "V0_9, MYSQL"
+        "V0_9, MYSQL",
+        "V1_0, REDIS",
+        "V1_0, MYSQL"
     })
     void deploymentsSilencesAndRunsOnDiskSurviveTheUpgrade(Release release, Setup setup, @TempDir Path folder)
             throws Exception {

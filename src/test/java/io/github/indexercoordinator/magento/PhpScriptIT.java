@@ -185,7 +185,17 @@ final class PhpScriptIT extends PhpScriptFixture {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"0f7ecdf", "27bf61d7", "aca70610", "fe605821", "29ed665c", "540bae4c", "a90a12a2", "cd60c2c9"})
+            strings = {
+                "0f7ecdf",
+                "27bf61d7",
+                "aca70610",
+                "fe605821",
+                "29ed665c",
+                "540bae4c",
+                "a90a12a2",
+                "cd60c2c9",
+                "ac0e0866"
+            })
     void workThatAnEarlierReleaseLeftInTheFlagTableIsCompleted(String release) throws Exception {
         restoreFlags(release);
         shop.change("grid_view", 2);
@@ -204,7 +214,17 @@ final class PhpScriptIT extends PhpScriptFixture {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"0f7ecdf", "27bf61d7", "aca70610", "fe605821", "29ed665c", "540bae4c", "a90a12a2", "cd60c2c9"})
+            strings = {
+                "0f7ecdf",
+                "27bf61d7",
+                "aca70610",
+                "fe605821",
+                "29ed665c",
+                "540bae4c",
+                "a90a12a2",
+                "cd60c2c9",
+                "ac0e0866"
+            })
     void theReportOfAnEarlierReleaseIsRead(String release) throws Exception {
         restoreFlags(release);
         SqlConnection session =

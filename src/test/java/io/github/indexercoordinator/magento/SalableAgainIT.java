@@ -27,15 +27,7 @@ final class SalableAgainIT extends PhpScriptFixture {
 
     @BeforeEach
     void addStocks() throws Exception {
-        shop.set("walker", "standard");
-        shop.addStorefront();
-        sql("""
-                ALTER TABLE m2_catalog_product_entity ADD is_enabled BOOL DEFAULT 1;
-                CREATE TABLE m2_document SELECT * FROM m2_price_ws1;
-                INSERT INTO m2_catalog_category_entity VALUES (3, '1/2/3'), (4, '1/2/4');
-                INSERT INTO m2_catalog_category_product VALUES (4, 7);
-                CREATE TABLE m2_catalogrule (is_active BOOL, conditions_serialized TEXT)""");
-        shop.set("availability", "on");
+        shop.addAvailability();
         scheduledRun();
     }
 

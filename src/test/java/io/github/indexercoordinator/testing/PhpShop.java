@@ -53,6 +53,19 @@ public record PhpShop(StandInShop database, Path root) {
         set("storefront", "on");
     }
 
+    /** Adds a storefront whose prices and search documents include only the salable products. */
+    public void addAvailability() throws Exception {
+        set("walker", "standard");
+        addStorefront();
+        database.tell("""
+                ALTER TABLE m2_catalog_product_entity ADD is_enabled BOOL DEFAULT 1;
+                CREATE TABLE m2_document SELECT * FROM m2_price_ws1;
+                INSERT INTO m2_catalog_category_entity VALUES (3, '1/2/3'), (4, '1/2/4');
+                INSERT INTO m2_catalog_category_product VALUES (4, 7);
+                CREATE TABLE m2_catalogrule (is_active BOOL, conditions_serialized TEXT)""");
+        set("availability", "on");
+    }
+
     /** Adds a page cache to the storefront, and warms it. Product N costs 10 N, and category 3 lists the cheapest. */
     public void addPages() throws Exception {
         database.tell("""

@@ -1,0 +1,102 @@
+package io.github.indexercoordinator.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.indexercoordinator.testing.PhpShop;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The PHP of 1.0.0, which does not notice that a product is salable again, takes turns with the current PHP. */
+@Tag("slow")
+final class MagentoSalableIT {
+    private static final String SEARCH = "catalogsearch_fulltext";
+    private static final int PRODUCT = 7;
+    private static final int SOURCE_ITEM = 507;
+
+    @AutoClose
+    @SuppressWarnings("NullAway.Init") // set before each test
+    private URLClassLoader release;
+
+    @SuppressWarnings("NullAway.Init") // set before each test
+    private PhpShop shop;
+
+    @BeforeEach
+    void openShop(@TempDir Path root) throws Exception {
+        shop = PhpShop.open("mixed_salable", root);
+        shop.addAvailability();
+        URL[] jar = {Release.V1_0.jar().toUri().toURL()};
+        release = new URLClassLoader(jar, ClassLoader.getPlatformClassLoader());
+    }
+
+    @Test
+    void upgradeReturnsAProductThatTheReleaseHasHidden() throws Exception {
+        runRelease();
+        reserveAndShip();
+        runRelease();
+        setSalable(true);
+        runRelease();
+        assertThat(rows()).isEmpty();
+
+        runCurrent();
+
+        assertThat(rows()).containsExactly("document", "price");
+    }
+
+    @Test
+    void recordOfUnsalableProductsSurvivesRunsOfTheRelease() throws Exception {
+        runCurrent();
+        reserveAndShip();
+        runCurrent();
+        List<String> record = record();
+        assertThat(record).hasSizeGreaterThan(1);
+
+        setSalable(true);
+        shop.change(SEARCH, PRODUCT + 1);
+        runRelease();
+        assertThat(shop.trace()).contains("index " + SEARCH + " " + (PRODUCT + 1));
+        assertThat(record()).isEqualTo(record);
+        assertThat(rows()).isEmpty();
+
+        runCurrent();
+
+        assertThat(rows()).containsExactly("document", "price");
+    }
+
+    private void reserveAndShip() throws Exception {
+        setSalable(false);
+        shop.change("inventory", SOURCE_ITEM);
+    }
+
+    private void setSalable(boolean isSalable) throws Exception {
+        shop.database()
+                .tell("UPDATE m2_inventory_stock_2 SET is_salable = %b WHERE sku = 'sku-%d'"
+                        .formatted(isSalable, PRODUCT));
+    }
+
+    private List<String> rows() throws Exception {
+        return shop.database().ask("""
+                SELECT 'document' FROM m2_document WHERE website_id = 2 AND entity_id = %1$d
+                UNION SELECT 'price' FROM m2_price_ws1 WHERE website_id = 2 AND entity_id = %1$d
+                ORDER BY 1""".formatted(PRODUCT));
+    }
+
+    private List<String> record() throws Exception {
+        return shop.database()
+                .ask("SELECT flag_data FROM m2_flag WHERE flag_code LIKE '%unsalable%' ORDER BY flag_code");
+    }
+
+    private void runRelease() throws Exception {
+        new MagentoFlags(release, shop).run(0, "UPDATE_VIEWS");
+    }
+
+    private void runCurrent() throws Exception {
+        new MagentoFlags(getClass().getClassLoader(), shop).run(0, "UPDATE_VIEWS");
+    }
+}
