@@ -246,12 +246,15 @@ final class BoundedRepairsIT extends ManualReindexFixture {
 
     @Test
     void rebuildOfATwinThatOutlastsTheLastRepairIsReported() throws Exception {
-        Paused manual = twinOutlastsOurRebuild();
-        shop.reindexDuringEachRebuild("--reset", RULE);
-        rebuild();
-        scheduledRun();
-        rebuild();
+        shop.set("shared-rules", "on");
+        shop.reindexDuringEachRebuild(TWIN);
+        invalidate(RULE);
+        for (int collision = 0; collision < 2; collision++) {
+            rebuild();
+            scheduledRun();
+        }
         shop.reindexDuringEachRebuild();
+        Paused manual = twinOutlastsTheDueRebuild();
         assertThat(rebuildsUntilQuiet()).containsOnlyOnce(RULE);
         assertThat(unrepaired()).isEmpty();
 
@@ -282,6 +285,10 @@ final class BoundedRepairsIT extends ManualReindexFixture {
     private Paused twinOutlastsOurRebuild() throws Exception {
         shop.set("shared-rules", "on");
         invalidate(RULE);
+        return twinOutlastsTheDueRebuild();
+    }
+
+    private Paused twinOutlastsTheDueRebuild() throws Exception {
         Paused ours = oursAt(RULE);
         Paused manual = manualAt(TWIN, TWIN);
         resume(ours);
