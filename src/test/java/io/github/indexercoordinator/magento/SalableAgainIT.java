@@ -100,6 +100,19 @@ final class SalableAgainIT extends PhpScriptFixture {
     }
 
     @Test
+    void rowsThatARunningRebuildHasNotWrittenYetCauseNoWork() throws Exception {
+        shop.setStatus(INVENTORY, "working");
+        sql("DELETE FROM m2_inventory_stock_2 WHERE sku = 'sku-7'");
+        scheduledRun();
+
+        sql("INSERT INTO m2_inventory_stock_2 (sku) VALUES ('sku-7')");
+        shop.setStatus(INVENTORY, "valid");
+        markRebuilt("2030-01-01");
+
+        assertNextRunIsIdle();
+    }
+
+    @Test
     void stockThatAQueueConsumerRebuildsLaterIsNoticed() throws Exception {
         sql("DELETE FROM m2_inventory_stock_2 WHERE sku = 'sku-7'");
         shop.change(PRICE, 7);
