@@ -308,6 +308,22 @@ final class WaitingSlotTest {
     }
 
     @Test
+    void runThatTheOutageInterruptedDoesNotReplaceTheSlot() throws Exception {
+        start(DAILY + ", onInterrupt: fail", "web1");
+        fleet.trigger("web2", "a", "manual");
+        storeFails();
+        advanceTo(60);
+        assertThat(fleet.command(0).stopped().succeeded()).isTrue();
+        fleet.exit(0, 143);
+        advanceTo(90);
+
+        storeReturnsBeforeWeb2Writes();
+        advanceTo(200);
+
+        assertThat(fleet.published("lock-won", "triggerId")).containsExactly("manual", SLOT_ID);
+    }
+
+    @Test
     void slotDuringARunOfAPausedJobIsNoMissedRun() throws Exception {
         start(DAILY, "web1");
         fleet.trigger("web2", "a", "manual");
@@ -372,11 +388,12 @@ final class WaitingSlotTest {
     }
 
     /** Only web2 remembers the run, and it restores the whole ledger only after the wait for holders. */
-    @Test
-    void slotIsNotRepeatedAfterTheStoreHasLostItsRun() throws Exception {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void slotIsNotRepeatedAfterTheStoreHasLostItsRun(int secondsEarlyOnWeb2) throws Exception {
         start(DAILY, "web1");
         storeFails();
-        advanceTo(0);
+        advanceTo(-secondsEarlyOnWeb2);
         whileNodesAreCutOff(() -> {
             fleet.trigger("web2", "a", SLOT_ID);
             fleet.exit(0, 0);
