@@ -95,7 +95,8 @@ final class SpringBootIT {
 
         Process lazy = start("lazy", with(settings, "SPRING_MAIN_LAZYINITIALIZATION", "true"));
         awaitOutput("lazy", "rows: []");
-        awaitOutput("lazy", "report started");
+        // A stop just after "report started" hands the run off without calling the handler.
+        awaitOutput("lazy", "the handler is waiting");
         // Unlike Process.destroy, this leaves the input open, on which the run waits.
         lazy.toHandle().destroy();
         awaitOutput("lazy", "report: waiting for the run");
