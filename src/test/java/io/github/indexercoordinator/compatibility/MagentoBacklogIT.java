@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.testing.PhpRun;
 import io.github.indexercoordinator.testing.PhpShop;
-import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.List;
@@ -258,8 +257,7 @@ final class MagentoBacklogIT {
     }
 
     private List<String> released(Release release) throws Exception {
-        URL[] jar = {release.jar().toUri().toURL()};
-        try (URLClassLoader classes = new URLClassLoader(jar, ClassLoader.getPlatformClassLoader())) {
+        try (URLClassLoader classes = release.openClasses()) {
             return new MagentoFlags(classes, shop).command("UPDATE_VIEWS");
         }
     }

@@ -7,7 +7,6 @@ import io.github.indexercoordinator.testing.PhpShop;
 import io.github.indexercoordinator.testing.Site;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
-import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,9 +19,8 @@ record MagentoFlags(ClassLoader release, PhpShop shop) {
     private static final int KILLED = 137;
 
     static void record(Release release) throws Exception {
-        URL[] jar = {release.jar().toUri().toURL()};
         try (Site site = new Site("fixtures");
-                URLClassLoader classes = new URLClassLoader(jar, ClassLoader.getPlatformClassLoader())) {
+                URLClassLoader classes = release.openClasses()) {
             MagentoFlags killed = new MagentoFlags(classes, PhpShop.open("flags", site.folder()));
             killed.play();
             killed.writeTo(release.fixture("magento-flags.sql"));

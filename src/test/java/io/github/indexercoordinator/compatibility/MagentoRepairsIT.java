@@ -3,7 +3,6 @@ package io.github.indexercoordinator.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.testing.PhpShop;
-import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,8 +42,7 @@ final class MagentoRepairsIT {
     void openShop(@TempDir Path root) throws Exception {
         shop = PhpShop.open("mixed_repairs", root);
         shop.addStorefront();
-        URL[] jar = {Release.V0_9.jar().toUri().toURL()};
-        release = new URLClassLoader(jar, ClassLoader.getPlatformClassLoader());
+        release = Release.V0_9.openClasses();
     }
 
     @ParameterizedTest

@@ -3,7 +3,6 @@ package io.github.indexercoordinator.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.testing.PhpShop;
-import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,6 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class MagentoSalableIT {
     private static final String SEARCH = "catalogsearch_fulltext";
+    private static final int STOCK = 2;
+    private static final int WEBSITE = 2;
     private static final int PRODUCT = 7;
     private static final int SOURCE_ITEM = 507;
 
@@ -31,8 +32,7 @@ final class MagentoSalableIT {
     void openShop(@TempDir Path root) throws Exception {
         shop = PhpShop.open("mixed_salable", root);
         shop.addAvailability();
-        URL[] jar = {Release.V1_0.jar().toUri().toURL()};
-        release = new URLClassLoader(jar, ClassLoader.getPlatformClassLoader());
+        release = Release.V1_0.openClasses();
     }
 
     @Test
@@ -40,13 +40,13 @@ final class MagentoSalableIT {
         runRelease();
         reserveAndShip();
         runRelease();
-        setSalable(true);
+        shop.setSalable(STOCK, PRODUCT, true);
         runRelease();
-        assertThat(rows()).isEmpty();
+        assertThat(shop.indexRows(WEBSITE, PRODUCT)).isEmpty();
 
         runCurrent();
 
-        assertThat(rows()).containsExactly("document", "price");
+        assertThat(shop.indexRows(WEBSITE, PRODUCT)).containsExactly("document", "price");
     }
 
     @Test
@@ -57,34 +57,21 @@ final class MagentoSalableIT {
         List<String> record = record();
         assertThat(record).hasSizeGreaterThan(1);
 
-        setSalable(true);
+        shop.setSalable(STOCK, PRODUCT, true);
         shop.change(SEARCH, PRODUCT + 1);
         runRelease();
         assertThat(shop.trace()).contains("index " + SEARCH + " " + (PRODUCT + 1));
         assertThat(record()).isEqualTo(record);
-        assertThat(rows()).isEmpty();
+        assertThat(shop.indexRows(WEBSITE, PRODUCT)).isEmpty();
 
         runCurrent();
 
-        assertThat(rows()).containsExactly("document", "price");
+        assertThat(shop.indexRows(WEBSITE, PRODUCT)).containsExactly("document", "price");
     }
 
     private void reserveAndShip() throws Exception {
-        setSalable(false);
+        shop.setSalable(STOCK, PRODUCT, false);
         shop.change("inventory", SOURCE_ITEM);
-    }
-
-    private void setSalable(boolean isSalable) throws Exception {
-        shop.database()
-                .tell("UPDATE m2_inventory_stock_2 SET is_salable = %b WHERE sku = 'sku-%d'"
-                        .formatted(isSalable, PRODUCT));
-    }
-
-    private List<String> rows() throws Exception {
-        return shop.database().ask("""
-                SELECT 'document' FROM m2_document WHERE website_id = 2 AND entity_id = %1$d
-                UNION SELECT 'price' FROM m2_price_ws1 WHERE website_id = 2 AND entity_id = %1$d
-                ORDER BY 1""".formatted(PRODUCT));
     }
 
     private List<String> record() throws Exception {

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.indexercoordinator.testing.CachedDirectory;
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -73,5 +75,10 @@ enum Release {
 
     Path jar() throws Exception {
         return tree().resolve("target/indexer-coordinator.jar");
+    }
+
+    /** Loads the release's classes and resources, and none of the current ones. */
+    URLClassLoader openClasses() throws Exception {
+        return new URLClassLoader(new URL[] {jar().toUri().toURL()}, ClassLoader.getPlatformClassLoader());
     }
 }

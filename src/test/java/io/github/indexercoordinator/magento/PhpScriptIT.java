@@ -14,16 +14,21 @@ import io.vertx.sqlclient.RowSet;
 import io.vertx.sqlclient.SqlConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The PHP programs of {@code indexCron}, run by real PHP against a fake application. */
 @Tag("slow")
 final class PhpScriptIT extends PhpScriptFixture {
+    static final List<String> RELEASES_WITH_FLAGS = List.of(
+            "0f7ecdf", "27bf61d7", "aca70610", "fe605821", "29ed665c", "540bae4c", "a90a12a2", "cd60c2c9", "ac0e0866");
+
     @Test
     void magentosOwnJobRunsInTheEnvironmentOfCron() throws Exception {
         shop.change(PRICE, 7);
@@ -184,18 +189,7 @@ final class PhpScriptIT extends PhpScriptFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "0f7ecdf",
-                "27bf61d7",
-                "aca70610",
-                "fe605821",
-                "29ed665c",
-                "540bae4c",
-                "a90a12a2",
-                "cd60c2c9",
-                "ac0e0866"
-            })
+    @FieldSource("RELEASES_WITH_FLAGS")
     void workThatAnEarlierReleaseLeftInTheFlagTableIsCompleted(String release) throws Exception {
         restoreFlags(release);
         shop.change("grid_view", 2);
@@ -213,18 +207,7 @@ final class PhpScriptIT extends PhpScriptFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "0f7ecdf",
-                "27bf61d7",
-                "aca70610",
-                "fe605821",
-                "29ed665c",
-                "540bae4c",
-                "a90a12a2",
-                "cd60c2c9",
-                "ac0e0866"
-            })
+    @FieldSource("RELEASES_WITH_FLAGS")
     void theReportOfAnEarlierReleaseIsRead(String release) throws Exception {
         restoreFlags(release);
         SqlConnection session =

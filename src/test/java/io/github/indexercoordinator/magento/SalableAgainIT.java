@@ -34,19 +34,19 @@ final class SalableAgainIT extends PhpScriptFixture {
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void cancellationAfterAShipmentReturnsTheProductAndItsParent(int stock) throws Exception {
-        setSalable(stock, 1, false);
+        shop.setSalable(stock, 1, false);
         saveStock(stock, 1);
         scheduledRun();
         scheduledRun();
-        assertThat(rows(stock, 1)).isEmpty();
-        assertThat(rows(stock, 100)).isEmpty();
+        assertThat(shop.indexRows(stock, 1)).isEmpty();
+        assertThat(shop.indexRows(stock, 100)).isEmpty();
 
-        setSalable(stock, 1, true);
+        shop.setSalable(stock, 1, true);
         shop.set("trace", "");
         scheduledRun();
 
-        assertThat(rows(stock, 1)).isEqualTo(LISTED);
-        assertThat(rows(stock, 100)).isEqualTo(LISTED);
+        assertThat(shop.indexRows(stock, 1)).isEqualTo(LISTED);
+        assertThat(shop.indexRows(stock, 100)).isEqualTo(LISTED);
         assertThat(purged()).contains("cat_p_1", "cat_p_100", "cat_c_3");
         assertNextRunIsIdle();
     }
@@ -54,29 +54,29 @@ final class SalableAgainIT extends PhpScriptFixture {
     @ParameterizedTest
     @CsvSource({"1, 2", "2, 1"})
     void cancellationReturnsAProductThatAnUpdateOfAnotherStockHasRemoved(int stock, int other) throws Exception {
-        setSalable(stock, 7, false);
+        shop.setSalable(stock, 7, false);
         saveStock(other, 7);
         scheduledRun();
-        assertThat(rows(stock, 7)).isEmpty();
+        assertThat(shop.indexRows(stock, 7)).isEmpty();
 
-        setSalable(stock, 7, true);
+        shop.setSalable(stock, 7, true);
         scheduledRun();
 
-        assertThat(rows(stock, 7)).isEqualTo(LISTED);
+        assertThat(shop.indexRows(stock, 7)).isEqualTo(LISTED);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void cancellationReturnsADocumentThatACategoryChangeHasRemoved(int stock) throws Exception {
-        setSalable(stock, 7, false);
+        shop.setSalable(stock, 7, false);
         shop.change(TREE, 4);
         scheduledRun();
-        assertThat(rows(stock, 7)).containsExactly("price");
+        assertThat(shop.indexRows(stock, 7)).containsExactly("price");
 
-        setSalable(stock, 7, true);
+        shop.setSalable(stock, 7, true);
         scheduledRun();
 
-        assertThat(rows(stock, 7)).isEqualTo(LISTED);
+        assertThat(shop.indexRows(stock, 7)).isEqualTo(LISTED);
     }
 
     @ParameterizedTest
@@ -87,14 +87,14 @@ final class SalableAgainIT extends PhpScriptFixture {
         shop.change(view, entity);
         scheduledRun();
         scheduledRun();
-        assertThat(rows(2, 7)).doesNotContain("document");
+        assertThat(shop.indexRows(2, 7)).doesNotContain("document");
 
         sql("INSERT INTO m2_inventory_stock_2 (sku) VALUES ('sku-7')");
         markRebuilt("2030-01-02");
         shop.set("trace", "");
         scheduledRun();
 
-        assertThat(rows(2, 7)).isEqualTo(LISTED);
+        assertThat(shop.indexRows(2, 7)).isEqualTo(LISTED);
         assertThat(indexed(PRICE)).containsExactly(7);
         assertNextRunIsIdle();
     }
@@ -131,60 +131,60 @@ final class SalableAgainIT extends PhpScriptFixture {
                 RENAME TABLE m2_inventory_stock_2 TO outdated, replica TO m2_inventory_stock_2""");
         scheduledRun();
 
-        assertThat(rows(2, 7)).isEqualTo(LISTED);
+        assertThat(shop.indexRows(2, 7)).isEqualTo(LISTED);
     }
 
     @ParameterizedTest
     @CsvSource({"1, catalog_product_price", "2, catalogsearch_fulltext"})
     void productThatIsReservedRemovedAndReleasedBetweenScheduledRunsReturns(int stock, String view) throws Exception {
-        setSalable(stock, 7, false);
+        shop.setSalable(stock, 7, false);
         shop.change(view, 7);
         watchRun();
-        assertThat(rows(stock, 7)).doesNotContain("document");
+        assertThat(shop.indexRows(stock, 7)).doesNotContain("document");
 
-        setSalable(stock, 7, true);
+        shop.setSalable(stock, 7, true);
         scheduledRun();
 
-        assertThat(rows(stock, 7)).isEqualTo(LISTED);
+        assertThat(shop.indexRows(stock, 7)).isEqualTo(LISTED);
     }
 
     @Test
     void productThatIsReleasedDuringTheUpdateThatRemovesItReturns() throws Exception {
-        setSalable(2, 7, false);
+        shop.setSalable(2, 7, false);
         shop.change(SEARCH, 7);
         PhpRun php = holdAt(SEARCH, PhpScript.UPDATE_VIEWS, "--views-only");
-        assertThat(rows(2, 7)).containsExactly("price");
-        setSalable(2, 7, true);
+        assertThat(shop.indexRows(2, 7)).containsExactly("price");
+        shop.setSalable(2, 7, true);
         release(php);
 
         scheduledRun();
 
-        assertThat(rows(2, 7)).isEqualTo(LISTED);
+        assertThat(shop.indexRows(2, 7)).isEqualTo(LISTED);
     }
 
     @Test
     void productThatIsReservedDuringTheUpdateThatRemovesItReturns() throws Exception {
         shop.change(SEARCH, 7);
         PhpRun php = holdAt("before-" + SEARCH, PhpScript.UPDATE_VIEWS, "--views-only");
-        setSalable(2, 7, false);
+        shop.setSalable(2, 7, false);
         release(php);
-        assertThat(rows(2, 7)).containsExactly("price");
+        assertThat(shop.indexRows(2, 7)).containsExactly("price");
 
-        setSalable(2, 7, true);
+        shop.setSalable(2, 7, true);
         scheduledRun();
 
-        assertThat(rows(2, 7)).isEqualTo(LISTED);
+        assertThat(shop.indexRows(2, 7)).isEqualTo(LISTED);
     }
 
     @Test
     void releaseUpdatesAParentThatWasPricedWithoutTheChildIfSoldOutProductsAreShown() throws Exception {
         Files.createDirectories(shop.root().resolve("var/cataloginventory/options"));
         shop.set("cataloginventory/options/show_out_of_stock", "1");
-        setSalable(1, 1, false);
+        shop.setSalable(1, 1, false);
         shop.change(PRICE, 100);
         watchRun();
 
-        setSalable(1, 1, true);
+        shop.setSalable(1, 1, true);
         shop.set("trace", "");
         scheduledRun();
 
@@ -203,20 +203,20 @@ final class SalableAgainIT extends PhpScriptFixture {
         scheduledRun();
         assertNextRunIsIdle();
 
-        setSalable(2, 7, true);
+        shop.setSalable(2, 7, true);
         scheduledRun();
 
-        assertThat(rows(2, 7)).isEqualTo(LISTED);
+        assertThat(shop.indexRows(2, 7)).isEqualTo(LISTED);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void listingIsPurgedAlthoughTheReleasedProductHasKeptItsDocument(boolean stockIsSaved) throws Exception {
         shop.set("search-has-no-tags", "on");
-        setSalable(2, 7, false);
+        shop.setSalable(2, 7, false);
         scheduledRun();
 
-        setSalable(2, 7, true);
+        shop.setSalable(2, 7, true);
         if (stockIsSaved) {
             saveStock(2, 7);
             watchRun();
@@ -228,17 +228,17 @@ final class SalableAgainIT extends PhpScriptFixture {
 
     @Test
     void parentReturnsIfItsChildIsReleasedDuringAStockUpdate() throws Exception {
-        setSalable(2, 1, false);
+        shop.setSalable(2, 1, false);
         saveStock(2, 1);
         scheduledRun();
         saveStock(2, 1);
         PhpRun php = holdAt(INVENTORY, PhpScript.UPDATE_VIEWS, "--views-only");
-        setSalable(2, 1, true);
+        shop.setSalable(2, 1, true);
         release(php);
 
         scheduledRun();
 
-        assertThat(rows(2, 100)).isEqualTo(LISTED);
+        assertThat(shop.indexRows(2, 100)).isEqualTo(LISTED);
     }
 
     @ParameterizedTest
@@ -247,18 +247,18 @@ final class SalableAgainIT extends PhpScriptFixture {
         makeBundle(100);
         for (int reservation = 0; reservation < 2; reservation++) {
             // The queue consumer marks the child as salable again, but not the bundle.
-            setSalable(stock, 100, false);
+            shop.setSalable(stock, 100, false);
             if (isRemoved) {
                 shop.change(PRICE, 100);
                 watchRun();
-                assertThat(rows(stock, 100)).isEmpty();
+                assertThat(shop.indexRows(stock, 100)).isEmpty();
             }
             shop.set("trace", "");
 
             scheduledRun();
 
             assertThat(indexed(PRICE)).contains(100);
-            assertThat(rows(stock, 100)).isEqualTo(LISTED);
+            assertThat(shop.indexRows(stock, 100)).isEqualTo(LISTED);
             assertThat(purged()).contains("cat_p_100", "cat_c_3");
         }
         assertNextRunIsIdle();
@@ -270,8 +270,8 @@ final class SalableAgainIT extends PhpScriptFixture {
         sql("INSERT INTO m2_catalog_product_relation (parent_id, child_id) VALUES (100, 2), (100, 3)");
         // The stock view now leaves the bundle as it is.
         shop.set("availability", "");
-        setSalable(2, 1, false);
-        setSalable(2, 100, false);
+        shop.setSalable(2, 1, false);
+        shop.setSalable(2, 100, false);
 
         scheduledRun();
 
@@ -291,7 +291,7 @@ final class SalableAgainIT extends PhpScriptFixture {
 
         scheduledRun();
 
-        assertThat(rows(2, 7)).isEqualTo(LISTED);
+        assertThat(shop.indexRows(2, 7)).isEqualTo(LISTED);
         assertThat(indexed(PRICE)).as("product 8 is disabled").containsExactly(7);
     }
 
@@ -305,18 +305,18 @@ final class SalableAgainIT extends PhpScriptFixture {
 
         scheduledRun();
 
-        assertThat(rows(2, 7)).isEqualTo(LISTED);
+        assertThat(shop.indexRows(2, 7)).isEqualTo(LISTED);
     }
 
     @Test
     void salableProductThatGetsNoPriceIsQueuedOnlyOnce() throws Exception {
         sql("UPDATE m2_catalog_product_entity SET is_enabled = 0 WHERE entity_id = 7");
-        setSalable(2, 7, false);
+        shop.setSalable(2, 7, false);
         shop.change(PRICE, 7);
         scheduledRun();
-        setSalable(2, 7, true);
+        shop.setSalable(2, 7, true);
         scheduledRun();
-        assertThat(rows(2, 7)).isEmpty();
+        assertThat(shop.indexRows(2, 7)).isEmpty();
 
         assertNextRunIsIdle();
         markRebuilt("2030-01-01");
@@ -325,7 +325,7 @@ final class SalableAgainIT extends PhpScriptFixture {
 
     @Test
     void productThatSellsOutIsRemovedAndStaysRemoved() throws Exception {
-        setSalable(2, 7, false);
+        shop.setSalable(2, 7, false);
         assertNextRunIsIdle();
 
         sql("UPDATE m2_inventory_stock_2 SET quantity = 0 WHERE sku = 'sku-7'");
@@ -333,7 +333,7 @@ final class SalableAgainIT extends PhpScriptFixture {
         watchRun();
 
         assertNextRunIsIdle();
-        assertThat(rows(2, 7)).isEmpty();
+        assertThat(shop.indexRows(2, 7)).isEmpty();
     }
 
     @Test
@@ -355,17 +355,17 @@ final class SalableAgainIT extends PhpScriptFixture {
 
     @Test
     void runThatIsKilledBeforeItStoresAReleaseRepeatsIt() throws Exception {
-        setSalable(2, 7, false);
+        shop.setSalable(2, 7, false);
         shop.change(PRICE, 7);
         scheduledRun();
-        setSalable(2, 7, true);
+        shop.setSalable(2, 7, true);
         shop.set("faulty-caller", "SalableAgain::queue");
         shop.set("fault-caller", "kill");
         run(KILLED, PhpScript.UPDATE_VIEWS);
 
         scheduledRun();
 
-        assertThat(rows(2, 7)).isEqualTo(LISTED);
+        assertThat(shop.indexRows(2, 7)).isEqualTo(LISTED);
     }
 
     @Test
@@ -377,7 +377,7 @@ final class SalableAgainIT extends PhpScriptFixture {
         scheduledRun();
         logWritesOfTheRecord();
 
-        setSalable(2, 7, false);
+        shop.setSalable(2, 7, false);
         shop.change(PRICE, 7);
         watchRun();
 
@@ -417,12 +417,12 @@ final class SalableAgainIT extends PhpScriptFixture {
         markRebuilt("2030-01-02");
         scheduledRun();
 
-        assertThat(List.of(rows(2, 7), rows(2, 70))).containsOnly(LISTED);
+        assertThat(List.of(shop.indexRows(2, 7), shop.indexRows(2, 70))).containsOnly(LISTED);
     }
 
     @Test
     void scanDoesNotWaitForLockedStockRows() throws Exception {
-        setSalable(2, 7, false);
+        shop.setSalable(2, 7, false);
         markRebuilt("2030-01-01");
         MysqlProbe checkout = openSession();
         checkout.tell("""
@@ -476,14 +476,6 @@ final class SalableAgainIT extends PhpScriptFixture {
     }
 
     /** As the queue consumer does after an order or a cancellation. The quantity stays, and no trigger fires. */
-    private void setSalable(int stock, int product, boolean isSalable) throws Exception {
-        String statement = stock == 1
-                ? "UPDATE m2_cataloginventory_stock_status SET stock_status = %1$b, source_status = %1$b"
-                        + " WHERE product_id = %2$d"
-                : "UPDATE m2_inventory_stock_2 SET is_salable = %b WHERE sku = 'sku-%d'";
-        sql(statement.formatted(isSalable, product));
-    }
-
     /** As a shipment or a stock feed does. */
     private void saveStock(int stock, int product) throws Exception {
         if (stock == 1) {
@@ -514,13 +506,6 @@ final class SalableAgainIT extends PhpScriptFixture {
         return shop.database().ask("SELECT bytes FROM written WHERE code LIKE '%unsalable%'").stream()
                 .map(Integer::valueOf)
                 .toList();
-    }
-
-    private List<String> rows(int website, int product) throws Exception {
-        return shop.database().ask("""
-                SELECT 'document' FROM m2_document WHERE website_id = %1$d AND entity_id = %2$d
-                UNION SELECT 'price' FROM m2_price_ws1 WHERE website_id = %1$d AND entity_id = %2$d
-                ORDER BY 1""".formatted(website, product));
     }
 
     private void assertNextRunIsIdle() throws Exception {

@@ -66,6 +66,22 @@ public record PhpShop(StandInShop database, Path root) {
         set("availability", "on");
     }
 
+    public void setSalable(int stock, int product, boolean isSalable) throws Exception {
+        String statement = stock == 1
+                ? "UPDATE m2_cataloginventory_stock_status SET stock_status = %1$b, source_status = %1$b"
+                        + " WHERE product_id = %2$d"
+                : "UPDATE m2_inventory_stock_2 SET is_salable = %b WHERE sku = 'sku-%d'";
+        database.tell(statement.formatted(isSalable, product));
+    }
+
+    /** Lists "document" and "price", if the product has them on this website. */
+    public List<String> indexRows(int website, int product) throws Exception {
+        return database.ask("""
+                SELECT 'document' FROM m2_document WHERE website_id = %1$d AND entity_id = %2$d
+                UNION SELECT 'price' FROM m2_price_ws1 WHERE website_id = %1$d AND entity_id = %2$d
+                ORDER BY 1""".formatted(website, product));
+    }
+
     /** Adds a page cache to the storefront, and warms it. Product N costs 10 N, and category 3 lists the cheapest. */
     public void addPages() throws Exception {
         database.tell("""
