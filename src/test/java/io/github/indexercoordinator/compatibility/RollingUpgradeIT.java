@@ -63,12 +63,15 @@ final class RollingUpgradeIT {
     final class LastRelease {
         @Test
         void isUpgradedAndRolledBackWithBothStores() throws Exception {
-            aBusyFleetIsUpgradedAndRolledBackNodeByNode(Release.V0_9, Setup.BOTH);
+            aBusyFleetIsUpgradedAndRolledBackNodeByNode(Release.V1_0, Setup.BOTH);
         }
     }
 
     @ParameterizedTest
     @CsvSource(textBlock = """
+            V1_0, REDIS
+            V1_0, MYSQL
+            V0_9, BOTH
             V0_9, REDIS
             V0_9, MYSQL
             V0_8, BOTH
