@@ -451,6 +451,19 @@ final class DecisionTest {
                 .containsExactly(Kind.SETTLED, Kind.GRANTED);
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, SETTLED", "3, GRANTED"})
+    void restoredRunCoversALateSlotIfItsNodesClockWasSlightlyAhead(int secondsBeforeSlot, Kind expected) {
+        Duration slotAt = ASKED.minusSeconds(30);
+        TriggerRequest late =
+                new TriggerRequest(Optional.of("slot"), "schedule", slotAt, Optional.empty(), Optional.of(slotAt));
+        Ledger waiting = decide(Ledger.NONE, false, true, QUEUE, late).ledger();
+
+        Ledger restored = waiting.merge(completed(begun(30 + secondsBeforeSlot)));
+
+        assertThat(decide(restored, false, false, QUEUE).kind()).isEqualTo(expected);
+    }
+
     @Test
     void execWaitsForTheJobsLockAndForItsGroups() {
         assertThat(List.of(observation(true, false, NOW, ASKED), observation(false, true, NOW, ASKED)))
