@@ -17,6 +17,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -32,6 +33,7 @@ final class JarNode implements AutoCloseable {
     private final Path folder;
     private final Path file;
     private final Path log;
+    private final List<String> slowStartWarnings = new ArrayList<>();
     private Path jar = Release.CURRENT_JAR;
     private @Nullable Process process;
 
@@ -57,6 +59,11 @@ final class JarNode implements AutoCloseable {
             assertThat(started.isAlive()).as("exited: %s", log()).isTrue();
             return log().indexOf("started", earlierOutput) >= 0 && isReady();
         });
+        log().substring(earlierOutput)
+                .lines()
+                .takeWhile(line -> !line.contains("msg=started"))
+                .filter(line -> line.contains("has been blocked for"))
+                .forEach(slowStartWarnings::add);
     }
 
     private boolean isReady() throws InterruptedException {
@@ -142,6 +149,14 @@ final class JarNode implements AutoCloseable {
 
     String log() throws IOException {
         return Files.readString(log);
+    }
+
+    /**
+     * The log without Vert.x's blocked-thread warnings from before each {@code started} line. A start keeps an event
+     * loop busy for a fraction of a second, which an overloaded host stretches to several seconds.
+     */
+    Stream<String> logWithoutSlowStarts() throws IOException {
+        return log().lines().filter(line -> !slowStartWarnings.contains(line));
     }
 
     void stop() {

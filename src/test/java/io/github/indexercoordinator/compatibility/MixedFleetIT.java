@@ -282,7 +282,7 @@ final class MixedFleetIT {
 
     /** Both tests leave a run that must not be repeated, which the node that finds it reports. */
     private static void assertNoUnexpectedError(JarNode node) throws IOException {
-        assertThat(node.log().lines())
+        assertThat(node.logWithoutSlowStarts())
                 .filteredOn(line -> !line.contains("the run will not be repeated"))
                 .noneMatch(line -> line.contains("level=error") || line.contains("Exception"));
     }
