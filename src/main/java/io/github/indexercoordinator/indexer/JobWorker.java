@@ -96,6 +96,7 @@ public final class JobWorker {
     private final Duration createdAt;
     private final LedgerMemory memory = new LedgerMemory();
     private final UnreachableRuns unreachableRuns = new UnreachableRuns();
+    private final TriggerReplies replies;
     private final PendingTriggers triggers;
     private final PollTimer polls;
     private final Promise<Void> drained = Promise.promise();
@@ -119,7 +120,8 @@ public final class JobWorker {
         this.context = context;
         slots = resources.peers().slots();
         createdAt = resources.clock().now();
-        triggers = new PendingTriggers(resources, this::events, this::coveredBy);
+        replies = new TriggerReplies(resources, this::events, this::coveredBy);
+        triggers = new PendingTriggers(resources, replies);
         polls = new PollTimer(this::pollPolicy, this::race, timers, resources.clock(), resources.random());
         memory.waitFor(unreachableRuns);
         setup = setUp(job);
@@ -146,11 +148,11 @@ public final class JobWorker {
      */
     public void trigger(Trigger trigger, Consumer<JsonObject> reply) {
         if (!newestSettings().policy().enabled()) {
-            triggers.reject(trigger, SkipReason.DISABLED, reply);
+            replies.reject(trigger, SkipReason.DISABLED, reply);
         } else if (eligible()) {
             accept(trigger, reply);
         } else if (trigger.broadcast()) {
-            triggers.reject(trigger, SkipReason.NOT_ELIGIBLE, reply);
+            replies.reject(trigger, SkipReason.NOT_ELIGIBLE, reply);
         } else {
             // No other node received it, so it is stored for them unless they are known to be down.
             resources
@@ -160,7 +162,7 @@ public final class JobWorker {
                         if (up) {
                             accept(trigger, reply);
                         } else {
-                            triggers.reject(trigger, SkipReason.NOT_ELIGIBLE, reply);
+                            replies.reject(trigger, SkipReason.NOT_ELIGIBLE, reply);
                         }
                     }));
         }
@@ -168,7 +170,7 @@ public final class JobWorker {
 
     private void accept(Trigger trigger, Consumer<JsonObject> reply) {
         if (phase == NodePhase.STOPPING || wouldLoseStoredTrigger()) {
-            triggers.reject(trigger, SkipReason.DRAINING, reply);
+            replies.reject(trigger, SkipReason.DRAINING, reply);
         } else {
             triggers.add(trigger, setup.job(), reply);
             raceInTurn();
@@ -336,7 +338,7 @@ public final class JobWorker {
                 .log("the run will not be repeated: {}, then trigger the job again", cause);
         if (answer.perTrigger().isEmpty()) {
             Optional<String> triggerId = Optional.of(last.triggerId()).filter(text -> !text.isEmpty());
-            triggers.reject(new Trigger(id, triggerId, last.source()), SkipReason.GIVEN_UP, event -> {});
+            replies.reject(new Trigger(id, triggerId, last.source()), SkipReason.GIVEN_UP, event -> {});
         }
     }
 

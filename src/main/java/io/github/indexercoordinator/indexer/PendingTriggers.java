@@ -20,9 +20,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -42,8 +40,7 @@ final class PendingTriggers {
     private static final Duration MIN_RETRY_DELAY = Duration.ofMillis(500);
 
     private final RunResources resources;
-    private final Supplier<RunEvents> events;
-    private final Function<TriggerRequest, Optional<Holder>> coveredBy;
+    private final TriggerReplies replies;
     private final List<Pending> pending = new ArrayList<>();
 
     /**
@@ -73,15 +70,9 @@ final class PendingTriggers {
         }
     }
 
-    /**
-     * @param events supplies the event factory for the job's current settings
-     * @param coveredBy the holder whose run covered a trigger in an earlier attempt to decide it
-     */
-    PendingTriggers(
-            RunResources resources, Supplier<RunEvents> events, Function<TriggerRequest, Optional<Holder>> coveredBy) {
+    PendingTriggers(RunResources resources, TriggerReplies replies) {
         this.resources = resources;
-        this.events = events;
-        this.coveredBy = coveredBy;
+        this.replies = replies;
     }
 
     void add(Trigger trigger, IndexerSettings job, Consumer<JsonObject> reply) {
@@ -115,8 +106,7 @@ final class PendingTriggers {
             Pending slot = pending.get(i);
             if (slot.trigger().slot().isPresent() && !slot.isWaitingSlot()) {
                 pending.set(i, slot.asWaitingSlot());
-                String job = slot.trigger().job();
-                slot.reply().accept(JsonObject.of("event", "waiting", "indexer", job));
+                slot.reply().accept(replies.waiting(slot.trigger()));
             }
         }
     }
@@ -162,11 +152,11 @@ final class PendingTriggers {
         List<Pending> answered = removeOldest(kinds.size());
         for (int i = 0; i < answered.size(); i++) {
             if (i == newest) {
-                answered.get(i).reply().accept(resources.json().write(lockWon));
+                answered.get(i).reply().accept(replies.won(lockWon));
             } else if (kinds.get(i) == Kind.GRANTED) {
-                skip(answered.get(i), SkipReason.HELD, Optional.of(run));
+                skip(answered.get(i), Kind.COVERED, Optional.of(run));
             } else {
-                skip(answered.get(i), skipReason(kinds.get(i)), Optional.empty());
+                skip(answered.get(i), kinds.get(i), Optional.empty());
             }
         }
     }
@@ -178,23 +168,17 @@ final class PendingTriggers {
         for (int i = 0; i < answered.size(); i++) {
             Pending next = answered.get(i);
             if (kinds.get(i) == Kind.WAITS) {
-                publish(
-                        events.get()
-                                .queued(next.trigger(), reason, answer.ledger().wantedFence(), holder),
-                        next.reply());
+                next.reply()
+                        .accept(replies.queued(
+                                next.trigger(), reason, answer.ledger().wantedFence(), holder));
             } else {
-                skip(next, skipReason(kinds.get(i)), holder);
+                skip(next, kinds.get(i), holder);
             }
         }
     }
 
-    private static SkipReason skipReason(Kind kind) {
-        return switch (kind) {
-            case SETTLED -> SkipReason.DUPLICATE;
-            case PAUSED -> SkipReason.PAUSED;
-            case GIVEN_UP -> SkipReason.GIVEN_UP;
-            case COVERED, WAITS, GRANTED -> SkipReason.HELD;
-        };
+    private void skip(Pending next, Kind decision, Optional<Holder> holder) {
+        next.reply().accept(replies.skipped(next.trigger(), next.request(), decision, holder));
     }
 
     /** Skips the triggers that have waited too long for the lock stores. The others take part in the next race. */
@@ -226,45 +210,12 @@ final class PendingTriggers {
     private void skipAsUnavailable(Predicate<Pending> test) {
         List<Pending> skipped = pending.stream().filter(test).toList();
         pending.removeIf(test);
-        skipped.forEach(next -> skip(next, SkipReason.UNAVAILABLE, Optional.empty()));
+        Duration now = resources.clock().now();
+        skipped.forEach(next -> next.reply().accept(replies.unavailable(next.trigger(), now.minus(next.since()))));
     }
 
     void skipAll(SkipReason reason) {
-        removeOldest(pending.size()).forEach(next -> skip(next, reason, Optional.empty()));
-    }
-
-    /** Skips a trigger that was never added. */
-    void reject(Trigger trigger, SkipReason reason, Consumer<JsonObject> reply) {
-        skip(trigger, events.get().skipped(trigger, reason, Optional.empty(), Optional.empty()), reply);
-    }
-
-    /** A trigger that met a run in progress is no duplicate, even if that run has ended during the race. */
-    private void skip(Pending next, SkipReason reason, Optional<Holder> holder) {
-        Optional<Holder> earlier = reason == SkipReason.DUPLICATE ? coveredBy.apply(next.request()) : Optional.empty();
-        Optional<Duration> waited = reason == SkipReason.UNAVAILABLE
-                ? Optional.of(resources.clock().now().minus(next.since()))
-                : Optional.empty();
-        CoordinatorEvent skipped = events.get()
-                .skipped(
-                        next.trigger(),
-                        earlier.isPresent() ? SkipReason.HELD : reason,
-                        earlier.or(() -> holder),
-                        waited);
-        skip(next.trigger(), skipped, next.reply());
-    }
-
-    private void skip(Trigger trigger, CoordinatorEvent skipped, Consumer<JsonObject> reply) {
-        if (trigger.followUp().isPresent()) {
-            // Nothing was dropped: either another node's copy was accepted, or the follow-up is sent again.
-            reply.accept(resources.json().write(skipped));
-        } else {
-            publish(skipped, reply);
-        }
-    }
-
-    private void publish(CoordinatorEvent event, Consumer<JsonObject> reply) {
-        resources.publisher().publish(event, false);
-        reply.accept(resources.json().write(event));
+        removeOldest(pending.size()).forEach(next -> replies.reject(next.trigger(), reason, next.reply()));
     }
 
     private List<Pending> removeOldest(int count) {

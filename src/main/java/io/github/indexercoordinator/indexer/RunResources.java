@@ -23,7 +23,7 @@ import java.util.random.RandomGenerator;
  * The services and settings that all jobs of a node share. Each may be used from any Vert.x context.
  *
  * @param node this node's name
- * @param wallClock for event timestamps, never for a decision
+ * @param wallClock dates events and slots; no lease or deadline is measured with it
  * @param heartbeats called with the store's name before a renewal; returns a callback for its reply or failure
  * @param tokens generates unique owner tokens
  * @param random adds jitter, so that nodes do not act at the same moment

@@ -1,0 +1,90 @@
+package io.github.indexercoordinator.indexer;
+
+import io.github.indexercoordinator.event.CoordinatorEvent;
+import io.github.indexercoordinator.event.QueueReason;
+import io.github.indexercoordinator.event.SkipReason;
+import io.github.indexercoordinator.lock.Decision.Kind;
+import io.github.indexercoordinator.lock.Holder;
+import io.github.indexercoordinator.lock.TriggerRequest;
+import io.github.indexercoordinator.trigger.Trigger;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Builds the replies to one job's triggers, and publishes those that are events. Used from the job's context. */
+final class TriggerReplies {
+    private final RunResources resources;
+    private final Supplier<RunEvents> events;
+    private final Function<TriggerRequest, Optional<Holder>> coveredBy;
+
+    /**
+     * @param events supplies the event factory for the job's current settings
+     * @param coveredBy the holder whose run covered a trigger in an earlier attempt to decide it
+     */
+    TriggerReplies(
+            RunResources resources, Supplier<RunEvents> events, Function<TriggerRequest, Optional<Holder>> coveredBy) {
+        this.resources = resources;
+        this.events = events;
+        this.coveredBy = coveredBy;
+    }
+
+    /** The run has already published this event. */
+    JsonObject won(CoordinatorEvent lockWon) {
+        return resources.json().write(lockWon);
+    }
+
+    JsonObject queued(Trigger trigger, QueueReason reason, long wantedFence, Optional<Holder> holder) {
+        return publish(events.get().queued(trigger, reason, wantedFence, holder));
+    }
+
+    /** A trigger that met a run in progress is no duplicate, even if that run has ended during the race. */
+    JsonObject skipped(Trigger trigger, TriggerRequest request, Kind decision, Optional<Holder> holder) {
+        if (decision == Kind.SETTLED) {
+            Optional<Holder> earlier = coveredBy.apply(request);
+            if (earlier.isPresent()) {
+                return skip(trigger, SkipReason.HELD, earlier, Optional.empty());
+            }
+        }
+        return skip(trigger, skipReason(decision), holder, Optional.empty());
+    }
+
+    private static SkipReason skipReason(Kind decision) {
+        return switch (decision) {
+            case SETTLED -> SkipReason.DUPLICATE;
+            case PAUSED -> SkipReason.PAUSED;
+            case GIVEN_UP -> SkipReason.GIVEN_UP;
+            case COVERED, WAITS, GRANTED -> SkipReason.HELD;
+        };
+    }
+
+    JsonObject unavailable(Trigger trigger, Duration waited) {
+        return skip(trigger, SkipReason.UNAVAILABLE, Optional.empty(), Optional.of(waited));
+    }
+
+    /** Skips a trigger for a reason that no race has decided. */
+    void reject(Trigger trigger, SkipReason reason, Consumer<JsonObject> reply) {
+        reply.accept(skip(trigger, reason, Optional.empty(), Optional.empty()));
+    }
+
+    /** No event is published, because the slot is not decided yet. */
+    JsonObject waiting(Trigger slot) {
+        return JsonObject.of("event", "waiting", "indexer", slot.job());
+    }
+
+    private JsonObject skip(Trigger trigger, SkipReason reason, Optional<Holder> holder, Optional<Duration> waited) {
+        CoordinatorEvent skipped = events.get().skipped(trigger, reason, holder, waited);
+        if (trigger.followUp().isPresent()) {
+            // Nothing was dropped: either another node's copy was accepted, or the follow-up is sent again.
+            return resources.json().write(skipped);
+        }
+        return publish(skipped);
+    }
+
+    private JsonObject publish(CoordinatorEvent event) {
+        resources.publisher().publish(event, /* publishedByStore= */ false);
+        return resources.json().write(event);
+    }
+}
