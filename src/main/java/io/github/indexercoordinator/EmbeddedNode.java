@@ -399,8 +399,8 @@ public final class EmbeddedNode {
                             file,
                             settings,
                             Map.copyOf(handlers),
-                            configuration ->
-                                    new NodeExposure(CodeSettings.asksForHttp(configuration), meters, queues)));
+                            configuration -> new NodeExposure(
+                                    CodeSettings.asksForHttp(configuration), meters, queues, /* ownsJvm= */ false)));
         }
     }
 }

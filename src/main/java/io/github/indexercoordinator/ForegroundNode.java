@@ -133,7 +133,7 @@ final class ForegroundNode implements NodeRunner {
                     MagentoInstallations.ofProcess().insisting());
             NodeVerticle node = new NodeVerticle(configuration, host, token, discovery);
             node.storeRunsIn(StateFolder.usual(System.getenv(), Path.of(System.getProperty("user.home"))));
-            NodeExposure.markStandalone(node);
+            NodeExposure.STANDALONE.applyTo(node);
             work(vertx, node, configuration);
         } finally {
             close(vertx);

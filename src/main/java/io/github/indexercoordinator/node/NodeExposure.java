@@ -16,21 +16,21 @@ import java.util.Optional;
  * @param http whether the node runs its HTTP server
  * @param applicationMeters a registry that also receives the node's meters, until the node stops
  * @param listeners receive the fleet's events, until the node stops
+ * @param ownsJvm whether no application shares the node's JVM
  */
-public record NodeExposure(boolean http, Optional<MeterRegistry> applicationMeters, List<ListenerQueue> listeners) {
-    public static final NodeExposure HTTP_ONLY = new NodeExposure(true, Optional.empty(), List.of());
+public record NodeExposure(
+        boolean http, Optional<MeterRegistry> applicationMeters, List<ListenerQueue> listeners, boolean ownsJvm) {
+    public static final NodeExposure HTTP_ONLY =
+            new NodeExposure(true, Optional.empty(), List.of(), /* ownsJvm= */ false);
+    public static final NodeExposure STANDALONE =
+            new NodeExposure(true, Optional.empty(), List.of(), /* ownsJvm= */ true);
 
     private static final Duration MAX_WAIT_FOR_LISTENERS = Duration.ofSeconds(5);
 
-    /** Configures an embedded node that is not deployed yet. */
+    /** Configures a node that is not deployed yet. */
     public void applyTo(NodeVerticle node) {
         node.exposure = this;
-        node.logsProblems = true;
-    }
-
-    /** Declares that no application shares the JVM of a node that is not deployed yet. */
-    public static void markStandalone(NodeVerticle node) {
-        node.ownsJvm = true;
+        node.logsProblems = !ownsJvm;
     }
 
     /** Returns the answer of {@code /health/ready}, without blocking. */

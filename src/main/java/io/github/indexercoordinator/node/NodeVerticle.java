@@ -56,7 +56,6 @@ public final class NodeVerticle extends VerticleBase {
 
     volatile NodeExposure exposure = NodeExposure.HTTP_ONLY;
     volatile boolean logsProblems;
-    volatile boolean ownsJvm;
 
     private final LiveConfiguration configuration;
     private final Optional<ConfigurationLoader> discovery;
@@ -187,7 +186,7 @@ public final class NodeVerticle extends VerticleBase {
                 () -> Objects.requireNonNull(registry),
                 stateDirectory,
                 exposure::publish,
-                new RunTraces(host.wallClock(), () -> ownsJvm || GlobalTelemetry.isProvided()));
+                new RunTraces(host.wallClock(), () -> exposure.ownsJvm() || GlobalTelemetry.isProvided()));
         parts = node;
         stopping = null;
         registerReloadProblems(node);
