@@ -84,6 +84,9 @@ final class Attempt {
         Reading reading = merge(views, copies);
         // Unlike a run, a pause is valid even if this attempt stores nothing.
         race.memory().learnPause(reading.ledger().pause());
+        if (!triggers.isEmpty() && actsAsPoll()) {
+            race.memory().reconnects().pastSlotRequested(readAt);
+        }
         Optional<Duration> resultWait = waitForLastResult(reading.ledger().last(), writable);
         if (resultWait.isPresent()) {
             return done(new RaceOutcome.Recovering(resultWait.get(), Optional.empty()));
@@ -127,17 +130,20 @@ final class Attempt {
     }
 
     /**
-     * No caller waits for a late slot's answer. Like a poll, it reaches the stores as soon as they are back, when
-     * holders have restored nothing yet.
+     * Like a poll, a late slot or a catch-up reaches the stores as soon as they are back, when other nodes have restored
+     * nothing yet. A catch-up at a node's start follows no outage, and does not wait.
      */
     private boolean actsAsPoll() {
-        return triggers.stream().allMatch(trigger -> trigger.isLateSlot(readAt));
+        boolean delaysCatchUp = !race.memory().reconnects().isStarting(readAt);
+        return triggers.stream()
+                .allMatch(trigger -> trigger.isLateSlot(readAt) || (delaysCatchUp && trigger.isCatchUp()));
     }
 
     /** A late slot depends on when the last run has ended, which that run's node may be about to store. */
     private Optional<Duration> waitForLastResult(LastRun last, List<LockStore> writable) {
         boolean resultIsMissing = last.fence() > 0 && last.info().endedAtMillis() == 0;
-        if (triggers.isEmpty() || !actsAsPoll() || !resultIsMissing) {
+        boolean hasLateSlot = triggers.stream().anyMatch(trigger -> trigger.isLateSlot(readAt));
+        if (!hasLateSlot || !actsAsPoll() || !resultIsMissing) {
             return Optional.empty();
         }
         return race.memory().reconnects().delay(race, last, writable, readAt);
@@ -362,10 +368,14 @@ final class Attempt {
     }
 
     private Future<Optional<RaceOutcome>> unavailable() {
-        Duration retryIn = actsAsPoll()
-                ? Collections.min(List.of(race.terms().ttl(), race.recovery().restoreTime()))
-                : Duration.ofMillis(MIN_RETRY_MS + race.random().nextInt(MIN_RETRY_MS));
-        return done(new RaceOutcome.Unavailable(retryIn));
+        Duration recoveryTime = race.recovery().restoreTime();
+        // Just after a reconnect, other nodes wait only one recovery time for what this node's poll restores.
+        boolean hasJustReconnected =
+                race.memory().reconnects().recoveryLeft(recoveryTime, readAt).isPresent();
+        if (actsAsPoll() && !hasJustReconnected) {
+            return done(new RaceOutcome.Unavailable(Collections.min(List.of(race.terms().ttl(), recoveryTime))));
+        }
+        return done(new RaceOutcome.Unavailable(Duration.ofMillis(MIN_RETRY_MS + race.random().nextInt(MIN_RETRY_MS))));
     }
 
     private static Future<Optional<RaceOutcome>> done(RaceOutcome outcome) {

@@ -174,8 +174,7 @@ public final class Decision {
         if (slot.fellIntoPause(ledger)) {
             return new Want(0, request, /* isFollowUp= */ false, Optional.of(slot.at()));
         }
-        long earliestRun = Math.min(slot.earliestRunMicros(), locks.earliestClockMicros());
-        return Want.ofSlot(nextRunAfter(earliestRun, ledger), request);
+        return Want.ofSlot(nextRunAfter(slot.earliestRunMicros(locks), ledger), request);
     }
 
     /**
@@ -303,7 +302,7 @@ public final class Decision {
     private static long want(
             Ledger ledger, TriggerRequest trigger, boolean running, LockObservation locks, Terms terms) {
         if (trigger.followUp().isPresent()) {
-            return trigger.followUp().get().neededIn(ledger) ? nextRunAfter(locks.earliestClockMicros(), ledger) : 0;
+            return followUpWant(ledger, trigger.followUp().get(), locks);
         }
         long received = locks.clockMicros() - micros(locks.readAt().minus(trigger.receivedAt()));
         long fence = ledger.fence();
@@ -313,6 +312,18 @@ public final class Decision {
         // The arrival time is rounded up, and a fencing token in the future would cover triggers during its run.
         // A node that is starting a run for the same trigger may reach only the store whose clock is behind.
         return nextRunAfter(Math.min(received, locks.earliestClockMicros()), ledger);
+    }
+
+    private static long followUpWant(Ledger ledger, FollowUp followUp, LockObservation locks) {
+        if (!followUp.neededIn(ledger)) {
+            return 0;
+        }
+        if (followUp.isCatchUp()) {
+            // The slot's own run settles it, if the stores have lost that run and its node restores it.
+            LateSlot slot = new LateSlot(Instant.ofEpochMilli(followUp.position() / 1000));
+            return nextRunAfter(slot.earliestRunMicros(locks), ledger);
+        }
+        return nextRunAfter(locks.earliestClockMicros(), ledger);
     }
 
     /**

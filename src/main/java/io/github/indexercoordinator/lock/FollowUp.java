@@ -17,6 +17,7 @@ import java.util.function.Function;
  */
 public record FollowUp(String cause, long position, String sequence) {
     private static final String RETRY = TriggerOrigin.RETRY.source();
+    private static final String CATCH_UP = "catch-up";
     private static final String AFTER = "after:";
 
     public FollowUp(String cause, long position) {
@@ -37,16 +38,23 @@ public record FollowUp(String cause, long position, String sequence) {
     }
 
     public static FollowUp catchUpOf(Instant slot) {
-        return new FollowUp("catch-up", slot.toEpochMilli() * 1000);
+        return new FollowUp(CATCH_UP, slot.toEpochMilli() * 1000);
     }
 
-    /** Whether the job still needs it. Any newer run replaces a retry or a catch-up. */
+    /** Whether the job still needs it. Any newer run replaces a retry or a catch-up, and so does a {@code cancel}. */
     public boolean neededIn(Ledger ledger) {
+        if (isCatchUp() && Cancellation.lastTime(ledger).toEpochMilli() * 1000 >= position) {
+            return false;
+        }
         return !acceptedIn(ledger) && (cause.startsWith(AFTER) || ledger.wantedFence() <= position);
     }
 
     boolean isRetry() {
         return cause.equals(RETRY);
+    }
+
+    boolean isCatchUp() {
+        return cause.equals(CATCH_UP);
     }
 
     boolean acceptedIn(Ledger ledger) {

@@ -46,7 +46,7 @@ record LateSlot(Instant at) {
     }
 
     /** The earliest start, in µs, of a run for this slot. A store may have lost that run, which its node restores. */
-    long earliestRunMicros() {
-        return at.minus(CLOCK_TOLERANCE).toEpochMilli() * 1000;
+    long earliestRunMicros(LockObservation locks) {
+        return Math.min(at.minus(CLOCK_TOLERANCE).toEpochMilli() * 1000, locks.earliestClockMicros());
     }
 }

@@ -11,17 +11,27 @@ import org.jspecify.annotations.Nullable;
 /**
  * Delays the runs that a poll would start just after this node has connected to the stores that it needs. The stores
  * may have been down, so holders first get one recovery time to restore their locks and to record their results.
- * Of the triggers, only a {@link LateSlot} is delayed. All times are by the boot clock. Used from the job's context.
+ * Of the triggers, only a {@link LateSlot} and a catch-up are delayed. All times are by the boot clock. Used from the
+ * job's context.
  */
 public final class Reconnects {
     /** A store that keeps reconnecting delays a run by about this many recovery times. */
     private static final int MAX_WAITS = 3;
+
+    /**
+     * How long a node that has reconnected may need to write back a finished run: its connection for reads can return
+     * two seconds after the one for writes, and its poll is repeated within about a second.
+     */
+    static final Duration WRITE_BACK_TIME = Duration.ofSeconds(4);
 
     private final Map<String, Duration> connectedAt = new HashMap<>();
     private Duration startingUntil = Duration.ZERO;
 
     /** Set from a connection until the next decision. A run that is queued or unblocked after that does not wait. */
     private @Nullable Duration undecidedSince;
+
+    /** Set from a request for a past slot until the next decision. The stores may have lost that slot's run. */
+    private boolean awaitsWriteBack;
 
     private @Nullable String deadOwner;
     private int waits;
@@ -49,11 +59,18 @@ public final class Reconnects {
     /** Lets a queued run start at once, because this node knows why its locks are free. */
     public void locksFreed() {
         undecidedSince = null;
+        awaitsWriteBack = false;
+    }
+
+    /** Makes the next run wait even if an earlier poll has found nothing to do. A node's own start is no reconnect. */
+    void pastSlotRequested(Duration now) {
+        awaitsWriteBack |= !isStarting(now.minus(WRITE_BACK_TIME));
     }
 
     /** A race has reached a decision from a read that was sent at this time. */
     void decided(Duration readAt) {
         waits = 0;
+        awaitsWriteBack = false;
         if (undecidedSince != null && readAt.compareTo(undecidedSince) >= 0) {
             undecidedSince = null;
         }
@@ -74,7 +91,7 @@ public final class Reconnects {
 
     /** When a poll that has found the locks free must read again; empty if it may act on them now. */
     Optional<Duration> delay(Race.Context race, LastRun last, List<LockStore> responding, Duration now) {
-        Duration recoveryTime = race.recovery().restoreTime();
+        Duration recoveryTime = race.recovery().restoreTime().plus(awaitsWriteBack ? WRITE_BACK_TIME : Duration.ZERO);
         List<LockStore> recovered = responding.stream()
                 .filter(store -> recoveryLeft(store.name(), recoveryTime, now).isEmpty())
                 .toList();
@@ -97,6 +114,9 @@ public final class Reconnects {
         if (last.ownerToken().equals(ownToken) || last.ownerToken().equals(deadOwner)) {
             return false;
         }
+        if (awaitsWriteBack) {
+            return true;
+        }
         if (last.info().endedAtMillis() > 0) {
             // After a failover, the store may lack a later grant or a group's lock.
             return undecidedSince != null && !isStarting(now);
@@ -104,7 +124,8 @@ public final class Reconnects {
         return last.fence() > 0 || undecidedSince != null;
     }
 
-    private boolean isStarting(Duration now) {
+    /** Whether this process started less than one recovery time ago. */
+    boolean isStarting(Duration now) {
         return now.compareTo(startingUntil) < 0;
     }
 }

@@ -39,6 +39,10 @@ public record TriggerRequest(
         return slotAt.isPresent() && now.minus(receivedAt).compareTo(STORE_WAIT) > 0;
     }
 
+    boolean isCatchUp() {
+        return followUp.filter(FollowUp::isCatchUp).isPresent();
+    }
+
     Ledger.Request request(long clock) {
         return new Ledger.Request(id.orElse(""), source, clock / 1000);
     }

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.indexer;
 
+import io.vertx.core.json.JsonObject;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.config.LiveConfiguration;
@@ -408,6 +409,130 @@ final class WaitingSlotTest {
         advanceTo(200);
 
         assertThat(fleet.runs()).containsExactly("a@web2#1");
+    }
+
+    /** Only web2 runs the slot. The store then loses that run, and web1 is the first to reconnect. */
+    private void storeLosesTheRunOfWeb2(int failoverAt) {
+        fleet.cutOff("web1");
+        advanceTo(0);
+        fleet.trigger("web2", "a", SLOT_ID);
+        fleet.exit(0, 0);
+        advanceTo(failoverAt);
+        fleet.cutOff("web2");
+        fleet.store().forget();
+        fleet.reconnect("web1");
+    }
+
+    /** A store counts as up once it accepts writes, but the connection for reads can return two seconds later. */
+    private void web2ReconnectsAt(int second, int readDelay) {
+        advanceTo(second);
+        fleet.job("web2", "a").onReconnected("mysql");
+        advanceTo(second + readDelay);
+        fleet.restoreLink("web2");
+    }
+
+    /** The recovery time is 11 s. */
+    @ParameterizedTest
+    @CsvSource({"0, 2", "5, 0", "5, 2", "11, 0", "11, 2"})
+    void slotIsNotRepeatedIfTheNodeOfItsRunReconnectsWithinTheRecoveryTime(int later, int readDelay) throws Exception {
+        start(DAILY + ", onInterrupt: fail", "web1");
+        storeLosesTheRunOfWeb2(30);
+
+        web2ReconnectsAt(30 + later, readDelay);
+        advanceTo(200);
+
+        assertThat(fleet.runs()).containsExactly("a@web2#1");
+    }
+
+    /** After 400 s, the slot no longer waits, and only the catch-up asks for it. */
+    @ParameterizedTest
+    @CsvSource({"30, 5", "400, 0", "400, 5", "400, 11"})
+    void catchUpDoesNotRepeatARunThatTheStoreHasLost(int failoverAt, int later) throws Exception {
+        start(DAILY + ", catchUp: 6h", "web1");
+        String beforeTheRun = fleet.store().ledger("a");
+        storeLosesTheRunOfWeb2(failoverAt);
+        fleet.store().remembers("a", new JsonObject(beforeTheRun));
+
+        web2ReconnectsAt(failoverAt + later, 2);
+        advanceTo(600);
+
+        assertThat(fleet.runs()).containsExactly("a@web2#1");
+    }
+
+    @Test
+    void catchUpRunsOnceAfterTheRecoveryWait() throws Exception {
+        start(DAILY + ", catchUp: 6h", "web1");
+        storeFails();
+        advanceTo(400);
+
+        storeReturns();
+        advanceTo(420);
+        fleet.exit(0, 0);
+        advanceTo(600);
+
+        assertThat(fleet.published("lock-won", "source")).containsExactly("catch-up");
+        assertThat(fleet.published("lock-won", "triggerId")).containsExactly(SLOT_ID);
+    }
+
+    @Test
+    void catchUpDoesNotRunACancelledSlot() throws Exception {
+        start(DAILY + ", catchUp: 6h", "web1");
+        storeFails();
+        advanceTo(30);
+        whileNodesAreCutOff(
+                () -> assertThat(operator.cancel("a").dismissedMissedRun()).isTrue());
+
+        storeReturns();
+        advanceTo(200);
+
+        assertThat(fleet.runs()).isEmpty();
+    }
+
+    @Test
+    void pauseThatEndedBeforeTheSlotDoesNotDropIt() throws Exception {
+        start(DAILY, "web1");
+        operator.pause("a", Duration.ofSeconds(2));
+        storeFails();
+        advanceTo(30);
+
+        storeReturns();
+        advanceTo(60);
+
+        assertThat(fleet.runs()).hasSize(1);
+    }
+
+    /** The command has not started, so only the slot's id shows that the call has taken it. */
+    @Test
+    void slotThatAWaitingExecHasTakenStartsNoRun() throws Exception {
+        start(DAILY + ", group: g", "web1");
+        fleet.cutOff("web1");
+        fleet.store().held("group.g", "a script", Duration.ofSeconds(20));
+        advanceTo(0);
+        assertThat(operator.attempt("a", operator.slotCall()).hasStarted()).isFalse();
+        advanceTo(30);
+
+        fleet.reconnect("web1");
+        advanceTo(90);
+
+        assertThat(fleet.runs()).isEmpty();
+        assertThat(fleet.published("skipped", "reason")).containsExactly("duplicate");
+    }
+
+    /** Only a run of the job itself makes a slot busy, so the pause decides. */
+    @Test
+    void slotThatFellIntoBothAnExecAndAPauseIsDropped() throws Exception {
+        start(DAILY, "web1");
+        operator.pause("a", Duration.ofSeconds(10));
+        ObservedFleet.ExecProcess exec = operator.exec("a");
+        fleet.cutOff("web1");
+        advanceTo(20);
+        exec.exit(0);
+
+        fleet.reconnect("web1");
+        advanceTo(90);
+
+        assertThat(fleet.runs()).isEmpty();
+        assertThat(fleet.published("skipped", "reason")).containsExactly("paused");
     }
 
     @Test

@@ -1,5 +1,8 @@
 package io.github.indexercoordinator.testing;
 
+import io.github.indexercoordinator.lock.LockStore;
+import java.util.HashSet;
+import java.util.Set;
 import static io.github.indexercoordinator.testing.LockInputs.observation;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
@@ -69,6 +72,7 @@ public final class VirtualFleet {
     private final List<ScriptedLauncher.Command> commands = new ArrayList<>();
     private final List<JsonObject> events = new ArrayList<>();
     private final Map<String, VirtualNode> nodes = new LinkedHashMap<>();
+    private final Set<String> cutOffNodes = new HashSet<>();
     private final AtomicInteger tokens = new AtomicInteger();
     private final Random random = new Random(1);
     private final Map<String, Consumer<CoordinatorEvent>> listeners = new LinkedHashMap<>();
@@ -137,6 +141,22 @@ public final class VirtualFleet {
     /** None of the node's timers fires any more. */
     public void kill(String node) {
         nodes.remove(node);
+    }
+
+    /** Every request of this node to the store fails. */
+    public void cutOff(String node) {
+        cutOffNodes.add(node);
+    }
+
+    /** The node's requests succeed again, but its jobs are not notified. */
+    public void restoreLink(String node) {
+        cutOffNodes.remove(node);
+    }
+
+    /** The node's requests succeed again, and its jobs are notified. */
+    public void reconnect(String node) {
+        restoreLink(node);
+        Objects.requireNonNull(nodes.get(node)).jobs.values().forEach(job -> job.onReconnected(store.name()));
     }
 
     public void advanceSeconds(long seconds) {
@@ -236,9 +256,13 @@ public final class VirtualFleet {
         private final Map<String, JobWorker> jobs = new LinkedHashMap<>();
 
         private final LiveConfiguration live;
+        private final LockStores links;
         private final FollowUpLoop followUps;
 
         VirtualNode(Configuration configuration) {
+            LockStore link = new SeverableLink(store, () -> cutOffNodes.contains(configuration.node()));
+            links = stores.map(member -> new LockStores.Member(link, member.required(), member.commandTimeout()));
+            LockOperations operations = new LockOperations(links);
             live = new LiveConfiguration(configuration);
             RunResources resources = resources(configuration);
             configuration
@@ -247,8 +271,8 @@ public final class VirtualFleet {
             jobs.values().forEach(JobWorker::start);
             followUps = new FollowUpLoop(
                     NodeProfile.withoutHandlers(configuration.node()),
-                    new LedgerCache(operations(), time),
-                    operations(),
+                    new LedgerCache(operations, time),
+                    operations,
                     trigger -> job(trigger.job()).trigger(trigger, decision -> {}),
                     this,
                     wallClock,
@@ -257,7 +281,7 @@ public final class VirtualFleet {
             new PendingRunWatch(
                             NodeProfile.withoutHandlers(configuration.node()),
                             () -> live.jobs().values(),
-                            new LedgerCache(operations(), time),
+                            new LedgerCache(operations, time),
                             id -> job(id).onLedgerChanged(),
                             this)
                     .start();
@@ -287,7 +311,7 @@ public final class VirtualFleet {
             EventJson json = new EventJson(node);
             return new RunResources(
                     node,
-                    stores,
+                    links,
                     launcher,
                     time,
                     wallClock,
