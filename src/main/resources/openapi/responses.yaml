@@ -10,6 +10,11 @@ Error:
     status: { type: integer, format: int64 }
     detail: { type: string }
     reasons: { type: array, items: { type: string }, description: Why the node is not ready or not live. }
+    reason: { type: string, description: "Why a trigger was not confirmed: unavailable, not-eligible or draining." }
+    remainingWaitMs:
+      type: integer
+      format: int64
+      description: How much longer a trigger with calledMsAgo waits on this node for a lock store.
 
 Health:
   type: object
@@ -23,6 +28,14 @@ TriggerRequest:
     id: { type: string, description: Overrides the query parameter. }
     source: { type: string, description: Names the caller in events. }
     onlyInvalid: { type: boolean, description: Rebuild only the invalid Magento indexes of the job's group. }
+    calledMsAgo:
+      type: integer
+      format: int64
+      minimum: 0
+      maximum: 86400000
+      description: >-
+        Sent by trigger --slot. The trigger waits for a lock store, and is decided as of the time of the call.
+        Repeat the request with the same id and the new age to learn the decision.
 
 TriggerResult:
   type: object

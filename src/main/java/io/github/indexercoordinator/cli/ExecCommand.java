@@ -13,6 +13,7 @@ import io.github.indexercoordinator.cli.exec.SocketExec;
 import io.github.indexercoordinator.cli.text.HolderText;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.Timetable;
 import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.guard.CommandLauncher;
 import io.github.indexercoordinator.guard.CommandStartException;
@@ -96,7 +97,8 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
             preprocessor = AttachedValue.class,
             converter = DurationValue.class,
             description = "Run one job's crontab line once per fleet in each minute, or each DURATION. The other calls"
-                    + " exit 0. Honors pauses, and waits up to an hour for a deployment or a group.")
+                    + " exit 0. Honors pauses. Waits up to an hour for a deployment or a group, and 1 to 5 minutes"
+                    + " for a lock store.")
     private @Nullable Duration slot;
 
     @Option(
@@ -168,7 +170,7 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
             Duration length = slot;
             SlotCall call = new SlotCall(slotId(length, called), calledAt.plus(BootClock.STEP), "");
             try {
-                return runSlot(configuration, call);
+                return runSlot(configuration, call, storeGrace(configuration, called));
             } catch (CommandFailure failure) {
                 if (failure.exitCode() == ExitCode.UNAVAILABLE.value()) {
                     recoveryWait(configuration)
@@ -181,7 +183,7 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
                 resumed == null ? Optional.of(checked(root.host().launchers().create())) : Optional.empty();
         Exec.Order order = order(configuration, names);
         try (CommandLoop loop = new CommandLoop();
-                ExecConnections connections = connections(loop, configuration)) {
+                ExecConnections connections = connections(loop, configuration, Optional.empty())) {
             ExecSession session =
                     loop.await(() -> Future.succeededFuture(session(connections, configuration, order, launcher)));
             Exec.Result result = loop.await(session::run);
@@ -239,7 +241,19 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
         }
     }
 
-    private int runSlot(Configuration configuration, SlotCall call) throws Exception {
+    /**
+     * Empty with {@code --wait}, and if the launcher has passed on a call that its node could not serve: an outage must
+     * not turn every crontab line into a waiting JVM.
+     */
+    private Optional<Duration> storeGrace(Configuration configuration, Instant called) {
+        if (wait.patience().isPresent() || calledTime != null) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                Timetable.graceOfCall(requireNonNull(configuration.indexers().get(indexers.get(0))), called));
+    }
+
+    private int runSlot(Configuration configuration, SlotCall call, Optional<Duration> storeGrace) throws Exception {
         CommandLauncher launcher;
         try {
             launcher = checked(root.host().launchers().create());
@@ -250,7 +264,7 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
                     unfit.getMessage() + ". The slot is left to the other servers"
                             + (recorded ? "" : ", but no lock store has recorded this call"));
         }
-        return waitForSlot(configuration, call, Optional.of(launcher));
+        return waitForSlot(configuration, call, storeGrace, launcher);
     }
 
     private boolean recordUnstartedCall(Configuration configuration, SlotCall call) throws Exception {
@@ -259,7 +273,7 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
                 indexers.get(0),
                 new SlotCall(call.slotId(), call.calledAt(), "", /* canStart= */ false));
         try (CommandLoop loop = new CommandLoop();
-                ExecConnections connections = connections(loop, configuration)) {
+                ExecConnections connections = connections(loop, configuration, Optional.empty())) {
             return loop.await(() -> session(connections, configuration, order, Optional.empty())
                     .run()
                     .map(result -> result instanceof Exec.Result.SlotRefused)
@@ -267,25 +281,29 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
         }
     }
 
-    private int waitForSlot(Configuration configuration, SlotCall call, Optional<CommandLauncher> launcher)
+    private int waitForSlot(
+            Configuration configuration, SlotCall call, Optional<Duration> storeGrace, CommandLauncher launcher)
             throws Exception {
         String job = indexers.get(0);
-        Exec.Order order = Exec.Order.ofSlot(configuration, job, call);
         try (CommandLoop loop = new CommandLoop();
-                ExecConnections connections = connections(loop, configuration)) {
+                ExecConnections connections = connections(loop, configuration, storeGrace)) {
             return new SlotWait(loop, root.host().clock(), new ExecMessages(List.of(job)), this::hint, this::note)
                     .run(
-                            () -> session(connections, configuration, order, launcher),
-                            call.calledAt().minus(BootClock.STEP),
-                            patience(),
-                            conflictExitCode(),
+                            next -> session(
+                                    connections,
+                                    configuration,
+                                    Exec.Order.ofSlot(configuration, job, next),
+                                    Optional.of(launcher)),
+                            call,
+                            new SlotWait.Limits(patience(), storeGrace, conflictExitCode()),
                             () -> recoveryWait(configuration).flatMap(node -> node.refusal(job)));
         }
     }
 
-    private ExecConnections connections(CommandLoop loop, Configuration configuration) {
+    private ExecConnections connections(CommandLoop loop, Configuration configuration, Optional<Duration> storeGrace) {
         Duration explicitWait = wait.patience().filter(given -> resumed == null).orElse(Duration.ZERO);
-        return new ExecConnections(loop, configuration, root.host().clock(), explicitWait);
+        return new ExecConnections(
+                loop, configuration, root.host().clock(), storeGrace.orElse(explicitWait), storeGrace.isPresent());
     }
 
     private ExecSession session(

@@ -52,7 +52,7 @@ final class TriggerCommand extends Subcommand implements Callable<Integer> {
             preprocessor = AttachedValue.class,
             converter = DurationValue.class,
             description = "Treat all calls in the same minute, or the same DURATION, as one trigger. Use plain --slot"
-                    + " when several servers share a crontab line.")
+                    + " when several servers share a crontab line. Waits 1 to 5 minutes if no lock store responds.")
     private @Nullable Duration slot;
 
     @Option(names = "--node", paramLabel = "URL", description = NodeTarget.OPTION_HELP)
@@ -119,7 +119,10 @@ final class TriggerCommand extends Subcommand implements Callable<Integer> {
             throw misused("--id and --slot cannot be used together");
         }
         try {
-            return new TriggerRequest(indexers, triggerId(), wait.patience());
+            TriggerRequest request = new TriggerRequest(indexers, triggerId(), wait.patience());
+            return slot == null || request.waits()
+                    ? request
+                    : request.waitingSince(root.host().clock().now());
         } catch (IllegalArgumentException e) {
             throw misused(String.valueOf(e.getMessage()));
         }

@@ -29,6 +29,11 @@ public record Timetable(List<Schedule> schedules) {
                 .map(first -> new Timetable(job.policy().expectSchedules()));
     }
 
+    /** The times at which runs of the job are expected: its {@code expectSchedule}, or else its {@code schedule}. */
+    public static Optional<Timetable> slotsOf(IndexerSettings job) {
+        return expectedOf(job).or(() -> of(job));
+    }
+
     /** One cron expression. */
     public static Timetable parse(String expression, ZoneId zone) throws UnfitException {
         return new Timetable(List.of(new Schedule(CronExpression.parse(expression), zone)));
@@ -71,6 +76,11 @@ public record Timetable(List<Schedule> schedules) {
     /** The same for a slot that is this long before the next one. */
     public static Duration graceFor(Duration interval) {
         return Collections.max(List.of(MIN_GRACE, Collections.min(List.of(interval, MAX_GRACE))));
+    }
+
+    /** How long a call with {@code --slot} that was made at this time waits for the lock stores. */
+    public static Duration graceOfCall(IndexerSettings job, Instant calledAt) {
+        return slotsOf(job).map(slots -> slots.graceAfter(calledAt)).orElse(MIN_GRACE);
     }
 
     public ZoneId zone() {

@@ -66,11 +66,20 @@ final class ExecAcquisition {
 
     private Decision.Answer decide(Ledger ledger, LockObservation locks, String token) {
         RunInfo info = order.info().withStart(locks.clockMicros() / 1000);
+        if (awaitsOtherServers()) {
+            return new Decision.Answer(Decision.Kind.WAITS, ledger, /* mustBeStored= */ false, List.of());
+        }
         if (order.slot().isPresent()) {
             SlotCall call = order.slot().get().call();
             return order.resumes() ? call.resume(ledger, locks, token) : call.decide(ledger, locks, info, token);
         }
         return order.resumes() ? Decision.resume(ledger, locks, token) : waiter.decide(ledger, locks, info, token);
+    }
+
+    private boolean awaitsOtherServers() {
+        return order.slot()
+                .filter(slot -> slot.call().awaitsOtherServers(race.recoveryTime()))
+                .isPresent();
     }
 
     /** Completes with the grant, or without one for the reason in {@link #refusal}. */
@@ -145,6 +154,9 @@ final class ExecAcquisition {
 
     private Future<Void> onRefused(RaceOutcome.Refused outcome) {
         Duration left = timeUntil(deadline);
+        if (awaitsOtherServers()) {
+            return refuse(new Result.AwaitsOtherServers());
+        }
         if (order.slot().isPresent() && !order.resumes()) {
             return refuse(new Result.SlotRefused(outcome.answer().kind(), blocker(outcome)));
         }

@@ -46,6 +46,10 @@ public record ExecMessages(List<String> locks) {
                 });
     }
 
+    public String awaitsOtherServers() {
+        return about("the lock stores are back, and other servers may still be reconnecting");
+    }
+
     private static String blocker(Holder holder) {
         String node = holder.node().map(name -> " on " + name).orElse("");
         if (holder.name().equals(Deployment.LOCK) || holder.name().equals(Reservation.FLEET)) {

@@ -71,6 +71,9 @@ import org.slf4j.event.Level;
 public final class JobWorker {
     private static final Logger LOG = LoggerFactory.getLogger(JobWorker.class);
 
+    /** A caller stops waiting for a reply after five seconds, and a race can take longer if a store hangs. */
+    private static final Duration CALL_REPLY_TIME = Duration.ofSeconds(4);
+
     /** A worker has one race at a time. */
     private enum RaceState {
         IDLE,
@@ -144,7 +147,7 @@ public final class JobWorker {
      * Requests a run.
      *
      * @param reply called once, with the JSON of a {@code lock-won}, {@code queued} or {@code skipped} event, or
-     *     with {@code waiting} for a schedule's slot that waits for a lock store
+     *     with {@code waiting} for a slot that waits for a lock store
      */
     public void trigger(Trigger trigger, Consumer<JsonObject> reply) {
         if (!newestSettings().policy().enabled()) {
@@ -173,6 +176,9 @@ public final class JobWorker {
             replies.reject(trigger, SkipReason.DRAINING, reply);
         } else {
             triggers.add(trigger, setup.job(), reply);
+            if (trigger.isSlotCall()) {
+                timers.after(CALL_REPLY_TIME, () -> triggers.letWait(trigger));
+            }
             raceInTurn();
         }
     }
@@ -249,6 +255,7 @@ public final class JobWorker {
             recovering
                     .queued()
                     .ifPresent(answer -> triggers.answerRefused(answer, QueueReason.RECOVERY, Optional.empty()));
+            triggers.keepCallsFor(recovering.retryIn());
             retryIn(recovering.retryIn());
         } else if (outcome instanceof RaceOutcome.Unavailable unavailable) {
             skipUndecided();
@@ -499,8 +506,14 @@ public final class JobWorker {
 
     /** Gives up the waiting slot of a job that this node may no longer run. A race in progress may still decide it. */
     private void skipSlotAfterReload() {
-        if (!racing() && (retirement != null || !eligible())) {
-            triggers.skipWaitingSlot();
+        if (racing()) {
+            return;
+        }
+        if (retirement != null || !newestSettings().policy().enabled()) {
+            triggers.skipWaitingSlot(any -> true);
+        } else if (!eligible()) {
+            // No other node has received a call, so it waits here to be stored for them.
+            triggers.skipWaitingSlot(slot -> !slot.isSlotCall());
         }
     }
 
@@ -597,7 +610,7 @@ public final class JobWorker {
 
     private void stopIfIdle() {
         if (phase == NodePhase.STOPPING && !racing()) {
-            triggers.skipWaitingSlot();
+            triggers.skipWaitingSlot(any -> true);
             triggers.skipAll(SkipReason.DRAINING);
             if (run == null) {
                 slots.leave(id);

@@ -12,11 +12,13 @@ import io.github.indexercoordinator.lock.TriggerRequest;
 import io.github.indexercoordinator.time.BootClock;
 import io.github.indexercoordinator.trigger.ScheduledSlot;
 import io.github.indexercoordinator.trigger.Trigger;
+import io.github.indexercoordinator.trigger.TriggerDecisions;
 import io.github.indexercoordinator.trigger.TriggerRouter;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -28,8 +30,9 @@ import org.slf4j.LoggerFactory;
  * which is the JSON of a {@code lock-won}, {@code queued} or {@code skipped} event. A trigger that is answered with
  * {@code queued} leaves this list, because the job's ledger in the lock stores then holds it.
  *
- * <p>A slot of the job's schedule outlasts a store outage. It is answered with {@code waiting} instead, and stays in
- * this list until it is decided, a newer slot replaces it, or its grace period ends. Used from the job's context.
+ * <p>A slot of the job's schedule, or a call of {@code trigger --slot}, outlasts a store outage. It is answered with
+ * {@code waiting} instead, and stays in this list until it is decided, a newer slot replaces it, or its grace period
+ * ends. A race's answers match the triggers by position, so there is only this one list. Used from the job's context.
  */
 final class PendingTriggers {
     /** How much later than the first node another one may receive a published message. */
@@ -43,8 +46,11 @@ final class PendingTriggers {
     private final TriggerReplies replies;
     private final List<Pending> pending = new ArrayList<>();
 
+    /** No call's grace period ends before this time of the boot clock. */
+    private Duration callsWaitUntil = Duration.ZERO;
+
     /**
-     * @param since when it arrived, by the boot clock
+     * @param since when it arrived or, for a call, when that was made; by the boot clock
      * @param isWaitingSlot whether it is a slot that has been answered with {@code waiting}
      */
     private record Pending(
@@ -57,16 +63,8 @@ final class PendingTriggers {
             return new Pending(trigger, request, since, decision -> {}, /* isWaitingSlot= */ true);
         }
 
-        /** When it stops waiting for the lock stores, by the boot clock. */
-        Duration deadline() {
-            return trigger.slot()
-                    .map(slot ->
-                            request.slotAt().orElseThrow().plus(slot.grace()).plus(NEXT_SLOT_DELAY))
-                    .orElseGet(() -> since.plus(TriggerRequest.STORE_WAIT));
-        }
-
-        boolean isOverdue(Duration now) {
-            return now.compareTo(deadline()) > 0;
+        Duration slotAt() {
+            return request.slotAt().orElseThrow();
         }
     }
 
@@ -77,8 +75,12 @@ final class PendingTriggers {
 
     void add(Trigger trigger, IndexerSettings job, Consumer<JsonObject> reply) {
         Duration now = resources.clock().now();
-        Duration receivedAt = now.plus(BootClock.STEP).minus(mergeWindow(trigger, job));
-        Optional<Duration> slotAt = trigger.slot().map(slot -> receivedAt.minus(age(slot)));
+        Duration age = trigger.slot().map(this::age).orElse(Duration.ZERO);
+        // A caller repeats its call, and each copy counts as of the time at which the call was made.
+        Duration since = trigger.isSlotCall() ? now.minus(age) : now;
+        Duration receivedAt = since.plus(BootClock.STEP).minus(mergeWindow(trigger, job));
+        Optional<Duration> slotAt =
+                trigger.slot().map(slot -> now.plus(BootClock.STEP).minus(age));
         TriggerRequest request =
                 new TriggerRequest(trigger.id(), trigger.source(), receivedAt, trigger.followUp(), slotAt);
         Consumer<JsonObject> safeReply = decision -> {
@@ -88,8 +90,11 @@ final class PendingTriggers {
                 LoggerFactory.getLogger(PendingTriggers.class).error("cannot reply to a trigger of {}", job.id(), e);
             }
         };
-        pending.add(new Pending(trigger, request, now, safeReply, /* isWaitingSlot= */ false));
-        if (pending.stream().anyMatch(Pending::isWaitingSlot)) {
+        Pending added = new Pending(trigger, request, since, safeReply, /* isWaitingSlot= */ false);
+        pending.add(added);
+        // A caller gives up when no grace is left, so its last try gets a race first.
+        boolean isLastTry = trigger.isSlotCall() && graceLeft(added).compareTo(MIN_RETRY_DELAY) < 0;
+        if (!isLastTry && pending.stream().anyMatch(Pending::isWaitingSlot)) {
             letSlotsWait();
         }
     }
@@ -102,23 +107,58 @@ final class PendingTriggers {
 
     /** Replies to the slots without deciding them, so that they hold no place in the {@link TriggerRouter}. */
     private void letSlotsWait() {
+        letSlotsWait(any -> true);
+    }
+
+    /** Replies to this slot with {@code waiting}, unless it has had its reply. */
+    void letWait(Trigger slot) {
+        letSlotsWait(slot::equals);
+    }
+
+    private void letSlotsWait(Predicate<Trigger> test) {
         for (int i = 0; i < pending.size(); i++) {
             Pending slot = pending.get(i);
-            if (slot.trigger().slot().isPresent() && !slot.isWaitingSlot()) {
+            if (slot.trigger().slot().isPresent() && !slot.isWaitingSlot() && test.test(slot.trigger())) {
                 pending.set(i, slot.asWaitingSlot());
-                slot.reply().accept(replies.waiting(slot.trigger()));
+                slot.reply().accept(TriggerDecisions.waiting(slot.trigger(), graceLeft(slot)));
             }
         }
     }
 
     /** Keeps only the newest waiting slot, and only within its grace period. Call it between attempts. */
     void dropOutdatedSlots() {
-        List<Pending> slots = pending.stream().filter(Pending::isWaitingSlot).toList();
-        if (slots.size() > 1) {
-            pending.removeAll(slots.subList(0, slots.size() - 1));
+        // The callers of several slots take turns, so the last one to arrive need not be the newest.
+        List<Pending> oldestFirst = pending.stream()
+                .filter(Pending::isWaitingSlot)
+                .sorted(Comparator.comparing(Pending::slotAt))
+                .toList();
+        for (int i = 0; i < oldestFirst.size() - 1; i++) {
+            pending.remove(oldestFirst.get(i));
         }
-        Duration now = resources.clock().now();
-        skipAsUnavailable(next -> next.isWaitingSlot() && next.isOverdue(now));
+        skipAsUnavailable(next -> next.isWaitingSlot() && isOverdue(next));
+    }
+
+    /** The lock stores have answered, and asked for this delay. It does not use up the grace period of a call. */
+    void keepCallsFor(Duration delay) {
+        callsWaitUntil = resources.clock().now().plus(delay).plus(TriggerRequest.STORE_WAIT);
+    }
+
+    /** When a slot's grace period ends, by the boot clock. */
+    private Duration graceEnd(Pending slot) {
+        Duration end = slot.slotAt().plus(slot.trigger().slot().orElseThrow().grace());
+        return slot.trigger().isSlotCall() ? Collections.max(List.of(end, callsWaitUntil)) : end;
+    }
+
+    private Duration graceLeft(Pending slot) {
+        return Collections.max(
+                List.of(Duration.ZERO, graceEnd(slot).minus(resources.clock().now())));
+    }
+
+    private boolean isOverdue(Pending next) {
+        Duration deadline = next.trigger().slot().isPresent()
+                ? graceEnd(next).plus(NEXT_SLOT_DELAY)
+                : next.since().plus(TriggerRequest.STORE_WAIT);
+        return resources.clock().now().compareTo(deadline) > 0;
     }
 
     /** A trigger without an id is backdated, so that its copies from several nodes or crontabs cause one run. */
@@ -185,33 +225,44 @@ final class PendingTriggers {
     void skipOverdue() {
         letSlotsWait();
         dropOutdatedSlots();
-        Duration now = resources.clock().now();
-        skipAsUnavailable(next -> next.isOverdue(now));
+        skipAsUnavailable(this::isOverdue);
     }
 
     /** Shortens the delay of the next race, so that a waiting slot has a last try at the end of its grace period. */
     Duration withinGracePeriod(Duration delay) {
-        Duration now = resources.clock().now();
         return pending.stream()
                 .filter(Pending::isWaitingSlot)
-                .map(slot -> slot.deadline().minus(NEXT_SLOT_DELAY).minus(now))
-                .map(left -> Collections.max(List.of(left, MIN_RETRY_DELAY)))
+                .map(slot -> Collections.max(List.of(graceLeft(slot), MIN_RETRY_DELAY)))
                 .filter(left -> left.compareTo(delay) < 0)
                 .findFirst()
                 .orElse(delay);
     }
 
-    /** Gives up the slot that waits for the lock stores. Call it between races. */
-    void skipWaitingSlot() {
+    /** Gives up the slot that waits for the lock stores, if it matches. Call it between races. */
+    void skipWaitingSlot(Predicate<Trigger> test) {
         dropOutdatedSlots();
-        skipAsUnavailable(Pending::isWaitingSlot);
+        skipAsUnavailable(next -> next.isWaitingSlot() && test.test(next.trigger()));
     }
 
     private void skipAsUnavailable(Predicate<Pending> test) {
         List<Pending> skipped = pending.stream().filter(test).toList();
         pending.removeIf(test);
-        Duration now = resources.clock().now();
-        skipped.forEach(next -> next.reply().accept(replies.unavailable(next.trigger(), now.minus(next.since()))));
+        for (Pending next : skipped) {
+            Duration waited = resources.clock().now().minus(next.since());
+            if (isCopyOfWaitingCall(next.trigger())) {
+                next.reply().accept(replies.unavailableWhileSlotWaits(next.trigger(), waited));
+            } else {
+                next.reply().accept(replies.unavailable(next.trigger(), waited));
+            }
+        }
+    }
+
+    /** The launcher also sends a waiting call to the other nodes, and that copy comes back here if Redis is down. */
+    private boolean isCopyOfWaitingCall(Trigger trigger) {
+        return !trigger.broadcast()
+                && pending.stream()
+                        .map(Pending::trigger)
+                        .anyMatch(other -> other.isSlotCall() && other.id().equals(trigger.id()));
     }
 
     void skipAll(SkipReason reason) {

@@ -69,9 +69,11 @@ final class TriggerReplies {
         reply.accept(skip(trigger, reason, Optional.empty(), Optional.empty()));
     }
 
-    /** No event is published, because the slot is not decided yet. */
-    JsonObject waiting(Trigger slot) {
-        return JsonObject.of("event", "waiting", "indexer", slot.job());
+    /** Publishes nothing, because a slot with the trigger's id still waits, and its decision is the event. */
+    JsonObject unavailableWhileSlotWaits(Trigger trigger, Duration waited) {
+        return resources
+                .json()
+                .write(events.get().skipped(trigger, SkipReason.UNAVAILABLE, Optional.empty(), Optional.of(waited)));
     }
 
     private JsonObject skip(Trigger trigger, SkipReason reason, Optional<Holder> holder, Optional<Duration> waited) {

@@ -340,12 +340,15 @@ final class Attempt {
     private Future<Optional<RaceOutcome>> pollDuringRecovery(Answer answer, Reading reading, Duration wait) {
         RaceOutcome outcome = new RaceOutcome.Recovering(wait, Optional.empty());
         Ledger known = answer.ledger();
+        Ledger settled = SlotRun.copyMark(
+                known, Ledger.NONE.cancelledUpTo(known.settledFence()).withTriggerIds(known.triggerIds()));
         boolean isLost = reading.copies().values().stream()
-                .anyMatch(copy -> copy.ledger().settledFence() < known.settledFence());
+                .map(Copy::ledger)
+                .anyMatch(copy -> copy.settledFence() < settled.settledFence()
+                        || SlotRun.newestFence(copy) < SlotRun.newestFence(settled));
         if (answer.kind() != Kind.SETTLED || known.triggerIds().isEmpty() || !isLost) {
             return done(outcome);
         }
-        Ledger settled = Ledger.NONE.cancelledUpTo(known.settledFence()).withTriggerIds(known.triggerIds());
         return race.recovery()
                 .storeTriggers(reading, settled, claim.token())
                 .compose(result -> result == WriteRound.Result.CONFLICT ? retry() : done(outcome));
@@ -373,9 +376,11 @@ final class Attempt {
         boolean hasJustReconnected =
                 race.memory().reconnects().recoveryLeft(recoveryTime, readAt).isPresent();
         if (actsAsPoll() && !hasJustReconnected) {
-            return done(new RaceOutcome.Unavailable(Collections.min(List.of(race.terms().ttl(), recoveryTime))));
+            return done(new RaceOutcome.Unavailable(
+                    Collections.min(List.of(race.terms().ttl(), recoveryTime))));
         }
-        return done(new RaceOutcome.Unavailable(Duration.ofMillis(MIN_RETRY_MS + race.random().nextInt(MIN_RETRY_MS))));
+        return done(new RaceOutcome.Unavailable(
+                Duration.ofMillis(MIN_RETRY_MS + race.random().nextInt(MIN_RETRY_MS))));
     }
 
     private static Future<Optional<RaceOutcome>> done(RaceOutcome outcome) {

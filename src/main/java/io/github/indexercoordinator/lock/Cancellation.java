@@ -2,7 +2,10 @@ package io.github.indexercoordinator.lock;
 
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * An operator's newest {@code cancel} that dropped pending work. It is tagged with the highest fencing token that it
@@ -20,6 +23,20 @@ public record Cancellation(long aboveFence, String by) {
             "cancelledAt",
             at -> JsonObject.of("at", at.toEpochMilli()),
             json -> Instant.ofEpochMilli(json.getLong("at")));
+
+    private static final LedgerField<JsonObject> REQUEST =
+            new LedgerField<>("cancelRequested", Function.identity(), Function.identity());
+
+    /**
+     * When an operator last ran {@code cancel}, even if it found nothing to cancel. No store shows a slot that waits
+     * on a server that is cut off, so only this time can drop it.
+     */
+    public static Instant lastRequest(Ledger ledger) {
+        Instant requested = ledger.get(REQUEST)
+                .map(request -> Instant.ofEpochMilli(request.fence() / 1000))
+                .orElse(Instant.EPOCH);
+        return Collections.max(List.of(requested, lastTime(ledger)));
+    }
 
     /** When an operator last cancelled anything. The runs that were due until then are no longer expected. */
     public static Instant lastTime(Ledger ledger) {
@@ -40,7 +57,7 @@ public record Cancellation(long aboveFence, String by) {
                         || DroppedTrigger.outstanding(ledger).isPresent()
                         || WaitingCalls.outstanding(ledger).isPresent()
                 ? dismissMissedRuns(settled, clock)
-                : ledger;
+                : ledger.with(REQUEST, clock, JsonObject.of());
     }
 
     /** The runs that were due until this time in µs are no longer expected. */

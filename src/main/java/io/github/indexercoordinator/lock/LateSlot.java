@@ -7,8 +7,21 @@ import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /**
- * A slot of a job's schedule that has waited for the lock stores. It is decided as of its own time, because other nodes
- * and operators may have reached the stores meanwhile.
+ * A slot that has waited for the lock stores: a time of a job's schedule, or a call with {@code --slot}. It is decided
+ * as of its own time, because other nodes and operators may have reached the stores meanwhile.
+ *
+ * <p>A triggered slot takes this path:
+ *
+ * <ol>
+ *   <li>{@code trigger.SchedulePoller} or {@code trigger.CallGrace} gives it a time and a grace period.
+ *   <li>While the stores are down, {@code indexer.PendingTriggers} keeps the newest slot in memory. A caller repeats
+ *       its call to learn the decision.
+ *   <li>When they return, {@link Attempt} waits for the last run's result, if that is missing.
+ *   <li>{@link Decision} drops the slot by the rules in this class, or else queues it.
+ *   <li>{@link Reconnects} delays its run, so that another node can restore a run that the stores have lost.
+ * </ol>
+ *
+ * <p>A call of {@code exec --slot} waits in its own process instead, and {@link SlotCall} applies these rules to it.
  *
  * @param at when the slot came, by the stores' clock
  */
@@ -18,18 +31,31 @@ record LateSlot(Instant at) {
 
     /** Empty for any other trigger, and for a slot that is on time. */
     static Optional<LateSlot> of(TriggerRequest trigger, LockObservation locks) {
-        Instant now = Instant.EPOCH.plus(locks.clockMicros(), ChronoUnit.MICROS);
         return trigger.slotAt()
                 .filter(slotAt -> trigger.isLateSlot(locks.readAt()))
-                .map(slotAt -> new LateSlot(now.minus(locks.readAt().minus(slotAt))));
+                .map(slotAt -> at(slotAt, locks));
+    }
+
+    /** The slot that came at this time of the boot clock. */
+    static LateSlot at(Duration slotAt, LockObservation locks) {
+        Instant now = Instant.EPOCH.plus(locks.clockMicros(), ChronoUnit.MICROS);
+        return new LateSlot(now.minus(locks.readAt().minus(slotAt)));
     }
 
     /** Whether a start or a {@code cancel} has followed the slot. A run of only a part of the work does not count. */
     boolean isSupersededIn(Ledger ledger) {
-        if (!PartialRuns.isWhole(ledger, ledger.last().info().request())) {
-            return !Cancellation.lastTime(ledger).isBefore(at);
-        }
-        return !DroppedTrigger.settledUntil(ledger).isBefore(at);
+        boolean isWhole = PartialRuns.isWhole(ledger, ledger.last().info().request());
+        return isCancelledIn(ledger) || (isWhole && RunStats.of(ledger).startedAtMillis() >= at.toEpochMilli());
+    }
+
+    boolean isCancelledIn(Ledger ledger) {
+        return !Cancellation.lastRequest(ledger).isBefore(at);
+    }
+
+    /** Whether the job's last run, or an {@code exec} of this job alone, was in progress then and has completed. */
+    boolean fellIntoCompletedWork(Ledger ledger) {
+        RunStats last = RunStats.of(ledger);
+        return last.startedAtMillis() <= at.toEpochMilli() && at.toEpochMilli() < last.completedAtMillis();
     }
 
     /** Whether the job's last run was in progress at the slot's time, and either still is or has completed. */

@@ -22,8 +22,15 @@ import java.util.Optional;
  * @param user the socket client's user, who may resume the run after a node restart; empty without the socket
  * @param canStart false if the caller's server cannot run the command. The call is then never granted and does not take
  *     the slot. It is recorded as waiting, so it is reported as missed unless a different server runs the job.
+ * @param storesUpFor present if the call has waited for the lock stores, which makes it a {@link LateSlot}: for how
+ *     long they have answered its tries since then
  */
-public record SlotCall(String slotId, Duration calledAt, String user, boolean canStart) {
+public record SlotCall(
+        String slotId, Duration calledAt, String user, boolean canStart, Optional<Duration> storesUpFor) {
+    public SlotCall(String slotId, Duration calledAt, String user, boolean canStart) {
+        this(slotId, calledAt, user, canStart, Optional.empty());
+    }
+
     public SlotCall(String slotId, Duration calledAt, String user) {
         this(slotId, calledAt, user, /* canStart= */ true);
     }
@@ -31,6 +38,21 @@ public record SlotCall(String slotId, Duration calledAt, String user, boolean ca
     /** A call whose command is already running, so that only its user matters. */
     public static SlotCall resumedBy(String user) {
         return new SlotCall("", Duration.ZERO, user);
+    }
+
+    /** A later try of this call, which has found the lock stores down. */
+    public SlotCall late(Duration upFor) {
+        return new SlotCall(slotId, calledAt, user, canStart, Optional.of(upFor));
+    }
+
+    /**
+     * Whether it is too early to {@link #decide}. After an outage, other servers first get time to restore their locks,
+     * to store their results, and to write back a run that the stores have lost.
+     */
+    public boolean awaitsOtherServers(Duration recoveryTime) {
+        return storesUpFor
+                .filter(upFor -> upFor.compareTo(recoveryTime.plus(Reconnects.WRITE_BACK_TIME)) < 0)
+                .isPresent();
     }
 
     /** Whether an {@code exec --slot} has run this slot, or waits to. */
@@ -54,13 +76,22 @@ public record SlotCall(String slotId, Duration calledAt, String user, boolean ca
         if (ledger.triggerIds().containsKey(TriggerRequest.key(slotId))) {
             return refusal(Kind.COVERED, ledger, ledger); // A node has accepted a trigger for this slot.
         }
-        long want = want(ledger, locks);
+        Optional<LateSlot> late = storesUpFor.map(waited -> LateSlot.at(calledAt, locks));
+        long want = want(ledger, locks, late);
         Ledger informed = canStart ? remember(ledger, want, locks.clockMicros()) : ledger;
         if (want / 1000 <= RunStats.of(ledger).startedAtMillis() || isOwnRunActive(ledger, locks)) {
             return refusal(Kind.COVERED, ledger, informed);
         }
-        if (want / 1000 <= Cancellation.lastTime(ledger).toEpochMilli()) {
+        if (SlotRun.lostRunFence(ledger) >= want) {
+            return refusal(Kind.COVERED, ledger, ledger);
+        }
+        if (want / 1000 <= Cancellation.lastTime(ledger).toEpochMilli()
+                || late.filter(slot -> slot.isCancelledIn(ledger)).isPresent()) {
             return refusal(Kind.SETTLED, ledger, ledger);
+        }
+        if (!hasTaken(ledger, slotId)
+                && late.filter(slot -> slot.fellIntoPause(ledger)).isPresent()) {
+            return refusal(Kind.PAUSED, ledger, DroppedTrigger.record(ledger, want));
         }
         boolean paused = ledger.pause().untilMicros() > locks.clockMicros();
         if (paused && !wasWaitingBeforePause(ledger, want)) {
@@ -83,13 +114,14 @@ public record SlotCall(String slotId, Duration calledAt, String user, boolean ca
     }
 
     /** The earliest start of a run that covers this call, in µs since 1970. */
-    private long want(Ledger ledger, LockObservation locks) {
+    private long want(Ledger ledger, LockObservation locks, Optional<LateSlot> late) {
         Long known = ledger.triggerIds().get(key(slotId));
         if (known != null) {
             return known;
         }
         long lastStart = RunStats.of(ledger).startedAtMillis() * 1000;
-        if (isOwnRunActive(ledger, locks)) {
+        if (isOwnRunActive(ledger, locks)
+                || late.filter(slot -> slot.fellIntoCompletedWork(ledger)).isPresent()) {
             return lastStart;
         }
         long age = Math.max(0, locks.readAt().minus(calledAt).toNanos() / 1000);

@@ -25,6 +25,25 @@ public final class SlotRun {
         return granted.with(MARK, granted.fence(), user);
     }
 
+    /** The fencing token of the job's newest {@code exec --slot}; 0 if there was none. */
+    static long newestFence(Ledger ledger) {
+        return ledger.get(MARK).map(LedgerField.Tagged::fence).orElse(0L);
+    }
+
+    /** Copies only the mark of a completed last run. Stores that have lost that run then show that it took place. */
+    static Ledger copyMark(Ledger known, Ledger to) {
+        return user(known)
+                .filter(marked -> known.last().info().outcome().completed())
+                .map(user -> to.with(MARK, known.fence(), user))
+                .orElse(to);
+    }
+
+    /** The fencing token of a run of which only the {@linkplain #copyMark mark} is restored so far; otherwise 0. */
+    static long lostRunFence(Ledger ledger) {
+        long newest = newestFence(ledger);
+        return newest > ledger.fence() ? newest : 0;
+    }
+
     /** The socket user who started the last run, if it is marked. */
     static Optional<String> user(Ledger ledger) {
         return ledger.get(MARK, ledger.fence());

@@ -11,8 +11,8 @@ import java.util.Optional;
  * @param source who sent it, as free text
  * @param receivedAt by the boot clock, rounded up
  * @param followUp present if a node derived the trigger from stored state
- * @param slotAt present for a slot of the job's schedule: its time by the boot clock. The source does not show that,
- *     because any sender can choose it.
+ * @param slotAt present for a slot of the job's schedule, or a call of {@code trigger --slot}: its time by the boot
+ *     clock. The source does not show that, because any sender can choose it.
  */
 public record TriggerRequest(
         Optional<String> id,
@@ -20,7 +20,7 @@ public record TriggerRequest(
         Duration receivedAt,
         Optional<FollowUp> followUp,
         Optional<Duration> slotAt) {
-    /** How long a trigger waits for the lock stores. A schedule's slot waits longer, and is then a late slot. */
+    /** How long a trigger waits for the lock stores. A slot waits longer, and is then a late slot. */
     public static final Duration STORE_WAIT = Duration.ofSeconds(2);
 
     private static final int KEY_DIGITS = 16;

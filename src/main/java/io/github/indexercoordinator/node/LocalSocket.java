@@ -11,8 +11,6 @@ import io.github.indexercoordinator.store.StoreConnections;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import java.time.Instant;
-import java.util.function.BiConsumer;
 
 /**
  * Hosts the Unix socket through which local programs take locks and send triggers. It has its own Vert.x instance and
@@ -52,7 +50,7 @@ final class LocalSocket {
             NodeStatus status,
             RunPings pings,
             EventPublisher execHistory,
-            BiConsumer<String, Instant> missedSlots,
+            DoorVerticle.MissedSlots missedSlots,
             Context nodeContext) {
         HostResources.StatusPage page = host.statusPage().equals(HostResources.StatusPage.NONE)
                 ? new SocketStatusText(status, live.redactor(), vertx)

@@ -178,7 +178,14 @@ final class Node implements StoreHealth.Listener {
                         failedRuns,
                         fleet.monitor()));
         triggers = new TriggerSources(
-                live, routers, events, fleet.foreignMessages(), json, host, fleet::isScheduleOutdated);
+                live,
+                routers,
+                events,
+                fleet.foreignMessages(),
+                json,
+                host,
+                fleet::isScheduleOutdated,
+                () -> stores.health().isRefusedBy(stores.locks()));
         List<Vertx> instances = new ArrayList<>(List.of(vertx));
         socket.map(LocalSocket::vertx).ifPresent(instances::add);
         liveness = new NodeLiveness(instances, triggers.scheduler()::timeWithoutTick);

@@ -9,6 +9,7 @@ import io.github.indexercoordinator.store.RedisConnections;
 import io.github.indexercoordinator.store.StoreAddresses;
 import io.github.indexercoordinator.store.link.RedisServer;
 import io.github.indexercoordinator.store.redis.RedisEvents;
+import io.github.indexercoordinator.trigger.CallGrace;
 import io.github.indexercoordinator.trigger.EventBusTriggerVerticle;
 import io.github.indexercoordinator.trigger.KnownJobs;
 import io.github.indexercoordinator.trigger.RejectionPublisher;
@@ -21,9 +22,11 @@ import io.github.indexercoordinator.trigger.redis.RedlockDeduplicator;
 import io.vertx.core.Deployable;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -51,6 +54,7 @@ final class TriggerSources {
      *
      * @param routers creates a router for each source, so that a flood from one does not delay the others
      * @param outdated whether a job's schedule must not trigger it now
+     * @param loginIsRefused whether the lock stores refuse this node's login
      */
     TriggerSources(
             LiveConfiguration live,
@@ -59,13 +63,14 @@ final class TriggerSources {
             ForeignMessages foreignMessages,
             EventJson json,
             HostResources host,
-            Predicate<String> outdated) {
+            Predicate<String> outdated,
+            BooleanSupplier loginIsRefused) {
         this.live = live;
         this.routers = routers;
         this.foreignMessages = foreignMessages;
         this.json = json;
         jobs = new KnownJobs(live);
-        parser = new TriggerParser(jobs);
+        parser = new TriggerParser(jobs, InstantSource.system(), CallGrace.of(live, loginIsRefused));
         rejections = new RejectionPublisher(events, host.wallClock());
         scheduler = new ScheduleVerticle(live, outdated, newIntake(DECISION_TIMEOUT), host.wallClock(), host.clock());
         RedlockDeduplicator duplicates = new RedlockDeduplicator();

@@ -183,6 +183,11 @@ public final class RedisConnections {
                 .orElseGet(Future::succeededFuture);
     }
 
+    /** Calls {@link ServerRun#countEarlierStart} for each server. */
+    public void countEarlierStarts() {
+        servers.forEach(server -> server.process().countEarlierStart());
+    }
+
     /** Whether at least one server is up. */
     public boolean isAnyUp() {
         return servers.stream().anyMatch(server -> !health.isDown(server.name()));

@@ -62,7 +62,7 @@ public final class SchedulePoller {
         if (sight instanceof Sight.Come come) {
             String id = TriggerSlot.ofScheduled(come.slot(), job.schedule());
             Duration grace = job.schedule().graceAfter(come.slot());
-            triggers.accept(Trigger.ofSlot(job.id(), id, new ScheduledSlot(come.slot(), grace)));
+            triggers.accept(Trigger.ofSlot(job.id(), id, new ScheduledSlot(come.slot(), grace, /* isCall= */ false)));
         } else if (sight instanceof Sight.Missed missed) {
             LogLine.at(LOG, Level.WARN)
                     .addKeyValue("indexer", job.id())

@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param source {@code redis}, {@code eventbus}, {@code http}, or a text that the sender chose
  * @param broadcast whether every node receives the same trigger
  * @param followUp present for a retry, a catch-up or a dependent run, which nodes derive from stored state
- * @param slot present if the job's schedule has raised it
+ * @param slot present if the job's schedule or {@code trigger --slot} has raised it, so that it outlasts a store outage
  */
 public record Trigger(
         String job,
@@ -89,6 +89,15 @@ public record Trigger(
         followUp.ifPresent(derived -> json.put("followUp", derived.position()).put("sequence", derived.sequence()));
         slot.ifPresent(scheduled -> json.put("scheduledSlot", scheduled.toJson()));
         return broadcast ? json.put("broadcast", true) : json;
+    }
+
+    /** Whether it is a call of {@code trigger --slot} that may wait for the lock stores. */
+    public boolean isSlotCall() {
+        return slot.filter(ScheduledSlot::isCall).isPresent();
+    }
+
+    Trigger withSlot(Optional<ScheduledSlot> changed) {
+        return new Trigger(job, id, source, broadcast, followUp, changed);
     }
 
     Trigger asBroadcast() {

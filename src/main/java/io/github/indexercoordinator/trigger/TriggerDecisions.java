@@ -7,11 +7,15 @@ import io.github.indexercoordinator.event.CoordinatorEvent.Skipped;
 import io.github.indexercoordinator.event.EventReader;
 import io.github.indexercoordinator.event.SkipReason;
 import io.vertx.core.json.JsonObject;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The rule, shared by all transports, for when a node's answer to a trigger counts as success. */
 public final class TriggerDecisions {
+    /** The field that says for how many more milliseconds a slot waits for a lock store. */
+    public static final String REMAINING_WAIT_MS = "remainingWaitMs";
+
     private TriggerDecisions() {}
 
     /** Whether the answer confirms that a run was started, queued or deliberately skipped. */
@@ -26,6 +30,27 @@ public final class TriggerDecisions {
         return decision instanceof LockWon
                 || decision instanceof Queued
                 || (decision instanceof Skipped skipped && skipped.reason().deliberate());
+    }
+
+    /**
+     * The answer to a slot that waits for a lock store. It is no event, and it confirms nothing.
+     *
+     * @param remaining how much longer the slot waits
+     */
+    public static JsonObject waiting(Trigger slot, Duration remaining) {
+        return JsonObject.of(
+                        "event",
+                        "waiting",
+                        "indexer",
+                        slot.job(),
+                        "triggerId",
+                        slot.id().orElse(null))
+                .put(REMAINING_WAIT_MS, remaining.toMillis());
+    }
+
+    /** How much longer the trigger waits for a lock store; empty unless the answer is {@link #waiting}. */
+    public static Optional<Duration> remainingWait(JsonObject answer) {
+        return Optional.ofNullable(answer.getLong(REMAINING_WAIT_MS)).map(Duration::ofMillis);
     }
 
     /** Empty unless the trigger was skipped. */

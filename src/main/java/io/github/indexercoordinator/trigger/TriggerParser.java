@@ -7,6 +7,8 @@ import io.github.indexercoordinator.trigger.TriggerRejection.Cause;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
@@ -25,6 +27,10 @@ public final class TriggerParser {
     /** The JSON field with which {@code reindex} asks for {@link TriggerOrigin#REINDEX_REQUIRED}. */
     public static final String ONLY_INVALID = "onlyInvalid";
 
+    /** The JSON field with which {@code trigger --slot} asks to wait for the lock stores: the age of its call. */
+    public static final String CALLED_MS_AGO = "calledMsAgo";
+
+    private static final Duration OLDEST_CALL = Duration.ofDays(1);
     private static final Pattern SEPARATORS = Pattern.compile("[,\\s]+");
     /** A trigger id has 1 to 128 printable ASCII characters. */
     public static final Pattern VALID_ID = Pattern.compile("[ -~]{1," + Limits.TRIGGER_ID_CHARACTERS + "}");
@@ -34,6 +40,7 @@ public final class TriggerParser {
 
     private final KnownJobs known;
     private final InstantSource clock;
+    private final CallGrace grace;
 
     /** A parser that rejects every name except those of these jobs. */
     public TriggerParser(KnownJobs jobs) {
@@ -41,8 +48,14 @@ public final class TriggerParser {
     }
 
     TriggerParser(KnownJobs jobs, InstantSource clock) {
+        this(jobs, clock, CallGrace.NONE);
+    }
+
+    /** A parser whose triggers wait for the lock stores if their message has {@link #CALLED_MS_AGO}. */
+    public TriggerParser(KnownJobs jobs, InstantSource clock, CallGrace grace) {
         this.known = jobs;
         this.clock = clock;
+        this.grace = grace;
     }
 
     /**
@@ -77,10 +90,28 @@ public final class TriggerParser {
         }
         String stored = from == null ? source : TriggerOrigin.callerSource(PrintableText.excerpt((String) from));
         boolean onlyInvalid = Boolean.TRUE.equals(message.getValue(ONLY_INVALID));
-        return byValue(
+        ParsedTriggers parsed = byValue(
                 message.getValue("indexer"),
                 Optional.ofNullable((String) id),
                 onlyInvalid ? TriggerOrigin.REINDEX_REQUIRED.source() : stored);
+        Object age = message.getValue(CALLED_MS_AGO);
+        return age == null ? parsed : asSlotCalls(parsed, age);
+    }
+
+    private ParsedTriggers asSlotCalls(ParsedTriggers parsed, Object age) {
+        if (!(age instanceof Number millis
+                && millis.doubleValue() >= 0
+                && millis.doubleValue() <= OLDEST_CALL.toMillis())) {
+            return rejected(
+                    Cause.MALFORMED,
+                    "\"%s\" must be a number from 0 to %d, not %s"
+                            .formatted(CALLED_MS_AGO, OLDEST_CALL.toMillis(), PrintableText.excerpt(age.toString())));
+        }
+        Instant calledAt = clock.instant().minusMillis(millis.longValue());
+        List<Trigger> calls = parsed.triggers().stream()
+                .map(trigger -> trigger.withSlot(grace.slotOf(trigger.job(), calledAt)))
+                .toList();
+        return new ParsedTriggers(calls, parsed.rejections());
     }
 
     private ParsedTriggers parseJson(String text, String source) {

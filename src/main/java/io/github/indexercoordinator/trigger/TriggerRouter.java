@@ -72,8 +72,8 @@ public final class TriggerRouter {
     /**
      * Requests a run.
      *
-     * @return the JSON of a {@code lock-won}, {@code queued} or {@code skipped} event. A schedule's slot that
-     *     waits for a lock store gets {@code {event: "waiting", indexer}} instead. Fails with an
+     * @return the JSON of a {@code lock-won}, {@code queued} or {@code skipped} event. A slot that waits for
+     *     a lock store gets {@link TriggerDecisions#waiting} instead. Fails with an
      *     {@link UndecidedTriggerException} if the job does not reply or too many triggers are waiting.
      */
     public Future<JsonObject> route(Trigger trigger) {

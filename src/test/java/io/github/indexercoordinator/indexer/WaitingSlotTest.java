@@ -1,6 +1,5 @@
 package io.github.indexercoordinator.indexer;
 
-import io.vertx.core.json.JsonObject;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.config.LiveConfiguration;
@@ -11,6 +10,7 @@ import io.github.indexercoordinator.testing.VirtualFleet;
 import io.github.indexercoordinator.trigger.SchedulePoller;
 import io.github.indexercoordinator.trigger.Trigger;
 import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,8 +1,5 @@
 package io.github.indexercoordinator.testing;
 
-import io.github.indexercoordinator.lock.LockStore;
-import java.util.HashSet;
-import java.util.Set;
 import static io.github.indexercoordinator.testing.LockInputs.observation;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
@@ -30,6 +27,7 @@ import io.github.indexercoordinator.lock.LedgerJson;
 import io.github.indexercoordinator.lock.LockObservation;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.LockStatus;
+import io.github.indexercoordinator.lock.LockStore;
 import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.store.LedgerCache;
@@ -47,12 +45,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;

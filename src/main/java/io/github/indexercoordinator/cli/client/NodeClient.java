@@ -41,13 +41,23 @@ public final class NodeClient {
                 new HttpClientOptions().setConnectTimeout(3000).setTrustOptions(TrustedCertificates.standard()));
     }
 
-    /** Triggers one job. Completes with the node's decision, if it made one in time. */
-    public Future<Optional<JsonObject>> trigger(String job, TriggerRequest request) {
-        return ask(
-                        HttpMethod.POST,
-                        "/api/triggers/" + job + "?decision=true",
-                        request.body().toBuffer())
+    /**
+     * Triggers one job. Completes with the node's decision, if it made one in time. Fails with a {@link TriggerRefusal}
+     * or a {@link CommandFailure}.
+     */
+    public Future<Optional<JsonObject>> trigger(String job, JsonObject body) {
+        return ask(HttpMethod.POST, "/api/triggers/" + job + "?decision=true", body.toBuffer(), this::checkTrigger)
                 .map(answer -> Optional.ofNullable(answer.getJsonObject("decision")));
+    }
+
+    private Future<Buffer> checkTrigger(Answer answer) {
+        return checkStatus(answer).recover(failure -> {
+            JsonObject error = problemDetails(answer.content());
+            if (error.containsKey("reason")) {
+                return Future.failedFuture(new TriggerRefusal(String.valueOf(failure.getMessage()), error));
+            }
+            return Future.failedFuture(failure);
+        });
     }
 
     /** Like {@link #get}, but fails with {@link MissingOutput} and the node's explanation if the status is 404. */
@@ -132,15 +142,19 @@ public final class NodeClient {
     }
 
     private static String problem(int status, Buffer content) {
+        return problemDetails(content).getString("detail", "HTTP " + status);
+    }
+
+    private static JsonObject problemDetails(Buffer content) {
         try {
-            return new JsonObject(content).getString("detail", "HTTP " + status);
-        } catch (RuntimeException noProblemDetails) {
-            return "HTTP " + status;
+            return new JsonObject(content);
+        } catch (RuntimeException notAnObject) {
+            return JsonObject.of();
         }
     }
 
     private Throwable failure(Throwable cause) {
-        if (cause instanceof CommandFailure || cause instanceof MissingOutput) {
+        if (cause instanceof CommandFailure || cause instanceof MissingOutput || cause instanceof TriggerRefusal) {
             return cause;
         }
         if (cause instanceof DecodeException) {

@@ -21,21 +21,32 @@ public final class ExecConnections implements AutoCloseable {
     private final CommandLoop loop;
     private final Configuration configuration;
     private final BootClock clock;
-    private final Duration explicitWait;
+    private final Duration firstConnectionWait;
     private final Optional<Runnable> endHandshakeLimit;
+    private final boolean isGracePeriod;
     private @Nullable Servers servers;
+    private boolean hasWaited;
 
-    /** @param explicitWait the value of {@code --wait}; zero if the call does not wait for its first connection */
-    public ExecConnections(CommandLoop loop, Configuration configuration, BootClock clock, Duration explicitWait) {
+    /**
+     * @param firstConnectionWait zero if the call does not wait for its first connection
+     * @param isGracePeriod whether that is the grace period of a slot, and not the value of {@code --wait}
+     */
+    public ExecConnections(
+            CommandLoop loop,
+            Configuration configuration,
+            BootClock clock,
+            Duration firstConnectionWait,
+            boolean isGracePeriod) {
         this.loop = loop;
         this.configuration = configuration;
         this.clock = clock;
-        this.explicitWait = explicitWait;
+        this.isGracePeriod = isGracePeriod;
+        this.firstConnectionWait = firstConnectionWait;
         endHandshakeLimit = configuration
                 .mysql()
-                .filter(settings -> !explicitWait.isZero())
+                .filter(settings -> !firstConnectionWait.isZero())
                 .map(settings -> new StoreAddresses(configuration).mysql(settings, "cli"))
-                .map(address -> MysqlLink.limitHandshakes(address, explicitWait));
+                .map(address -> MysqlLink.limitHandshakes(address, firstConnectionWait));
     }
 
     CommandLoop loop() {
@@ -43,7 +54,7 @@ public final class ExecConnections implements AutoCloseable {
     }
 
     boolean awaitsFirstConnection() {
-        return !explicitWait.isZero();
+        return !firstConnectionWait.isZero();
     }
 
     Servers beginTry() {
@@ -51,6 +62,17 @@ public final class ExecConnections implements AutoCloseable {
             servers = Servers.ofCommand(loop.vertx(), configuration, clock);
         }
         return servers;
+    }
+
+    /**
+     * Call it when the first attempts to connect have ended. A call that has waited for Redis reaches it before the
+     * holders of any lost locks do, so it must take a young server for a restarted one.
+     */
+    void noteFirstAttempts(boolean connected) {
+        hasWaited |= !connected;
+        if (hasWaited && isGracePeriod && servers != null) {
+            servers.stores().redis().countEarlierStarts();
+        }
     }
 
     /** Disconnects, unless MySQL is down: new sessions for each try could exceed its {@code max_connect_errors}. */

@@ -178,7 +178,7 @@ public final class ExecSession implements Exec.Workload {
                 .eventually(connections::endTry);
     }
 
-    /** Whether an explicit {@code --wait} covers an outage that has lasted since the call started. Any thread. */
+    /** Whether the call may wait through an outage that has lasted since it started. Any thread. */
     boolean mayAwaitFirstConnection() {
         return connections.awaitsFirstConnection()
                 && !servers.stores().health().isRefusedBy(servers.stores().locks());
@@ -186,6 +186,7 @@ public final class ExecSession implements Exec.Workload {
 
     /** Returns the order with the patience that is left. {@link SlotWait} waits between its tries instead. */
     private Future<Exec.Order> awaitFirstConnection() {
+        connections.noteFirstAttempts(isConnected());
         if (!connections.awaitsFirstConnection() || order.slot().isPresent() || isConnected()) {
             return Future.succeededFuture(order);
         }

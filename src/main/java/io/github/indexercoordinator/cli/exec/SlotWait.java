@@ -8,6 +8,7 @@ import io.github.indexercoordinator.cli.client.ExitCode;
 import io.github.indexercoordinator.indexer.Exec.Result;
 import io.github.indexercoordinator.indexer.ExecMessages;
 import io.github.indexercoordinator.lock.Decision;
+import io.github.indexercoordinator.lock.SlotCall;
 import io.github.indexercoordinator.time.BootClock;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +42,20 @@ public final class SlotWait {
     private final Consumer<String> errors;
     private String lastReason = "";
     private boolean hasConnected;
+    /** Whether a try has found the stores down before any had told the call to wait. */
+    private boolean hasMetOutage;
+    /** Since when the stores have answered every try, by the boot clock; null if the last try found them down. */
+    private @Nullable Duration answeredSince;
+
     private @Nullable ExecSession lastSession;
+
+    /**
+     * How long a call waits, from the time at which it was made.
+     *
+     * @param storeGrace replaces the patience until a lock store first answers; empty if the patience covers that too
+     * @param gaveUpCode the exit code if a lock is still held at the end
+     */
+    public record Limits(Duration patience, Optional<Duration> storeGrace, int gaveUpCode) {}
 
     /** @param hints receives what {@code -q} suppresses */
     public SlotWait(
@@ -56,24 +71,21 @@ public final class SlotWait {
      * Returns the exit code.
      *
      * @param sessions connects to the stores for one try
-     * @param calledAt by the boot clock
      * @param recovery why the local node grants no lock after a store's restart, if that is so
      */
     public int run(
-            Supplier<ExecSession> sessions,
-            Duration calledAt,
-            Duration patience,
-            int gaveUpCode,
-            Supplier<Optional<String>> recovery)
+            Function<SlotCall, ExecSession> sessions, SlotCall call, Limits limits, Supplier<Optional<String>> recovery)
             throws Exception {
-        Duration deadline = calledAt.plus(patience);
+        Duration calledAt = call.calledAt().minus(BootClock.STEP);
         while (true) {
             Optional<String> recovering = recovery.get();
             if (recovering.isPresent()) {
                 hasConnected = true;
+                storesAnswered();
                 waitsFor(messages.about(recovering.get()));
             } else {
-                ExecSession session = loop.await(() -> Future.succeededFuture(sessions.get()));
+                SlotCall next = hasMetOutage && limits.storeGrace().isPresent() ? call.late(storesUpFor()) : call;
+                ExecSession session = loop.await(() -> Future.succeededFuture(sessions.apply(next)));
                 lastSession = session;
                 OptionalInt exitCode = exitCode(session, loop.await(session::run));
                 if (exitCode.isPresent()) {
@@ -81,13 +93,14 @@ public final class SlotWait {
                 }
             }
             Duration now = clock.now();
+            Duration deadline = calledAt.plus(longestWait(limits));
             if (now.compareTo(deadline) >= 0) {
                 if (!hasConnected) {
                     throw new CommandFailure(
                             ExitCode.UNAVAILABLE, requireNonNull(lastSession).outage() + GAVE_UP);
                 }
                 errors.accept(lastReason + GAVE_UP);
-                return gaveUpCode;
+                return limits.gaveUpCode();
             }
             sleepUntil(Collections.min(List.of(deadline, now.plus(delay(now.minus(calledAt))))));
             if (signalled() != 0) {
@@ -97,8 +110,37 @@ public final class SlotWait {
         }
     }
 
+    private Duration longestWait(Limits limits) {
+        if (hasConnected || answeredSince != null) {
+            return limits.patience();
+        }
+        return limits.storeGrace().orElse(limits.patience());
+    }
+
+    private void storesAnswered() {
+        if (answeredSince == null) {
+            answeredSince = clock.now();
+        }
+    }
+
+    private Duration storesUpFor() {
+        return answeredSince == null ? Duration.ZERO : clock.now().minus(answeredSince);
+    }
+
     /** Empty if the call keeps waiting. */
     private OptionalInt exitCode(ExecSession session, Result result) throws CommandFailure {
+        if (result instanceof Result.Unanswered unanswered
+                && unanswered.reason().isEmpty()) {
+            hasMetOutage |= !hasConnected;
+            answeredSince = null;
+        } else {
+            storesAnswered();
+        }
+        // This does not count as a connection, because the stores may still reject every write.
+        if (result instanceof Result.AwaitsOtherServers) {
+            waitsFor(messages.awaitsOtherServers());
+            return OptionalInt.empty();
+        }
         if (result instanceof Result.SlotRefused refused) {
             String reason = messages.slotRefused(refused);
             if (refused.kind() == Decision.Kind.WAITS) {

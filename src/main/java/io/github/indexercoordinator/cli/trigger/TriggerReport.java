@@ -60,6 +60,10 @@ public record TriggerReport(CommandOutput command, TriggerRequest request, boole
         print(job + ": sent to the node at " + node.url() + " (" + reason + ")");
     }
 
+    void waitsForStore(String job) {
+        print(job + ": no lock store responds; waiting");
+    }
+
     void paused(LockStatus status) {
         Pause pause = status.ledger().pause();
         status.remainingPause().ifPresent(left -> {

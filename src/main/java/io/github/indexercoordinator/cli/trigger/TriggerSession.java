@@ -237,6 +237,13 @@ public final class TriggerSession {
         }
 
         @Override
+        public void waitsForStore() {
+            report.waitsForStore(job);
+            // Minutes of logins to a MySQL server that hangs could exceed its max_connect_errors.
+            var unused = transport.close();
+        }
+
+        @Override
         public Duration recovery() {
             Duration once = requireNonNull(configuration.indexers().get(job))
                     .heartbeat()

@@ -97,7 +97,8 @@ final class TriggerTransport {
     Future<Optional<JsonObject>> askNode(String job) {
         NodeClient client = node == null ? new NodeClient(vertx, target, configuration.fleet()) : node;
         node = client;
-        Future<Optional<JsonObject>> decision = lastRequest.transform(previous -> client.trigger(job, request));
+        Future<Optional<JsonObject>> decision =
+                lastRequest.transform(previous -> client.trigger(job, request.bodyAt(clock.now())));
         lastRequest = decision;
         return decision;
     }
@@ -143,11 +144,14 @@ final class TriggerTransport {
         return node == null ? Future.failedFuture("the trigger was not sent over HTTP") : read.apply(node);
     }
 
-    /** Never fails. */
+    /** Disconnects from Redis and MySQL. A later read connects again. Never fails. */
     Future<Void> close() {
-        return Future.join(
+        Future<Void> closed = Future.join(
                         feed == null ? Future.succeededFuture() : feed.close(),
                         servers == null ? Future.succeededFuture() : servers.close())
                 .mapEmpty();
+        feed = null;
+        servers = null;
+        return closed;
     }
 }

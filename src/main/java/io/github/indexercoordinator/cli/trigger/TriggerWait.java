@@ -1,8 +1,12 @@
 package io.github.indexercoordinator.cli.trigger;
 
+import static java.util.Objects.requireNonNull;
+
 import io.github.indexercoordinator.cli.client.CommandFailure;
 import io.github.indexercoordinator.cli.client.ExitCode;
+import io.github.indexercoordinator.cli.client.TriggerRefusal;
 import io.github.indexercoordinator.cli.client.TriggerRequest;
+import io.github.indexercoordinator.config.NodeProfile;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.CoordinatorEvent.Queued;
 import io.github.indexercoordinator.event.EventReader;
@@ -26,6 +30,7 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Waits for a node's decision on a trigger for one job and, with {@code --wait}, for the outcome of its run. Events
@@ -38,7 +43,7 @@ final class TriggerWait {
     /** After a store has lost a queued trigger, a node that remembers it stores it again within about one TTL. */
     private static final Duration RESTORE_TIME = Duration.ofMinutes(5);
 
-    /** A node's refusal, without its advice for HTTP clients. Released nodes send the cause only as text. */
+    /** A node's refusal, without its advice for HTTP clients. Nodes before 1.2 send the cause only as text. */
     private static final Pattern NOT_STARTED =
             Pattern.compile("The job (?:was not started|has not started yet): (.+?)\\.(?: See /api|$)");
 
@@ -60,6 +65,9 @@ final class TriggerWait {
          */
         Future<Optional<JsonObject>> askNode(String reason);
 
+        /** Reports that the node keeps the trigger until a lock store responds. Only that node is asked meanwhile. */
+        default void waitsForStore() {}
+
         /** How long an older node may keep a trigger without answering after a lock store has lost its data. */
         Duration recovery();
     }
@@ -76,10 +84,14 @@ final class TriggerWait {
     private final Promise<Verdict> verdict = Promise.promise();
     private Duration lastProgress;
     private boolean started;
-    private boolean nodeAsked;
+    /** Null until the trigger is sent over HTTP. */
+    private @Nullable String whyNodeWasAsked;
+
     private boolean requestInFlight;
     /** Whether the ledger has shown the trigger. */
     private boolean stored;
+    /** Set once the node has let the trigger wait for a lock store: until when, by the boot clock. */
+    private @Nullable Duration storeWaitEnd;
 
     /** @param listener receives the events that concern this trigger */
     TriggerWait(
@@ -121,7 +133,7 @@ final class TriggerWait {
     /** Sends the trigger over HTTP. It keeps its id, so it cannot cause a second run. */
     void askNode(String reason) {
         start();
-        nodeAsked = true;
+        whyNodeWasAsked = reason;
         requestInFlight = true;
         source.askNode(reason)
                 .onSuccess(decision -> {
@@ -132,27 +144,60 @@ final class TriggerWait {
                 })
                 .onFailure(cause -> {
                     requestInFlight = false;
-                    if (!confirmed()) {
-                        boolean rejected =
-                                cause instanceof CommandFailure failure && failure.exitCode() == ExitCode.USAGE.value();
-                        decide(Verdict.refusal(
-                                rejected ? ExitCode.USAGE : ExitCode.UNAVAILABLE, explain(reason, cause)));
+                    if (!confirmed() && !keepsWaitingAfter(cause)) {
+                        decide(refusal(reason, cause));
                     }
                 });
     }
 
+    /** A call that waits for a lock store also outlasts a restart of its node. */
+    private boolean keepsWaitingAfter(Throwable failure) {
+        if (failure instanceof TriggerRefusal refusal && refusal.remainingWait().isPresent()) {
+            if (storeWaitEnd == null) {
+                source.waitsForStore();
+            }
+            Duration remaining = refusal.remainingWait().get();
+            storeWaitEnd = clock.now().plus(remaining);
+            if (remaining.compareTo(POLL_INTERVAL) < 0) {
+                timers.after(remaining, this::poll); // The last try, before the node drops the trigger.
+            }
+        } else if (isRejection(failure)
+                || (failure instanceof TriggerRefusal refusal && !refusal.is(SkipReason.DRAINING))) {
+            return false;
+        }
+        return storeWaitEnd != null && clock.now().compareTo(storeWaitEnd) < 0;
+    }
+
+    private static boolean isRejection(Throwable failure) {
+        return failure instanceof CommandFailure known && known.exitCode() == ExitCode.USAGE.value();
+    }
+
+    private Verdict refusal(String whyOverHttp, Throwable failure) {
+        if (isRejection(failure)) {
+            return Verdict.refusal(ExitCode.USAGE, whyOverHttp + "; " + failure.getMessage());
+        }
+        return answers.refusal().orElseGet(() -> Verdict.refusal(ExitCode.UNAVAILABLE, explain(whyOverHttp, failure)));
+    }
+
     /** If the node says why the job did not start, the route that the trigger took is of no interest. */
     private String explain(String whyOverHttp, Throwable failure) {
-        Matcher refusal = NOT_STARTED.matcher(String.valueOf(failure.getMessage()));
-        if (!refusal.find()) {
+        if (failure instanceof TriggerRefusal refusal && refusal.is(SkipReason.UNAVAILABLE)) {
+            return storesUnavailable(whyOverHttp);
+        }
+        if (failure instanceof TriggerRefusal refusal && refusal.is(SkipReason.NOT_ELIGIBLE)) {
+            return "not started: " + NodeProfile.NO_ELIGIBLE_NODE;
+        }
+        Matcher ofOldNode = NOT_STARTED.matcher(String.valueOf(failure.getMessage()));
+        if (!ofOldNode.find()) {
             return whyOverHttp + "; " + failure.getMessage();
         }
-        String cause = refusal.group(1);
-        if (!cause.contains("lock stores")) {
-            return "not started: " + cause;
-        }
+        String cause = ofOldNode.group(1);
+        return cause.contains("lock stores") ? storesUnavailable(whyOverHttp) : "not started: " + cause;
+    }
+
+    private String storesUnavailable(String whyOverHttp) {
         boolean lacksRedis = whyOverHttp.startsWith(FleetHistory.REDIS_UNAVAILABLE);
-        return answers.mayStillRun(lacksRedis ? FleetHistory.REDIS_UNAVAILABLE : cause);
+        return answers.mayStillRun(lacksRedis ? FleetHistory.REDIS_UNAVAILABLE : "its lock stores are unavailable");
     }
 
     private void start() {
@@ -235,6 +280,10 @@ final class TriggerWait {
 
     private void poll() {
         if (requestInFlight || decided()) {
+            return;
+        }
+        if (storeWaitEnd != null && !confirmed() && clock.now().compareTo(storeWaitEnd.plus(SILENCE)) < 0) {
+            askNode(requireNonNull(whyNodeWasAsked));
             return;
         }
         requestInFlight = true;
@@ -349,7 +398,9 @@ final class TriggerWait {
             return;
         }
         Optional<Verdict> refusal = answers.refusal();
-        if (refusal.isPresent() || nodeAsked) {
+        if (whyNodeWasAsked == null && request.calledAt().isPresent() && answers.skippedAs(SkipReason.UNAVAILABLE)) {
+            askNode("a lock store is unavailable"); // Only a trigger that is sent to one node can wait.
+        } else if (refusal.isPresent() || whyNodeWasAsked != null) {
             decide(refusal.orElseGet(
                     () -> Verdict.refusal(ExitCode.UNAVAILABLE, unanswered(limit) + "; the job may not run")));
         } else {

@@ -247,16 +247,20 @@ public final class FleetMonitor extends VerticleBase implements HealthFeed, Even
         }
     }
 
-    /** Records that a call of {@code exec --slot} found the stores down, unless a run is known to have covered its slot. */
-    public void slotMissed(String job, Instant slotStart) {
+    /**
+     * Records that a call of {@code exec --slot} found the stores down, unless a run is known to have covered its slot.
+     *
+     * @param waited how long ago the call was made
+     */
+    public void slotMissed(String job, Instant slotStart, Duration waited) {
         onContext(() -> {
             boolean covered = snapshot().stream()
                     .flatMap(fleet -> fleet.jobs().stream())
                     .anyMatch(known ->
                             known.name().equals(job) && known.runs().startedAtMillis() >= slotStart.toEpochMilli());
-            // A run that a different server has started earlier in this minute covers the call too.
+            // A run that a different server has started earlier in the call's minute covers the call too.
             Instant minute = snapshot()
-                    .map(fleet -> fleet.at().truncatedTo(ChronoUnit.MINUTES))
+                    .map(fleet -> fleet.at().minus(waited).truncatedTo(ChronoUnit.MINUTES))
                     .orElse(slotStart);
             if (!covered) {
                 poller.slotMissed(job, minute.isAfter(slotStart) ? minute : slotStart);

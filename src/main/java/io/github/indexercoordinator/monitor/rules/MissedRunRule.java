@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.monitor.rules;
 
+import io.github.indexercoordinator.config.Timetable;
 import io.github.indexercoordinator.config.WhenBusy;
 import io.github.indexercoordinator.lock.Cancellation;
 import io.github.indexercoordinator.lock.DroppedTrigger;
@@ -136,7 +137,7 @@ public final class MissedRunRule extends JobRule {
 
     /** No store shows such a slot. It waits in the memory of a node that is cut off, or has only just reconnected. */
     private static boolean mayHaveWaitingSlot(JobStatus job) {
-        boolean isDueAtSlots = job.settings().schedule().isPresent()
+        boolean isDueAtSlots = Timetable.slotsOf(job.settings()).isPresent()
                 && job.settings().policy().expectEvery().isEmpty();
         return isDueAtSlots
                 && job.due()
@@ -173,7 +174,7 @@ public final class MissedRunRule extends JobRule {
         long started = job.runs().startedAtMillis();
         long coveredUntil = queues ? started : Math.max(started, job.runs().endedAtMillis());
         return missed.plus(SHOWN_FOR).isAfter(now)
-                && missed.isAfter(Cancellation.lastTime(job.lock().ledger()))
+                && missed.isAfter(Cancellation.lastRequest(job.lock().ledger()))
                 && missed.toEpochMilli() > coveredUntil;
     }
 }

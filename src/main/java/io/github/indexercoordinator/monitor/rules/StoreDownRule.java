@@ -21,6 +21,7 @@ public final class StoreDownRule implements HealthRule {
     private static final Duration CONFIRMATION = Duration.ofSeconds(2);
 
     private static final String DETAILS = ". For details: indexer-coordinator doctor";
+    private static final String AVOID_RESTART = ". Restarting a node loses its waiting slots";
     private static final String MAGENTO_WAITS = ", so Magento's jobs wait while other jobs run without it";
 
     @Override
@@ -208,6 +209,7 @@ public final class StoreDownRule implements HealthRule {
 
     /** The store comes first, because scripts match {@code [store-down] STORE} in {@code status --check}. */
     private static Problem problem(StoreStatus store, Problem.Severity severity, String effect) {
+        String warning = severity == Problem.Severity.CRITICAL ? AVOID_RESTART : "";
         Problem problem = new Problem(
                 ProblemKind.STORE_DOWN,
                 severity,
@@ -216,6 +218,7 @@ public final class StoreDownRule implements HealthRule {
                 store.remedy()
                                 .orElse("Check " + (store.isRedis() ? "Redis" : "MySQL")
                                         + " and the network; nodes reconnect automatically")
+                        + warning
                         + DETAILS);
         return store.since().map(problem::withSince).orElse(problem);
     }

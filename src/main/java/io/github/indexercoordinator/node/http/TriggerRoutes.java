@@ -22,6 +22,7 @@ import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.BodyHandler;
 import io.vertx.ext.web.handler.HttpException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -52,7 +53,8 @@ public record TriggerRoutes(
 
     private void post(RoutingContext request) {
         if (readiness.phase() == NodePhase.STOPPING) {
-            throw stopping();
+            refuse(request, stopping());
+            return;
         }
         try {
             dispatch(request, parser.parse(message(request), SOURCE));
@@ -64,8 +66,8 @@ public record TriggerRoutes(
         }
     }
 
-    private static HttpException stopping() {
-        return new HttpException(503, "The node is stopping and does not accept triggers; use another node.");
+    private static JsonObject stopping() {
+        return error(SkipReason.DRAINING, "The node is stopping and does not accept triggers; use another node.");
     }
 
     /** Merges the URL's parameters into the request body. */
@@ -97,38 +99,55 @@ public record TriggerRoutes(
     }
 
     private static void decided(RoutingContext request, Trigger trigger, JsonObject decision) {
-        boolean includeDecision = !request.queryParam("decision").isEmpty();
-        TriggerDecisions.skipReason(decision)
-                .flatMap(reason -> refusal(reason, trigger))
-                .ifPresentOrElse(
-                        request::fail,
-                        () -> accepted(
-                                request,
-                                includeDecision
-                                        ? responseBody(trigger).put("decision", decision)
-                                        : responseBody(trigger)));
+        Optional<Duration> remainingWait = TriggerDecisions.remainingWait(decision);
+        if (remainingWait.isPresent()) {
+            refuse(
+                    request,
+                    unavailable(trigger)
+                            .put(
+                                    TriggerDecisions.REMAINING_WAIT_MS,
+                                    remainingWait.get().toMillis()));
+            return;
+        }
+        Optional<JsonObject> refusal =
+                TriggerDecisions.skipReason(decision).flatMap(reason -> refusal(reason, trigger));
+        if (refusal.isPresent()) {
+            refuse(request, refusal.get());
+        } else if (request.queryParam("decision").isEmpty()) {
+            accepted(request, responseBody(trigger));
+        } else {
+            accepted(request, responseBody(trigger).put("decision", decision));
+        }
     }
 
-    private static Optional<HttpException> refusal(SkipReason reason, Trigger trigger) {
+    private static Optional<JsonObject> refusal(SkipReason reason, Trigger trigger) {
         return switch (reason) {
             case UNAVAILABLE -> Optional.of(unavailable(trigger));
-            case NOT_ELIGIBLE -> notStarted(NodeProfile.NO_ELIGIBLE_NODE);
+            case NOT_ELIGIBLE ->
+                Optional.of(error(reason, "The job was not started: " + NodeProfile.NO_ELIGIBLE_NODE + "."));
             case DRAINING -> Optional.of(stopping());
             case HELD, DUPLICATE, PAUSED, DISABLED, GIVEN_UP -> Optional.empty();
         };
     }
 
     /** A store may have applied the lock's write although its reply was lost. The caller may not know the id. */
-    private static HttpException unavailable(Trigger trigger) {
-        return new HttpException(
-                503,
+    private static JsonObject unavailable(Trigger trigger) {
+        return error(
+                SkipReason.UNAVAILABLE,
                 "The job has not started yet: its lock stores are unavailable. See /api/status."
                         + " The job may still run, so retry with the same id ("
                         + trigger.id().orElseThrow() + ").");
     }
 
-    private static Optional<HttpException> notStarted(String why) {
-        return Optional.of(new HttpException(503, "The job was not started: " + why + "."));
+    /** Released versions of the trigger command ignore the reason, and match the wording of the detail. */
+    private static JsonObject error(SkipReason reason, String detail) {
+        return JsonObject.of("detail", detail, "reason", reason.label());
+    }
+
+    private static void refuse(RoutingContext request, JsonObject error) {
+        if (!request.response().closed() && !request.response().ended()) {
+            ErrorResponses.send(request, 503, error);
+        }
     }
 
     private static JsonObject responseBody(Trigger trigger) {

@@ -8,6 +8,7 @@ import io.github.indexercoordinator.config.OperatorGroup;
 import io.github.indexercoordinator.config.host.FileAccess;
 import io.github.indexercoordinator.event.EventPublisher;
 import io.github.indexercoordinator.guard.CommandLauncher;
+import io.github.indexercoordinator.indexer.IndexerVerticle;
 import io.github.indexercoordinator.indexer.LockTarget;
 import io.github.indexercoordinator.indexer.RunPings;
 import io.github.indexercoordinator.indexer.WorkHost;
@@ -48,7 +49,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -82,18 +82,24 @@ public final class DoorVerticle extends VerticleBase {
     private Supplier<Future<?>> abandonStatements = Future::succeededFuture;
     private boolean stopping;
 
+    /** Receives each try of an {@code exec --slot} that found the stores down. */
+    @FunctionalInterface
+    public interface MissedSlots {
+        /** @param waited how long ago the call was made */
+        void add(String job, Instant slotStart, Duration waited);
+    }
+
     /**
      * The lock stores, their health, and the database in which a killed command may disconnect statements running.
      *
      * @param execHistory receives the start and the end of each {@code exec}
-     * @param missedSlots receives the job and the due time of each {@code exec --slot} that found the stores down
      */
     public record Stores(
             LockStores locks,
             StoreHealth health,
             Optional<DatabaseSessions> database,
             EventPublisher execHistory,
-            BiConsumer<String, Instant> missedSlots) {
+            MissedSlots missedSlots) {
         /** Removes expired locks. Skips a store that is down, because the node has already reported the cause. */
         void sweep() {
             locks.members().stream()
@@ -268,12 +274,14 @@ public final class DoorVerticle extends VerticleBase {
      * Asks for runs; completes with a decision for each.
      *
      * @param id triggers with the same id get one run
+     * @param age present for a call of {@code trigger --slot} that waits for the lock stores
      */
-    Future<List<JsonObject>> trigger(List<String> names, String id) {
+    Future<List<JsonObject>> trigger(List<String> names, String id, Optional<Duration> age) {
         List<String> jobs =
                 names.stream().map(this::indexer).map(IndexerSettings::id).toList();
-        ParsedTriggers triggers = parser.parse(
-                new JsonObject().put("indexer", new JsonArray(jobs)).put("id", id), SOURCE);
+        JsonObject message = JsonObject.of("indexer", new JsonArray(jobs), "id", id);
+        age.ifPresent(waited -> message.put(TriggerParser.CALLED_MS_AGO, waited.toMillis()));
+        ParsedTriggers triggers = parser.parse(message, SOURCE);
         Promise<List<JsonObject>> here = Promise.promise();
         triggerContext.runOnContext(there -> Future.succeededFuture()
                 .compose(now -> intake.submit(triggers, SOURCE))
@@ -305,7 +313,12 @@ public final class DoorVerticle extends VerticleBase {
         return stores.health().isRefusedBy(stores.locks());
     }
 
-    void slotMissed(String job, Instant slotStart) {
-        stores.missedSlots().accept(job, slotStart);
+    void slotMissed(String job, Instant slotStart, Duration waited) {
+        stores.missedSlots().add(job, slotStart, waited);
+    }
+
+    /** Has the job's worker read the ledger, so that it can restore the run if the stores lose it. */
+    void slotRunEnded(String job) {
+        IndexerVerticle.ledgerChanged(triggerContext.owner().eventBus(), job);
     }
 }

@@ -2,24 +2,23 @@ package io.github.indexercoordinator.node.socket;
 
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.Limits;
+import io.github.indexercoordinator.config.Timetable;
 import io.github.indexercoordinator.config.host.ThisUser;
 import io.github.indexercoordinator.event.PrintableText;
 import io.github.indexercoordinator.indexer.Exec.Result;
 import io.github.indexercoordinator.indexer.ExecMessages;
 import io.github.indexercoordinator.lock.Holder;
-import io.github.indexercoordinator.lock.SlotCall;
-import io.github.indexercoordinator.time.BootClock;
 import io.github.indexercoordinator.trigger.TriggerDecisions;
 import io.github.indexercoordinator.trigger.TriggerSlot;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.NetSocket;
 import io.vertx.core.parsetools.RecordParser;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -135,6 +134,8 @@ final class SocketClient {
                 case "slot" -> slot(List.of(rest.split("\\s+")));
                 case "resume-slot" -> resumeSlot(List.of(rest.split("\\s+")));
                 case "trigger" -> trigger(List.of(rest.split("\\s+")));
+                case "trigger-slot" -> triggerSlot(List.of(rest.split("\\s+")));
+                case "grace" -> grace(List.of(rest.split("\\s+")));
                 case "recovering" ->
                     Future.succeededFuture(server.restartWait(rest)
                             .map(reason -> OK + " " + reason)
@@ -218,37 +219,35 @@ final class SocketClient {
         socket.write(line + "\n").onFailure(closed -> {});
     }
 
-    /** One try of {@code exec --slot}. The client repeats the same line for as long as it waits. */
+    /** One try of {@code exec --slot}. The client repeats it for as long as it waits. */
     private Future<String> slot(List<String> words) {
-        boolean canStart = words.size() == 4;
-        if (!canStart && !(words.size() == 5 && words.get(4).equals("cannot-start"))) {
-            return Future.failedFuture("usage: slot SECONDS UNIX_TIME UPTIME JOB [cannot-start]");
-        }
-        Instant calledTime = Instant.ofEpochSecond(Long.parseLong(words.get(1)));
-        if (calledTime.isAfter(Instant.now().plus(Limits.SLOT_AHEAD))) {
-            return Future.failedFuture("UNIX_TIME " + calledTime + " is in the future; check the caller's clock");
-        }
-        double uptime = Double.parseDouble(words.get(2));
-        if (!(uptime >= 0 && uptime <= server.uptime().plus(Limits.SLOT_AHEAD).toSeconds())) {
-            return Future.failedFuture("UPTIME must be the first number of /proc/uptime at the time of the call");
-        }
-        String id = new TriggerSlot(Duration.ofSeconds(Long.parseLong(words.get(0)))).id(calledTime);
-        Duration calledAt = Duration.ofMillis((long) (1000 * uptime)).plus(BootClock.STEP);
-        IndexerSettings settings = server.indexer(words.get(3));
+        SlotRequest request = SlotRequest.parse(words, user, server.uptime());
+        IndexerSettings settings = server.indexer(request.job());
         String job = settings.id();
         ExecMessages messages = new ExecMessages(List.of(job));
         if (!settings.policy().enabled()) {
             return Future.succeededFuture("skipped " + messages.about("skipped, because the job is disabled"));
         }
-        RelayedCommand requested = locks.slot(job, new SlotCall(id, calledAt, user, canStart), this::send);
+        Duration waited = request.age(server.uptime());
+        RelayedCommand requested = locks.slot(job, request.call(), this::send);
         requested.result().onSuccess(result -> {
-            if (result instanceof Result.Unanswered unanswered
+            if (result instanceof Result.Ended) {
+                server.slotRunEnded(job);
+            } else if (result instanceof Result.Unanswered unanswered
                     && unanswered.reason().isEmpty()) {
-                long period = Long.parseLong(words.get(0));
-                server.slotMissed(job, calledTime.minusSeconds(calledTime.getEpochSecond() % period));
+                server.slotMissed(job, request.slotStart(), waited);
             }
         });
         return relay(requested, result -> slotRefused(result, messages));
+    }
+
+    /** For how many seconds an {@code exec --slot} waits for the lock stores. */
+    private Future<String> grace(List<String> words) {
+        if (words.size() != 2) {
+            return Future.failedFuture("usage: grace UNIX_TIME JOB");
+        }
+        Duration grace = Timetable.graceOfCall(server.indexer(words.get(1)), SlotRequest.calledTime(words.get(0)));
+        return Future.succeededFuture(OK + " " + grace.toSeconds());
     }
 
     private String slotRefused(Result why, ExecMessages messages) {
@@ -260,6 +259,9 @@ final class SocketClient {
                         case SETTLED, GRANTED, GIVEN_UP -> "cancelled";
                     };
             return verdict + " " + messages.slotRefused(refused);
+        }
+        if (why instanceof Result.AwaitsOtherServers) {
+            return "reconnecting " + messages.awaitsOtherServers();
         }
         if (why instanceof Result.Unanswered unanswered && unanswered.reason().isPresent()) {
             return "wait " + messages.about(unanswered.reason().get());
@@ -287,10 +289,31 @@ final class SocketClient {
     }
 
     private Future<String> trigger(List<String> words) {
-        return server.trigger(names(words), triggerId(words.get(0))).map(decisions -> {
-            boolean confirmed = decisions.stream().allMatch(TriggerDecisions::confirms);
-            return (confirmed ? OK : NO) + " " + new JsonArray(decisions).encode();
-        });
+        return server.trigger(names(words), triggerId(words.get(0)), Optional.empty())
+                .map(SocketClient::triggered);
+    }
+
+    /** A trigger that waits for the lock stores. The client repeats it for the jobs that are still waiting. */
+    private Future<String> triggerSlot(List<String> words) {
+        if (words.size() < 3) {
+            return Future.failedFuture("usage: trigger-slot AGE SECONDS|id=ID JOB...");
+        }
+        Duration age = Duration.ofMillis((long) (1000 * Double.parseDouble(words.get(0))));
+        return server.trigger(names(words.subList(1, words.size())), triggerId(words.get(1)), Optional.of(age))
+                .map(SocketClient::triggered);
+    }
+
+    private static String triggered(List<JsonObject> decisions) {
+        List<JsonObject> unconfirmed = decisions.stream()
+                .filter(decision -> !TriggerDecisions.confirms(decision))
+                .toList();
+        String text = new JsonArray(decisions).encode();
+        if (unconfirmed.isEmpty()) {
+            return OK + " " + text;
+        }
+        boolean allWait = unconfirmed.stream()
+                .allMatch(decision -> TriggerDecisions.remainingWait(decision).isPresent());
+        return (allWait ? "wait" : NO) + " " + text;
     }
 
     /** From {@code id=ID}, or from the length of a slot in seconds, where 0 means no slot. */

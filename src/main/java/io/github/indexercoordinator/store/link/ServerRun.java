@@ -26,6 +26,11 @@ public final class ServerRun {
     /** When data may last have been lost, by {@link System#nanoTime}. */
     private Optional<Long> lossAt = Optional.empty();
 
+    /** The same for the start that preceded the first connection. */
+    private Optional<Long> startedAt = Optional.empty();
+
+    private boolean countsEarlierStart;
+
     /**
      * The data of a server that syncs every write to disk.
      *
@@ -41,7 +46,16 @@ public final class ServerRun {
      */
     public ServerRun(boolean waitAfterStart, String markerKey) {
         this.waitAfterStart = waitAfterStart;
+        countsEarlierStart = waitAfterStart;
         this.markerKey = markerKey;
+    }
+
+    /**
+     * Makes a server start before the first connection count as a restart, as {@code waitAfterStart} does. Unlike with
+     * that setting, a server that forbids INFO stays usable.
+     */
+    public synchronized void countEarlierStart() {
+        countsEarlierStart = true;
     }
 
     /** The server's run id, which changes at each start; empty if it is unknown. */
@@ -51,7 +65,8 @@ public final class ServerRun {
 
     /** The time since a restart that may have lost data; empty if none is known. */
     public synchronized Optional<Duration> sinceDataLoss() {
-        return lossAt.map(nanos -> Duration.ofNanos(System.nanoTime() - nanos));
+        return lossAt.or(() -> startedAt.filter(start -> countsEarlierStart))
+                .map(nanos -> Duration.ofNanos(System.nanoTime() - nanos));
     }
 
     /** Completes with a {@link RedisVersion#fault} when the first connection finds one, and otherwise never. */
@@ -80,17 +95,17 @@ public final class ServerRun {
         String newId = field(info, "run_id").orElse("");
         Optional<Long> newMarker = data.map(DurableData::marker);
         boolean keptData = newMarker.isPresent() && newMarker.equals(marker);
-        if (id.isEmpty() && waitAfterStart) {
-            lostBefore(data.map(DurableData::age).orElseGet(() -> uptime(info)));
-        } else if (!id.isEmpty() && !id.equals(newId) && !keptData && (waitAfterStart || !promoted(info))) {
-            lostBefore(uptime(info));
+        if (id.isEmpty()) {
+            startedAt = timeOf(data.map(DurableData::age).orElseGet(() -> uptime(info)));
+        } else if (!id.equals(newId) && !keptData && (waitAfterStart || !promoted(info))) {
+            lossAt = timeOf(uptime(info));
         }
         id = newId;
         marker = newMarker;
     }
 
-    private void lostBefore(Duration age) {
-        lossAt = Optional.of(System.nanoTime() - age.toNanos());
+    private static Optional<Long> timeOf(Duration age) {
+        return Optional.of(System.nanoTime() - age.toNanos());
     }
 
     /** A failover is not a restart. Redis 7 also sets the offset when it loads a snapshot, but has then received nothing. */

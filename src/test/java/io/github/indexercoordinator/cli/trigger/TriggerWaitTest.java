@@ -3,6 +3,7 @@ package io.github.indexercoordinator.cli.trigger;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.cli.client.ExitCode;
+import io.github.indexercoordinator.cli.client.TriggerRefusal;
 import io.github.indexercoordinator.cli.client.TriggerRequest;
 import io.github.indexercoordinator.cli.trigger.ObservedRun.Stage;
 import io.github.indexercoordinator.event.EventEntry;
@@ -17,6 +18,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -109,6 +111,89 @@ final class TriggerWaitTest implements TriggerWait.Source {
         String message =
                 "not started yet: " + cause + "; the job may still run, so retry with the same id (" + ID + ")";
         assertThat(wait.verdict().result()).isEqualTo(Verdict.refusal(ExitCode.UNAVAILABLE, message));
+    }
+
+    private static Future<Optional<JsonObject>> refusedAs(String reason, @Nullable Long remainingWaitMs) {
+        JsonObject error = JsonObject.of("reason", reason, "remainingWaitMs", remainingWaitMs);
+        return Future.failedFuture(new TriggerRefusal("any wording", error));
+    }
+
+    private void startSlotCall() {
+        TriggerRequest request = new TriggerRequest(List.of("price"), ID, Optional.empty()).waitingSince(time.now());
+        wait = new TriggerWait("price", request, this, time, time, event -> {});
+        state = Future.failedFuture("down");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"unavailable, not started yet: its lock stores", "not-eligible, not started: no running node"})
+    void refusalIsRecognizedByItsReasonWhateverItsWording(String reason, String message) {
+        httpAnswer = refusedAs(reason, null);
+
+        wait.askNode("no node is subscribed");
+
+        assertThat(wait.verdict().result().message()).startsWith(message);
+    }
+
+    @Test
+    void slotCallAsksItsNodeAgainUntilTheTriggerIsDecided() {
+        startSlotCall();
+        httpAnswer = refusedAs("unavailable", 300_000L);
+        wait.askNode("Redis is unavailable");
+        assertWaitsFor(90);
+
+        httpAnswer = Future.succeededFuture(Optional.of(event("lock-won")));
+
+        assertThat(codeAfter(2)).isEqualTo(ExitCode.DONE);
+    }
+
+    @Test
+    void slotCallGivesUpWhenNoGraceIsLeft() {
+        startSlotCall();
+        httpAnswer = refusedAs("unavailable", 1_000L);
+        wait.askNode("Redis is unavailable");
+
+        httpAnswer = refusedAs("unavailable", 0L);
+
+        assertThat(codeAfter(1)).isEqualTo(ExitCode.UNAVAILABLE);
+    }
+
+    @Test
+    void slotCallWaitsForItsNodeOnlyUntilTheGracePeriodEnds() {
+        startSlotCall();
+        httpAnswer = refusedAs("unavailable", 60_000L);
+        wait.askNode("Redis is unavailable");
+
+        httpAnswer = refusedAs("draining", null);
+        assertWaitsFor(10);
+        httpAnswer = Future.failedFuture("no node");
+        assertWaitsFor(48);
+        assertThat(codeAfter(4)).isEqualTo(ExitCode.UNAVAILABLE);
+    }
+
+    @Test
+    void slotCallDoesNotWaitForANodeThatIsDownOrDoesNotLetItWait() {
+        for (Future<Optional<JsonObject>> answer : List.of(httpAnswer, refusedAs("unavailable", null))) {
+            startSlotCall();
+            httpAnswer = answer;
+
+            wait.askNode("Redis is unavailable");
+
+            assertThat(code()).isEqualTo(ExitCode.UNAVAILABLE);
+        }
+    }
+
+    /** Redis is up, but a required MySQL is not. */
+    @Test
+    void slotCallThatAllNodesRefuseOverRedisWaitsOnOneNode() {
+        startSlotCall();
+        httpAnswer = refusedAs("unavailable", 60_000L);
+        wait.published(1);
+        receive(skipped("unavailable"));
+        assertWaitsFor(30);
+
+        httpAnswer = Future.succeededFuture(Optional.of(event("lock-won")));
+
+        assertThat(codeAfter(2)).isEqualTo(ExitCode.DONE);
     }
 
     @Test

@@ -21,8 +21,8 @@ final class ExpiredLockSweepTest {
                 .map(store -> new LockStores.Member(store, /* required= */ false, Duration.ofSeconds(1)))
                 .toList());
         var health = new StoreHealth(InstantSource.system(), StoreHealth.Listener.NONE);
-        var stores =
-                new DoorVerticle.Stores(locks, health, Optional.empty(), (event, published) -> {}, (job, due) -> {});
+        var stores = new DoorVerticle.Stores(
+                locks, health, Optional.empty(), (event, published) -> {}, (job, due, waited) -> {});
 
         health.listenerFor("mysql").down(new LinkFailure(LinkFailure.Kind.FAULT, "1045", "Access denied"));
         stores.sweep();

@@ -87,7 +87,7 @@ public record DueTime(Instant at, Duration interval, Duration grace) {
                             Collections.min(List.of(every.get(), grace)))
                     .excusing(pauses);
         }
-        Timetable schedule = Expectation.slotsOf(job).orElseThrow();
+        Timetable schedule = Timetable.slotsOf(job).orElseThrow();
         // The node's clock may be ahead of the store's, which dates a run shortly before its own slot.
         Instant slot = schedule.next(from.plusSeconds(30));
         Duration interval = Duration.between(slot, schedule.next(slot));

@@ -4,7 +4,6 @@ import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.Timetable;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Optional;
 
 /**
  * Records since when a job has had its {@code schedule} or {@code expectEvery}. This lets a job that never ran become
@@ -19,13 +18,8 @@ public record Expectation(String cadence, Instant since, boolean changed) {
         return job.policy()
                 .expectEvery()
                 .map(Duration::toString)
-                .or(() -> slotsOf(job).map(schedule -> schedule.expression() + " " + schedule.zone()))
+                .or(() -> Timetable.slotsOf(job).map(schedule -> schedule.expression() + " " + schedule.zone()))
                 .orElse("");
-    }
-
-    /** The times at which runs are expected, unless the job has {@code expectEvery}. */
-    static Optional<Timetable> slotsOf(IndexerSettings job) {
-        return Timetable.expectedOf(job).or(() -> Timetable.of(job));
     }
 
     boolean describes(IndexerSettings job) {

@@ -1,0 +1,29 @@
+package io.github.indexercoordinator.cli.client;
+
+import io.github.indexercoordinator.event.SkipReason;
+import io.github.indexercoordinator.trigger.TriggerDecisions;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.Optional;
+
+/** A node's HTTP response that says why it has not confirmed a trigger. Nodes before 1.2 give the reason only as text. */
+public final class TriggerRefusal extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    private final transient JsonObject error;
+
+    /** @param error the problem details, with a {@code reason} */
+    public TriggerRefusal(String message, JsonObject error) {
+        super(message);
+        this.error = error;
+    }
+
+    public boolean is(SkipReason reason) {
+        return reason.label().equals(error.getValue("reason"));
+    }
+
+    /** How much longer the trigger waits on that node for a lock store; empty if it does not wait. */
+    public Optional<Duration> remainingWait() {
+        return TriggerDecisions.remainingWait(error);
+    }
+}

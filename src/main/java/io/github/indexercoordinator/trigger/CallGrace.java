@@ -1,0 +1,25 @@
+package io.github.indexercoordinator.trigger;
+
+import io.github.indexercoordinator.config.LiveConfiguration;
+import io.github.indexercoordinator.config.Timetable;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/** Decides how long a call of {@code trigger --slot} waits for the lock stores. Thread-safe. */
+@FunctionalInterface
+public interface CallGrace {
+    /** Lets no call wait. */
+    CallGrace NONE = (job, calledAt) -> Optional.empty();
+
+    /** Empty if the call does not wait. */
+    Optional<ScheduledSlot> slotOf(String job, Instant calledAt);
+
+    /** @param loginIsRefused whether the lock stores refuse this node's login, which no wait would change */
+    static CallGrace of(LiveConfiguration live, BooleanSupplier loginIsRefused) {
+        return (job, calledAt) -> Optional.ofNullable(live.jobs().get(job))
+                .filter(settings -> !loginIsRefused.getAsBoolean())
+                .map(settings -> Timetable.graceOfCall(settings, calledAt))
+                .map(grace -> new ScheduledSlot(calledAt, grace, /* isCall= */ true));
+    }
+}
