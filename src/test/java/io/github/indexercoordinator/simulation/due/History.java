@@ -26,6 +26,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
@@ -49,6 +50,9 @@ public final class History {
     final WaitingSlotCheck waitingSlots;
     final ProblemCheck problems;
 
+    /** Present in the histories whose only fault is a failover. */
+    final Optional<Failover> failover;
+
     private final boolean healthy;
     private final boolean isLong;
     private final Map<Integer, Node> nodes = new TreeMap<>();
@@ -68,6 +72,8 @@ public final class History {
         pauses = new PauseCheck(world, facts);
         waitingSlots = new WaitingSlotCheck(world, facts, pauses);
         problems = new ProblemCheck(world, facts, exclusion, pauses, this::settings, healthy);
+        boolean failsOver = topology == Topology.ONE_STORE && !healthy && seed % 6 == 0;
+        failover = failsOver ? Optional.of(new Failover(this)) : Optional.empty();
     }
 
     /** Runs one history, and prints everything that happens if it is traced. */
@@ -320,6 +326,7 @@ public final class History {
         waitingSlots.decided(node, event, stopping).ifPresent(slot -> record(node, slot.trigger(), slot.at(), event));
         if (event.getString("event").equals("lock-won")) {
             waitingSlots.started(event);
+            failover.ifPresent(check -> check.started(event));
         }
     }
 
@@ -330,6 +337,7 @@ public final class History {
                 node.name, trigger.id().orElse(trigger.source()), trigger.job(), decision.getString("event"), reason);
         facts.count("reply: " + decision.getString("event") + " " + reason);
         trigger.followUp().ifPresent(followUp -> facts.count("follow-up: " + followUp.cause()));
+        failover.ifPresent(check -> check.decided(trigger));
         dueRuns.answered(trigger, sentAt, decision);
     }
 

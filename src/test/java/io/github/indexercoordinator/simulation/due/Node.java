@@ -283,14 +283,27 @@ final class Node {
 
     /** The connection to a store has failed or recovered. */
     void storeChanged(Store store) {
-        invalidator.cache().invalidateAll();
-        monitor.storesChanged();
-        requestRound();
+        storesChanged();
         if (store.isWritableFrom(host.machine)) {
-            workers.values().forEach(worker -> worker.onReconnected(store.name));
+            writesReconnected(store);
         } else {
             workers.values().forEach(worker -> worker.onStoreDown(store.name));
         }
+    }
+
+    void storesChanged() {
+        invalidator.cache().invalidateAll();
+        monitor.storesChanged();
+        requestRound();
+    }
+
+    /** A real node does this every second, which is too slow to simulate. */
+    void checkFollowUps() {
+        followUps.watch(live.current());
+    }
+
+    void writesReconnected(Store store) {
+        workers.values().forEach(worker -> worker.onReconnected(store.name));
     }
 
     // Health and notifications

@@ -36,6 +36,10 @@ final class Scenario {
 
     void plan() {
         history.jobs().forEach(this::planCrontab);
+        if (history.failover.isPresent()) {
+            history.failover.get().plan();
+            return;
+        }
         sometimes(4, () -> trigger(anyJob()));
         if (world.chance(0.3)) {
             planSlotCalls(anyJob());

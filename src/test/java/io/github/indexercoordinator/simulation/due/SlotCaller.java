@@ -5,6 +5,7 @@ import static io.github.indexercoordinator.simulation.World.MS;
 import static io.github.indexercoordinator.simulation.World.SECOND;
 import static java.util.Objects.requireNonNull;
 
+import io.github.indexercoordinator.config.Timetable;
 import io.github.indexercoordinator.guard.GuardTerm;
 import io.github.indexercoordinator.guard.GuardedProcess;
 import io.github.indexercoordinator.indexer.Exec;
@@ -37,7 +38,12 @@ final class SlotCaller implements Exec.Workload {
     private final SlotCall call;
     private final long calledAt;
     private final long givesUpAt;
+    private final long graceEndsAt;
     private boolean waiting;
+    private boolean isLate;
+    /** Since when the stores have answered every try. */
+    private long answeredSince = Work.NEVER;
+
     private @Nullable Work work;
 
     SlotCaller(History history, String job) {
@@ -52,6 +58,10 @@ final class SlotCaller implements Exec.Workload {
         calledAt = world.now();
         history.dueRuns.calling(job, call.slotId());
         givesUpAt = calledAt + (history.isHealthy() || world.chance(0.8) ? 60 * MINUTE : 5 * SECOND);
+        // The short limit stands for an explicit --wait, which has no grace period.
+        Duration grace =
+                Timetable.graceOfCall(history.settings(job), host.wallClock().instant());
+        graceEndsAt = givesUpAt - calledAt < MINUTE ? calledAt : calledAt + grace.toMillis() * MS;
     }
 
     void run() {
@@ -63,7 +73,9 @@ final class SlotCaller implements Exec.Workload {
     }
 
     private void attempt() {
-        Exec.Order order = Exec.Order.ofSlot(history.configuration(), job, call);
+        long upFor = answeredSince == Work.NEVER ? 0 : world.now() - answeredSince;
+        SlotCall next = isLate ? call.late(Duration.ofMillis(upFor / MS)) : call;
+        Exec.Order order = Exec.Order.ofSlot(history.configuration(), job, next);
         new Exec(order, workHost, memory, host.wallClock(), host::newToken, this)
                 .run()
                 .onSuccess(this::onResult);
@@ -71,6 +83,10 @@ final class SlotCaller implements Exec.Workload {
 
     private void onResult(Exec.Result result) {
         world.tell("  CALL %s of %s: %s", call.slotId(), job, result);
+        boolean isDown = result.equals(new Exec.Result.Unanswered(Optional.empty()));
+        boolean isInGrace = isDown && !waiting && world.now() < graceEndsAt;
+        isLate |= isInGrace;
+        answeredSince = isDown ? Work.NEVER : Math.min(answeredSince, world.now());
         if (result instanceof Exec.Result.SlotRefused refused) {
             history.facts.count("slot call: " + refused.kind());
             if (!waiting && refused.kind() != Decision.Kind.SETTLED) {
@@ -83,7 +99,7 @@ final class SlotCaller implements Exec.Workload {
             waiting = false;
             history.slotRunReleased(work, result);
         }
-        if (waiting && world.now() < givesUpAt) {
+        if (isInGrace || result instanceof Exec.Result.AwaitsOtherServers || (waiting && world.now() < givesUpAt)) {
             host.after(Math.min(10 * SECOND, 500 * MS + (world.now() - calledAt) / 10), this::attempt);
         } else {
             host.exit();
@@ -98,7 +114,9 @@ final class SlotCaller implements Exec.Workload {
     @Override
     public GuardedProcess start(LastRun run, GuardTerm first) {
         history.facts.count("slot call: GRANTED");
-
+        if (isLate) {
+            history.facts.count("late slot call: GRANTED");
+        }
         history.pauses.started(job, host);
         Work started = new Work(
                 world,

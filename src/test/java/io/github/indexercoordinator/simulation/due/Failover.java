@@ -1,0 +1,118 @@
+package io.github.indexercoordinator.simulation.due;
+
+import static io.github.indexercoordinator.simulation.World.MINUTE;
+import static io.github.indexercoordinator.simulation.World.MS;
+import static io.github.indexercoordinator.simulation.World.SECOND;
+
+import io.github.indexercoordinator.config.Timetable;
+import io.github.indexercoordinator.simulation.World;
+import io.github.indexercoordinator.trigger.Trigger;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * One node is cut off over a slot, and the store then fails over to a replica that lacks its newest writes. The cut-off
+ * node reaches that replica first. The rule: neither its waiting slot nor its catch-up repeats a run that had finished,
+ * because the other nodes reconnect within one recovery time.
+ */
+final class Failover {
+    /** The default heartbeat, and the time for its reply. */
+    private static final long RECOVERY_TIME = 10 * SECOND + Connection.TIMEOUT;
+    /** How much later than the connection for writes the one for reads can return. */
+    private static final long READ_DELAY = 2 * SECOND;
+
+    private final History history;
+    private final World world;
+    private final Store store;
+    private long failoverAt = Work.NEVER;
+
+    Failover(History history) {
+        this.history = history;
+        world = history.world;
+        store = history.stores.all.get(0);
+    }
+
+    void plan() {
+        Optional<Long> slotWithCatchUp = slotWithCatchUp();
+        long slot = slotWithCatchUp.orElse(History.nextMinute(0) + world.random.nextInt(3) * MINUTE);
+        String cutOff = history.machines().get(0);
+        List<String> others = history.machines().subList(1, history.setup.nodes);
+        world.at(slot - SECOND - world.upTo(10 * SECOND), () -> cut(cutOff));
+        world.at(slot - 100 * MS - world.upTo(10 * SECOND), store::saveSnapshot);
+        if (slotWithCatchUp.isPresent() && world.chance(0.7)) {
+            // The restart loses the waiting slot, so that only the catch-up asks for it.
+            world.at(slot + SECOND, () -> history.stopNode(0, 0).onSuccess(stopped -> history.startNode(0)));
+        }
+        world.at(slot + 20 * SECOND + world.upTo(35 * SECOND), () -> {
+            others.forEach(this::cut);
+            world.tell("STORE %s fails over, and loses its newest writes", store.name);
+            history.facts.count("failovers");
+            store.loadSnapshot();
+            failoverAt = world.now();
+            reconnect(cutOff);
+            long delay = world.chance(0.5) ? world.upTo(SECOND) : world.upTo(RECOVERY_TIME);
+            world.after(delay, () -> others.forEach(this::reconnect));
+        });
+    }
+
+    private Optional<Long> slotWithCatchUp() {
+        return history.jobs().stream()
+                .map(history::settings)
+                .filter(job -> !job.policy().catchUp().isZero())
+                .flatMap(job -> Timetable.of(job).stream())
+                .map(times -> Host.time(times.next(Host.instant(20 * SECOND))))
+                .findFirst();
+    }
+
+    private void cut(String machine) {
+        world.tell("LINK from %s to %s is cut", machine, store.name);
+        store.cutOff(machine);
+        onNode(machine, node -> node.storeChanged(store));
+    }
+
+    /** A node's jobs learn of the connection for writes, and not of the one for reads. */
+    private void reconnect(String machine) {
+        onNode(machine, node -> node.writesReconnected(store));
+        world.after(world.upTo(READ_DELAY), () -> {
+            world.tell("LINK from %s to %s is back", machine, store.name);
+            store.reconnect(machine);
+            onNode(machine, Node::storesChanged);
+            onNode(machine, Node::checkFollowUps);
+        });
+    }
+
+    private void onNode(String machine, Consumer<Node> action) {
+        history.liveNodes().stream()
+                .filter(node -> node.host.machine.equals(machine))
+                .forEach(action);
+    }
+
+    /** Takes the {@code lock-won} of a run that is starting. A retry keeps the id of its slot, but not its source. */
+    void started(JsonObject lockWon) {
+        String source = lockWon.getString("source");
+        boolean isOfSlot = "schedule".equals(source) || "catch-up".equals(source);
+        if (isOfSlot && hasLostRun(lockWon.getString("indexer"), lockWon.getString("triggerId"))) {
+            history.facts.fault(source + " repeated a run whose node had reconnected in time", lockWon);
+        }
+    }
+
+    /** Counts the situation that the rule is about, so that a test can require it. */
+    void decided(Trigger trigger) {
+        if (hasLostRun(trigger.job(), trigger.id().orElse(""))) {
+            history.facts.count("lost run requested again by " + trigger.source());
+        }
+    }
+
+    private boolean hasLostRun(String job, String triggerId) {
+        return failoverAt != Work.NEVER && history.facts.any(work -> hadFinished(work, job, triggerId));
+    }
+
+    private boolean hadFinished(Work work, String job, String triggerId) {
+        return work.isRunOf(job)
+                && work.triggerId.equals(triggerId)
+                && work.completed()
+                && work.releasedAt < failoverAt - 100 * MS;
+    }
+}
