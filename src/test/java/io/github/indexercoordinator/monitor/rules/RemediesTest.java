@@ -69,6 +69,15 @@ final class RemediesTest {
     }
 
     @Test
+    void outageWarnsAgainstRestartingANode() throws Exception {
+        ObservedFleet shop = new ObservedFleet(fleet, "jobs: { a: {} }");
+        fleet.advanceSeconds(10);
+        fleet.store().silent = true;
+
+        assertThat(remedy(shop, "store-down mysql")).contains("Restarting a node loses its waiting slots");
+    }
+
+    @Test
     void dueRetryMakesUpForADroppedTrigger() throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, "jobs: { a: { retries: [30s] } }");
         fleet.trigger("web1", "a", "t1");

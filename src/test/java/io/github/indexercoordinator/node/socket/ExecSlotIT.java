@@ -37,7 +37,7 @@ final class ExecSlotIT {
             playCrontab(site, withNodes);
             redis.kill();
 
-            Exit failed = Exit.of(site.exec("web1", "-q --slot late", "echo ran"));
+            Exit failed = Exit.of(site.exec("web1", "-q --slot --wait=0s late", "echo ran"));
             assertThat(failed.code()).isEqualTo(69);
             assertThat(failed.out()).isEmpty();
             assertThat(failed.err()).contains("no lock store");

@@ -54,7 +54,7 @@ final class FirstConnectionIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void slotCallWaitsForRedisOnlyWithTheOption(boolean withNode) throws Exception {
+    void slotCallWaitsForRedisAsLongAsTheOptionSays(boolean withNode) throws Exception {
         try (RedisProcess redis = new RedisProcess().start();
                 FaultProxy network = new FaultProxy("127.0.0.1", redis.port());
                 SlotSite site = redisSite("redis://127.0.0.1:" + network.port())) {
@@ -65,7 +65,7 @@ final class FirstConnectionIT {
             network.reset();
             Process first = waiting(site.exec("web1", "--slot=1s --wait=2m late", "echo ran"));
             Process second = waiting(site.exec("web1", "--slot=1s --wait=2m late", "echo ran"));
-            assertFailsWithoutWaiting(site.exec("web1", "--slot late", "true"));
+            assertFailsWithoutWaiting(site.exec("web1", "--slot --wait=0s late", "true"));
             assertThat(Exit.of(site.exec("web1", "--slot --wait=6s late", "echo ran"))
                             .code())
                     .isEqualTo(69);
@@ -92,6 +92,10 @@ final class FirstConnectionIT {
                 assertFailsWithoutWaiting(site.exec("web2", "--wait " + form, "true"));
             }
             assertFailsWithoutWaiting(site.exec("web1", "--wait --slot late", "true"));
+            for (String server : List.of("web1", "web2")) {
+                assertFailsWithoutWaiting(site.exec(server, "--slot late", "true"));
+            }
+            assertFailsWithoutWaiting(site.command("trigger -q --slot late"));
         }
     }
 

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.sun.net.httpserver.HttpServer;
 import io.github.indexercoordinator.testing.ClassArchive;
 import io.github.indexercoordinator.testing.CoordinatorProcess;
+import io.github.indexercoordinator.testing.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -32,6 +33,7 @@ final class SlotSite implements AutoCloseable {
               sibling: { group: g }
               paused: {}
               late: {}
+              daily: { expectSchedule: "0 0 1 1 *" }
               prefixed: { command: [] }
               placeholder: { command: ["false"] }
             """;
@@ -73,7 +75,8 @@ final class SlotSite implements AutoCloseable {
                     folder.resolve(server).resolve("launcher"));
             Files.writeString(
                     configuration(server),
-                    "node: %s\n%s\nhttp: { port: 0 }\ndoor: { socket: %s }\n".formatted(server, stores, socket(server))
+                    "node: %s\n%s\nhttp: { port: %d }\ndoor: { socket: %s }\n"
+                                    .formatted(server, stores, Ports.free(), socket(server))
                             + JOBS.formatted(folder, monitor.getAddress().getPort()));
             Files.setPosixFilePermissions(configuration(server), PosixFilePermissions.fromString("rw-------"));
         }
@@ -106,6 +109,17 @@ final class SlotSite implements AutoCloseable {
     /** Runs a shell script under {@code exec}. If the server has a node, the call cannot fall back to a JVM. */
     Process exec(String server, String options, String script) throws IOException {
         return start(List.of(), server, !nodes.containsKey(server), "exec " + options + " -- sh -c", script);
+    }
+
+    /** Runs any command through this server's launcher, which may start a JVM. */
+    Process commandOn(String server, String arguments) throws IOException {
+        return start(List.of(), server, /* jvm= */ true, arguments);
+    }
+
+    /** What the server's node has logged. */
+    String log(String server) throws IOException {
+        CoordinatorProcess node = Objects.requireNonNull(nodes.get(server));
+        return node.out() + node.err();
     }
 
     /** Runs any command, with a JVM. */

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(60)
 final class SocketClientIT {
     private static final Path LAUNCHER = Path.of("scripts", "indexer-coordinator");
+    private static final String NO_STORE = "silent no lock store responds";
 
     @TempDir
     private Path directory;
@@ -82,20 +83,20 @@ final class SocketClientIT {
             })
     void findsTheSocketInAnyYamlStyle(String configuration) throws Exception {
         assertThat(call(configuration, "trigger -q --slot=10m a b", "ok [{\"event\":\"lock-won\"}]"))
-                .isEqualTo(new Call("trigger 600 a b", 0, ""));
+                .isEqualTo(new Call("trigger-slot 0 600 a b", 0, ""));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"trigger a --slot=10m b --quiet", "trigger --slot=10m -q a b"})
     void triggerTakesItsOptionsInAnyOrder(String arguments) throws Exception {
         assertThat(call("door.socket: %s", arguments, "ok [{\"event\":\"lock-won\"}]"))
-                .isEqualTo(new Call("trigger 600 a b", 0, ""));
+                .isEqualTo(new Call("trigger-slot 0 600 a b", 0, ""));
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             exec -q --slot a -- x           | error unknown request "slot"    | 78  | no java
-            exec -q --slot a -- x           | silent no lock store responds   | 69  | no lock store responds
+            exec -q --wait=0s --slot a -- x | silent no lock store responds   | 69  | no lock store responds
             exec -q --slot a -- x           | cancelled a: cancelled          | 76  | a: cancelled
             exec -q --wait=0s --slot a -- x | wait a: blocked                 | 75  | was not started
             exec --slot a -- x              | skipped a: paused               | 0   | a: paused
@@ -178,9 +179,7 @@ final class SocketClientIT {
 
     @Test
     void fallbackReusesTheTriggerId() throws Exception {
-        Path java = Files.createDirectories(installed("bin")).resolve("java");
-        Files.setPosixFilePermissions(
-                Files.writeString(java, "#!/bin/sh\necho \"$@\""), PosixFilePermissions.fromString("rwx------"));
+        installJavaThatPrintsItsArguments();
         Call call = call(
                 "door.socket: %s", "trigger -q --slot a b", "no [{\"triggerId\":\"t-1\",\"reason\":\"unavailable\"}]");
         assertThat(call.output()).endsWith(" trigger -q --id=t-1 a b\n");
@@ -191,7 +190,105 @@ final class SocketClientIT {
         assertThat(unanswered.output()).endsWith(unanswered.request().replace("id=", "-q --id=") + "\n");
     }
 
-    private Call call(String configuration, String arguments, String reply) throws Exception {
+    private static String waiting(String job, int remainingMs) {
+        return "{\"event\":\"waiting\",\"indexer\":\"%s\",\"triggerId\":\"t-1\",\"remainingWaitMs\":%d}"
+                .formatted(job, remainingMs);
+    }
+
+    private Call converse(String arguments, String... replies) throws Exception {
+        return call("door.socket: %s", arguments, replies);
+    }
+
+    @Test
+    void slotTriggerIsRepeatedSilentlyForTheJobsThatStillWait() throws Exception {
+        Call call = converse(
+                "trigger -q --slot a b",
+                "wait [" + waiting("a", 60_000) + "," + waiting("b", 60_000) + "]",
+                "no [{\"event\":\"skipped\",\"reason\":\"draining\"}]",
+                "wait [{\"event\":\"queued\"}," + waiting("b", 60_000) + "]",
+                "ok [{\"event\":\"queued\"}]");
+
+        assertThat(call.request().replaceAll("\\d+\\.\\d+", "AGE").lines())
+                .containsExactly(
+                        "trigger-slot 0 60 a b",
+                        "trigger-slot AGE id=t-1 a b",
+                        "trigger-slot AGE id=t-1 a b",
+                        "trigger-slot AGE id=t-1 b");
+        assertThat(call.output()).isEmpty();
+        assertThat(call.exitCode()).isZero();
+    }
+
+    @Test
+    void slotTriggerFailsIfTheGracePeriodOfOneJobEnds() throws Exception {
+        Call call = converse(
+                "trigger -q --slot a b",
+                "wait [" + waiting("a", 100) + "," + waiting("b", 60_000) + "]",
+                "wait [" + waiting("a", 0) + "," + waiting("b", 60_000) + "]",
+                "ok [{\"event\":\"queued\"}]");
+
+        assertThat(call.request()).endsWith("id=t-1 b");
+        assertThat(call.output())
+                .startsWith("trigger a failed")
+                .contains("(t-1)")
+                .hasLineCount(1);
+        assertThat(call.exitCode()).isEqualTo(69);
+    }
+
+    @Test
+    void waitingTriggerEndsIfAnotherNodeAcceptsItsId() throws Exception {
+        installJavaThatPrintsItsArguments();
+
+        Call call = converse("trigger -q --slot a", "wait [" + waiting("a", 60_000) + "]");
+
+        assertThat(call.output()).endsWith(" trigger -q --id=t-1 a\n");
+        assertThat(call.exitCode()).isZero();
+    }
+
+    @Test
+    void olderNodeReceivesThePlainTriggerRequest() throws Exception {
+        Call call = converse("trigger -q --slot a", "error unknown request \"trigger-slot\"", "ok []");
+
+        assertThat(call).isEqualTo(new Call("trigger-slot 0 60 a\ntrigger 60 a", 0, ""));
+    }
+
+    @Test
+    void slotCallThroughAnOlderNodeDoesNotWaitForALockStore() throws Exception {
+        Call call = converse("exec -q --slot a -- x", NO_STORE, "error unknown request \"grace\"");
+
+        assertThat(call.output()).contains("no lock store responds").hasLineCount(1);
+        assertThat(call.exitCode()).isEqualTo(69);
+    }
+
+    @Test
+    void lateCallSaysForHowLongTheLockStoresHaveAnswered() throws Exception {
+        String reconnecting = "reconnecting a: the lock stores are back";
+
+        Call call = converse(
+                "exec -q --slot a -- x",
+                NO_STORE,
+                "ok 60",
+                reconnecting,
+                "wait a: Redis has restarted",
+                NO_STORE,
+                "skipped a: covered");
+
+        List<String> requests = call.request().lines().toList();
+        assertThat(requests.get(1)).matches("grace \\d+ a");
+        assertThat(requests.get(2)).endsWith(" a late=0");
+        assertThat(requests.get(4)).contains(" a late=").doesNotEndWith("late=0");
+        assertThat(requests.get(5)).endsWith(" a late=0");
+        assertThat(call.output()).isEmpty();
+        assertThat(call.exitCode()).isZero();
+    }
+
+    private void installJavaThatPrintsItsArguments() throws IOException {
+        Path java = Files.createDirectories(installed("bin")).resolve("java");
+        Files.setPosixFilePermissions(
+                Files.writeString(java, "#!/bin/sh\necho \"$@\""), PosixFilePermissions.fromString("rwx------"));
+    }
+
+    /** Answers one connection with each reply. The call's request has one line for each. */
+    private Call call(String configuration, String arguments, String... replies) throws Exception {
         Files.writeString(installed("conf/coordinator.yaml"), configuration.formatted(installed("socket")));
         try (ServerSocketChannel node = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             node.bind(UnixDomainSocketAddress.of(installed("socket")));
@@ -199,11 +296,21 @@ final class SocketClientIT {
                 Files.setAttribute(installed("socket"), "unix:uid", socketOwner);
             }
             Process client = start(arguments);
-            try (SocketChannel connection = node.accept()) {
-                String request = new BufferedReader(Channels.newReader(connection, UTF_8)).readLine();
-                connection.write(UTF_8.encode(reply + "\n"));
+            List<SocketChannel> connections = new ArrayList<>();
+            List<String> requests = new ArrayList<>();
+            try {
+                for (String reply : replies) {
+                    SocketChannel connection = node.accept();
+                    connections.add(connection);
+                    requests.add(new BufferedReader(Channels.newReader(connection, UTF_8)).readLine());
+                    connection.write(UTF_8.encode(reply + "\n"));
+                }
                 String output = new String(client.getInputStream().readAllBytes(), UTF_8);
-                return new Call(request, client.waitFor(), output);
+                return new Call(String.join("\n", requests), client.waitFor(), output);
+            } finally {
+                for (SocketChannel connection : connections) {
+                    connection.close();
+                }
             }
         }
     }
