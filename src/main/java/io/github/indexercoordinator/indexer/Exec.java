@@ -164,7 +164,7 @@ public final class Exec {
         /** An {@code exec --slot} did not start, for the reason that {@link SlotCall#decide} has given. */
         record SlotRefused(Decision.Kind kind, Optional<Holder> holder) implements Result {}
 
-        /** The lock stores are back, but a late {@code exec --slot} {@linkplain SlotCall#awaitsOtherServers must wait}. */
+        /** The lock stores are back, but a late call {@linkplain SlotCall#awaitsOtherServers must wait}. */
         record AwaitsOtherServers() implements Result {}
 
         /** The wait was cancelled. */

@@ -130,8 +130,8 @@ final class Attempt {
     }
 
     /**
-     * Like a poll, a late slot or a catch-up reaches the stores as soon as they are back, when other nodes have restored
-     * nothing yet. A catch-up at a node's start follows no outage, and does not wait.
+     * Like a poll, a late slot or a catch-up reaches the stores as soon as they are back, when other nodes have
+     * restored nothing yet. A catch-up at a node's start follows no outage, and does not wait.
      */
     private boolean actsAsPoll() {
         boolean delaysCatchUp = !race.memory().reconnects().isStarting(readAt);

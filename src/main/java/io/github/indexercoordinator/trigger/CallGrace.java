@@ -15,7 +15,7 @@ public interface CallGrace {
     /** Empty if the call does not wait. */
     Optional<ScheduledSlot> slotOf(String job, Instant calledAt);
 
-    /** @param loginIsRefused whether the lock stores refuse this node's login, which no wait would change */
+    /** Lets calls wait unless the lock stores refuse this node's login, which no wait would change. */
     static CallGrace of(LiveConfiguration live, BooleanSupplier loginIsRefused) {
         return (job, calledAt) -> Optional.ofNullable(live.jobs().get(job))
                 .filter(settings -> !loginIsRefused.getAsBoolean())

@@ -200,9 +200,10 @@ final class WaitingSlotTest {
         assertThat(fleet.published("lock-won", "triggerId")).contains(SLOT_ID);
     }
 
-    @Test
-    void cancelDropsTheWaitingSlot() throws Exception {
-        start(DAILY, "web1");
+    @ParameterizedTest
+    @ValueSource(strings = {"0s", "6h"})
+    void cancelDropsTheWaitingSlotAndItsCatchUp(String catchUp) throws Exception {
+        start(DAILY + ", catchUp: " + catchUp, "web1");
         storeFails();
         advanceTo(30);
         whileNodesAreCutOff(
@@ -472,20 +473,6 @@ final class WaitingSlotTest {
 
         assertThat(fleet.published("lock-won", "source")).containsExactly("catch-up");
         assertThat(fleet.published("lock-won", "triggerId")).containsExactly(SLOT_ID);
-    }
-
-    @Test
-    void catchUpDoesNotRunACancelledSlot() throws Exception {
-        start(DAILY + ", catchUp: 6h", "web1");
-        storeFails();
-        advanceTo(30);
-        whileNodesAreCutOff(
-                () -> assertThat(operator.cancel("a").dismissedMissedRun()).isTrue());
-
-        storeReturns();
-        advanceTo(200);
-
-        assertThat(fleet.runs()).isEmpty();
     }
 
     @Test

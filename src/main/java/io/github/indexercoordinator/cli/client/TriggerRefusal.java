@@ -6,7 +6,7 @@ import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.Optional;
 
-/** A node's HTTP response that says why it has not confirmed a trigger. Nodes before 1.2 give the reason only as text. */
+/** A node's HTTP response that says why it has not confirmed a trigger. Nodes before 1.2 send only text. */
 public final class TriggerRefusal extends Exception {
     private static final long serialVersionUID = 1L;
 

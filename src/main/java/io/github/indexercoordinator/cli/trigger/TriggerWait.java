@@ -2,18 +2,14 @@ package io.github.indexercoordinator.cli.trigger;
 
 import static java.util.Objects.requireNonNull;
 
-import io.github.indexercoordinator.cli.client.CommandFailure;
 import io.github.indexercoordinator.cli.client.ExitCode;
-import io.github.indexercoordinator.cli.client.TriggerRefusal;
 import io.github.indexercoordinator.cli.client.TriggerRequest;
-import io.github.indexercoordinator.config.NodeProfile;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.CoordinatorEvent.Queued;
 import io.github.indexercoordinator.event.EventReader;
 import io.github.indexercoordinator.event.PublishedEvent;
 import io.github.indexercoordinator.event.SkipReason;
 import io.github.indexercoordinator.event.TimeText;
-import io.github.indexercoordinator.monitor.history.FleetHistory;
 import io.github.indexercoordinator.monitor.history.History;
 import io.github.indexercoordinator.time.BootClock;
 import io.github.indexercoordinator.time.RepeatingTimer;
@@ -27,8 +23,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -42,10 +36,6 @@ final class TriggerWait {
     private static final Duration SILENCE = Duration.ofSeconds(10);
     /** After a store has lost a queued trigger, a node that remembers it stores it again within about one TTL. */
     private static final Duration RESTORE_TIME = Duration.ofMinutes(5);
-
-    /** A node's refusal, without its advice for HTTP clients. Nodes before 1.2 send the cause only as text. */
-    private static final Pattern NOT_STARTED =
-            Pattern.compile("The job (?:was not started|has not started yet): (.+?)\\.(?: See /api|$)");
 
     private static final Verdict COVERED =
             Verdict.result(ExitCode.HELD, "skipped: another run has covered this trigger");
@@ -144,60 +134,27 @@ final class TriggerWait {
                 })
                 .onFailure(cause -> {
                     requestInFlight = false;
-                    if (!confirmed() && !keepsWaitingAfter(cause)) {
-                        decide(refusal(reason, cause));
+                    HttpFailure failure = new HttpFailure(reason, cause);
+                    if (!confirmed() && !keepsWaitingAfter(failure)) {
+                        decide(failure.verdict(answers));
                     }
                 });
     }
 
     /** A call that waits for a lock store also outlasts a restart of its node. */
-    private boolean keepsWaitingAfter(Throwable failure) {
-        if (failure instanceof TriggerRefusal refusal && refusal.remainingWait().isPresent()) {
-            if (storeWaitEnd == null) {
-                source.waitsForStore();
-            }
-            Duration remaining = refusal.remainingWait().get();
-            storeWaitEnd = clock.now().plus(remaining);
-            if (remaining.compareTo(POLL_INTERVAL) < 0) {
-                timers.after(remaining, this::poll); // The last try, before the node drops the trigger.
-            }
-        } else if (isRejection(failure)
-                || (failure instanceof TriggerRefusal refusal && !refusal.is(SkipReason.DRAINING))) {
-            return false;
-        }
-        return storeWaitEnd != null && clock.now().compareTo(storeWaitEnd) < 0;
+    private boolean keepsWaitingAfter(HttpFailure failure) {
+        failure.remainingWait().ifPresent(this::waitForStore);
+        return !failure.isFinal() && storeWaitEnd != null && clock.now().compareTo(storeWaitEnd) < 0;
     }
 
-    private static boolean isRejection(Throwable failure) {
-        return failure instanceof CommandFailure known && known.exitCode() == ExitCode.USAGE.value();
-    }
-
-    private Verdict refusal(String whyOverHttp, Throwable failure) {
-        if (isRejection(failure)) {
-            return Verdict.refusal(ExitCode.USAGE, whyOverHttp + "; " + failure.getMessage());
+    private void waitForStore(Duration remaining) {
+        if (storeWaitEnd == null) {
+            source.waitsForStore();
         }
-        return answers.refusal().orElseGet(() -> Verdict.refusal(ExitCode.UNAVAILABLE, explain(whyOverHttp, failure)));
-    }
-
-    /** If the node says why the job did not start, the route that the trigger took is of no interest. */
-    private String explain(String whyOverHttp, Throwable failure) {
-        if (failure instanceof TriggerRefusal refusal && refusal.is(SkipReason.UNAVAILABLE)) {
-            return storesUnavailable(whyOverHttp);
+        storeWaitEnd = clock.now().plus(remaining);
+        if (remaining.compareTo(POLL_INTERVAL) < 0) {
+            timers.after(remaining, this::poll); // The last try, before the node drops the trigger.
         }
-        if (failure instanceof TriggerRefusal refusal && refusal.is(SkipReason.NOT_ELIGIBLE)) {
-            return "not started: " + NodeProfile.NO_ELIGIBLE_NODE;
-        }
-        Matcher ofOldNode = NOT_STARTED.matcher(String.valueOf(failure.getMessage()));
-        if (!ofOldNode.find()) {
-            return whyOverHttp + "; " + failure.getMessage();
-        }
-        String cause = ofOldNode.group(1);
-        return cause.contains("lock stores") ? storesUnavailable(whyOverHttp) : "not started: " + cause;
-    }
-
-    private String storesUnavailable(String whyOverHttp) {
-        boolean lacksRedis = whyOverHttp.startsWith(FleetHistory.REDIS_UNAVAILABLE);
-        return answers.mayStillRun(lacksRedis ? FleetHistory.REDIS_UNAVAILABLE : "its lock stores are unavailable");
     }
 
     private void start() {

@@ -85,7 +85,7 @@ public final class DoorVerticle extends VerticleBase {
     /** Receives each try of an {@code exec --slot} that found the stores down. */
     @FunctionalInterface
     public interface MissedSlots {
-        /** @param waited how long ago the call was made */
+        /** Records a try of a call that has waited for this long. */
         void add(String job, Instant slotStart, Duration waited);
     }
 

@@ -1,0 +1,69 @@
+package io.github.indexercoordinator.cli.trigger;
+
+import io.github.indexercoordinator.cli.client.CommandFailure;
+import io.github.indexercoordinator.cli.client.ExitCode;
+import io.github.indexercoordinator.cli.client.TriggerRefusal;
+import io.github.indexercoordinator.config.NodeProfile;
+import io.github.indexercoordinator.event.SkipReason;
+import io.github.indexercoordinator.monitor.history.FleetHistory;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Interprets the failure of a trigger that was sent to one node over HTTP.
+ *
+ * @param whyOverHttp why Redis was not enough
+ */
+record HttpFailure(String whyOverHttp, Throwable cause) {
+    /** A node's refusal, without its advice for HTTP clients. Nodes before 1.2 send the cause only as text. */
+    private static final Pattern NOT_STARTED =
+            Pattern.compile("The job (?:was not started|has not started yet): (.+?)\\.(?: See /api|$)");
+
+    /** How much longer the trigger waits on that node for a lock store; empty if it does not wait. */
+    Optional<Duration> remainingWait() {
+        return cause instanceof TriggerRefusal refusal ? refusal.remainingWait() : Optional.empty();
+    }
+
+    /** Whether the node has refused the trigger for good. It has not if it is stopping or down. */
+    boolean isFinal() {
+        if (cause instanceof TriggerRefusal refusal) {
+            return refusal.remainingWait().isEmpty() && !refusal.is(SkipReason.DRAINING);
+        }
+        return isRejection();
+    }
+
+    private boolean isRejection() {
+        return cause instanceof CommandFailure failure && failure.exitCode() == ExitCode.USAGE.value();
+    }
+
+    /** @param answers what the nodes have answered over Redis */
+    Verdict verdict(TriggerAnswers answers) {
+        if (isRejection()) {
+            return Verdict.refusal(ExitCode.USAGE, whyOverHttp + "; " + cause.getMessage());
+        }
+        return answers.refusal().orElseGet(() -> Verdict.refusal(ExitCode.UNAVAILABLE, explain(answers)));
+    }
+
+    /** If the node says why the job did not start, the route that the trigger took is of no interest. */
+    private String explain(TriggerAnswers answers) {
+        if (cause instanceof TriggerRefusal refusal && refusal.is(SkipReason.UNAVAILABLE)) {
+            return storesUnavailable(answers);
+        }
+        if (cause instanceof TriggerRefusal refusal && refusal.is(SkipReason.NOT_ELIGIBLE)) {
+            return "not started: " + NodeProfile.NO_ELIGIBLE_NODE;
+        }
+        Matcher ofOldNode = NOT_STARTED.matcher(String.valueOf(cause.getMessage()));
+        if (!ofOldNode.find()) {
+            return whyOverHttp + "; " + cause.getMessage();
+        }
+        String text = ofOldNode.group(1);
+        return text.contains("lock stores") ? storesUnavailable(answers) : "not started: " + text;
+    }
+
+    private String storesUnavailable(TriggerAnswers answers) {
+        boolean lacksRedis = whyOverHttp.startsWith(FleetHistory.REDIS_UNAVAILABLE);
+        return answers.mayStillRun(lacksRedis ? FleetHistory.REDIS_UNAVAILABLE : "its lock stores are unavailable");
+    }
+}
