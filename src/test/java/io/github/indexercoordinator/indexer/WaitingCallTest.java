@@ -2,6 +2,7 @@ package io.github.indexercoordinator.indexer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.lock.DroppedTrigger;
 import io.github.indexercoordinator.testing.ObservedFleet;
@@ -96,6 +97,7 @@ final class WaitingCallTest {
         }
     }
 
+    @CanIgnoreReturnValue
     private Promise<JsonObject> submit(String node, JsonObject message) {
         Trigger trigger = parser.parse(message, "door").triggers().get(0);
         Promise<JsonObject> answer = Promise.promise();
@@ -103,6 +105,7 @@ final class WaitingCallTest {
         return answer;
     }
 
+    @CanIgnoreReturnValue
     private Call callAtTheSlot(String node) {
         advanceTo(0);
         return new Call(node, ID);
@@ -232,12 +235,13 @@ final class WaitingCallTest {
         operator.pause("a", Duration.ofSeconds(10));
         advanceTo(30);
         storeFails();
-        new Call("web1", ID);
+        Call call = new Call("web1", ID);
         advanceTo(50);
 
         storeReturns();
         advanceTo(80);
 
+        assertThat(call.result).isEqualTo("confirmed");
         assertThat(fleet.published("lock-won", "triggerId")).containsExactly("manual", ID);
     }
 

@@ -5,12 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.indexercoordinator.config.Limits;
+import io.github.indexercoordinator.trigger.Trigger;
+import io.github.indexercoordinator.trigger.TriggerDecisions;
 import io.github.indexercoordinator.trigger.TriggerRouter;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import io.vertx.junit5.VertxExtension;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeoutException;
@@ -140,6 +144,7 @@ class TriggerRoutesTest {
 
         assertProblem(503, answer);
         assertTrue(answer.body().contains("stopping"));
+        assertThat(new JsonObject(answer.body()).getString("reason")).isEqualTo("draining");
         assertTrue(taken.isEmpty());
     }
 
@@ -154,6 +159,25 @@ class TriggerRoutesTest {
 
         assertProblem(503, answer);
         assertThat(answer.body()).contains("may still run, so retry with the same id (made-id)");
+        assertThat(new JsonObject(answer.body()).getMap())
+                .containsEntry("reason", "unavailable")
+                .doesNotContainKey("remainingWaitMs");
+    }
+
+    @Test
+    void waitingCallIsNotConfirmedAndLearnsItsRemainingTime(Vertx vertx) throws IOException {
+        Trigger call = new Trigger("price", Optional.of("made-id"), "cli");
+        vertx.eventBus()
+                .consumer(
+                        TriggerRouter.address("price"),
+                        message -> message.reply(TriggerDecisions.waiting(call, Duration.ofSeconds(42))));
+
+        RawHttp.Answer answer = http.send("POST", "/api/triggers/price?decision=true", "");
+
+        assertProblem(503, answer);
+        assertThat(new JsonObject(answer.body()).getMap())
+                .containsEntry("reason", "unavailable")
+                .containsEntry("remainingWaitMs", 42_000);
     }
 
     @Test

@@ -100,6 +100,23 @@ final class DoorVerticleTest {
     }
 
     @Test
+    void requestsOfWaitingCallsAreValidated() throws Exception {
+        try (Program program = connect()) {
+            assertThat(ask(program, "grace 0 price")).isEqualTo("ok 60");
+            assertThat(ask(program, "grace 0")).startsWith("error usage: grace");
+            assertThat(ask(program, "grace 0 nope")).startsWith("error unknown");
+            assertThat(ask(program, "slot 60 0 0 price soon")).startsWith("error usage: slot");
+            assertThat(ask(program, "trigger-slot 0 60")).startsWith("error usage: trigger-slot");
+            assertThat(ask(program, "trigger-slot -1 60 price"))
+                    .startsWith("no ")
+                    .contains("trigger-rejected");
+            assertThat(ask(program, "trigger-slot 0.5 id=t1 old"))
+                    .startsWith("ok ")
+                    .contains("t1", "disabled");
+        }
+    }
+
+    @Test
     void anyNameIsALock() throws Exception {
         try (Program program = connect();
                 Program other = connect()) {

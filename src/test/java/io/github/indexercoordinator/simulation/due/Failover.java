@@ -67,9 +67,10 @@ final class Failover {
     }
 
     private void cut(String machine) {
-        world.tell("LINK from %s to %s is cut", machine, store.name);
-        store.cutOff(machine);
-        onNode(machine, node -> node.storeChanged(store));
+        if (store.cutOff(machine)) {
+            world.tell("LINK from %s to %s is cut", machine, store.name);
+            onNode(machine, node -> node.storeChanged(store));
+        }
     }
 
     /** A node's jobs learn of the connection for writes, and not of the one for reads. */
