@@ -117,8 +117,7 @@ final class FleetPoller {
             publishedHash = "";
             repairs.storesChanged();
         } else if (age.compareTo(Membership.HEARTBEAT) < 0 && isSettled() && !self.hasNews(configuration, database)) {
-            // A draining node must notice its successor soon.
-            return age.compareTo(maxAge) < 0 && !isDraining()
+            return age.compareTo(maxAge) < 0 && !awaitsOtherNode()
                     ? Future.succeededFuture()
                     : readNodes(configuration).otherwiseEmpty();
         }
@@ -143,6 +142,12 @@ final class FleetPoller {
     private Future<?> heartbeatIfDue() {
         boolean due = clock.now().minus(heartbeatAt).compareTo(Membership.HEARTBEAT) >= 0;
         return due ? heartbeat(Duration.ZERO) : Future.succeededFuture();
+    }
+
+    /** A draining node must notice its successor soon. An outdated heartbeat would make a short outage look long. */
+    private boolean awaitsOtherNode() {
+        return isDraining()
+                || nodes.stream().flatMap(all -> all.reports().stream()).anyMatch(report -> !report.reachesAllStores());
     }
 
     private boolean isDraining() {
