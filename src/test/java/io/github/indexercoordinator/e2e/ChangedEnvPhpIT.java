@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.e2e;
 
+import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static io.github.indexercoordinator.testing.Eventually.pollSlowly;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -82,7 +84,11 @@ final class ChangedEnvPhpIT {
     }
 
     private JsonObject awaitNotified(String status) throws Exception {
-        pollSlowly("restart-required is " + status, () -> !notified(status).isEmpty());
+        // Without a store, a node that has not been the sender yet waits for 100 seconds.
+        eventually(
+                "restart-required is " + status,
+                Duration.ofMinutes(3),
+                () -> !notified(status).isEmpty());
         return notified(status).get(0);
     }
 

@@ -161,7 +161,7 @@ final class MonitoredFleet implements AutoCloseable {
         awaitGauge(kind, 1);
         page.bringToFront();
         page.awaitText(selector(kind, subject), summaryPart);
-        expectNotifications("opened", kind, subject);
+        expectNotification("opened", kind, subject);
         awaitNotifications("opened");
         return problem;
     }
@@ -176,14 +176,11 @@ final class MonitoredFleet implements AutoCloseable {
         awaitGauge(kind, 0);
         page.bringToFront();
         page.await("document.querySelector('" + selector(kind, subject) + "') === null");
-        expectNotifications("resolved", kind, subject);
+        expectNotification("resolved", kind, subject);
     }
 
-    /** With the only store down, both remaining nodes report that themselves. */
-    private void expectNotifications(String status, String kind, String subject) {
-        String message = status + " " + kind + " " + subject;
-        int count = kind.equals("store-down") ? 2 : 1;
-        expectedNotifications.addAll(Collections.nCopies(count, message));
+    private void expectNotification(String status, String kind, String subject) {
+        expectedNotifications.add(status + " " + kind + " " + subject);
     }
 
     /** Waits for the expected notifications with this status. */

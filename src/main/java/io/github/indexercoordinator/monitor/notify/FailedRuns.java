@@ -75,7 +75,7 @@ public record FailedRuns(
 
     private Future<Notification.Item> withRun(Notification.Item item) {
         String runId = item.problem().notes().runId();
-        if (runId.isEmpty() || item.resolution().isPresent()) {
+        if (runId.isEmpty() || !item.needsDetails()) {
             return Future.succeededFuture(item);
         }
         return records.read(KIND, item.problem().subject())

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.monitor.notify;
 
+import io.github.indexercoordinator.monitor.fleet.JsonFields;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.fleet.Silence;
@@ -14,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What one target knows about one problem. All rules for the timing of its messages are here. Not thread-safe. */
+/** What one target knows about one problem, and which message about it is due. Not thread-safe. */
 final class Incident {
     /** Problems that appear within this time are sent together. */
     static final Duration BATCH_WINDOW = Duration.ofSeconds(2);
@@ -27,7 +28,7 @@ final class Incident {
     /** How long after its end a problem is still sent to a target that has not received it. */
     private static final Duration SENT_AFTER_END = Duration.ofHours(24);
 
-    /** The longest that a message is held back, unless its problem flaps. */
+    /** The longest time until a message is due, unless its problem flaps. */
     static final Duration SETTLING_TIME = Duration.ofSeconds(5);
 
     /** How long a problem must be absent to count as resolved, by the number of flaps. */
@@ -46,7 +47,12 @@ final class Incident {
     }
 
     /** What a new sender must know. The problem's text is left out, because it changes often. */
-    record Progress(Phase phase, Instant phaseAt, int flaps, Optional<Problem.Severity> announced) {}
+    record Progress(
+            Phase phase,
+            Instant phaseAt,
+            int flaps,
+            Optional<Problem.Severity> announced,
+            Optional<Instant> heldUntil) {}
 
     private Problem problem;
     private Phase phase = Phase.NEW;
@@ -66,6 +72,9 @@ final class Incident {
     /** Whether "resolved" is the only message that may be sent. */
     private boolean muted;
 
+    /** Present if {@link Grouping} has held back "opened", until the next message is sent. */
+    private Optional<Instant> heldUntil = Optional.empty();
+
     private Duration retryDelay = FIRST_RETRY_DELAY;
     private Instant notBefore;
 
@@ -76,7 +85,12 @@ final class Incident {
     }
 
     static Incident detected(Problem problem, Instant now) {
-        return new Incident(problem, now, now.plus(BATCH_WINDOW));
+        return new Incident(problem, now, now.plus(batchWindowOf(problem)));
+    }
+
+    /** {@link OutageDelay} has already waited for an outage to last, and for those of the other stores. */
+    private static Duration batchWindowOf(Problem problem) {
+        return problem.is(ProblemKind.STORE_DOWN) ? Duration.ZERO : BATCH_WINDOW;
     }
 
     /** An event that is sent even if its problem clears at once. */
@@ -107,7 +121,7 @@ final class Incident {
     }
 
     Progress progress() {
-        return new Progress(phase, phaseAt, flaps, announced);
+        return new Progress(phase, phaseAt, flaps, announced, heldUntil);
     }
 
     /** How the problem has ended; empty while it exists. */
@@ -122,7 +136,43 @@ final class Incident {
                 && stored.phase == Phase.OPEN
                 && !runId.isEmpty()
                 && runId.equals(stored.problem.notes().runId());
-        return !sentByOther && phaseAt.isAfter(stored.phaseAt);
+        return !sentByOther && !phaseAt.isBefore(stored.phaseAt);
+    }
+
+    /** Whether the messages of this incident make those of a node's own incident about the same problem needless. */
+    boolean covers(Incident own) {
+        return switch (phase) {
+            case NEW -> !own.wasSent();
+            case OPEN -> true;
+            case CLOSED -> own.wasSent() ? phaseAt.isAfter(own.phaseAt) : hasChangedDuring(own);
+        };
+    }
+
+    /** Whether this incident has begun, or had a message, since the start of an outage that was not sent. */
+    boolean hasChangedDuring(Incident outage) {
+        return phaseAt.isAfter(outage.phaseAt.minus(OutageDelay.LASTING));
+    }
+
+    /** Whether the target has received "opened", but not yet "resolved". */
+    boolean wasSent() {
+        return phase == Phase.OPEN;
+    }
+
+    /** Whether the target has yet to receive a message. */
+    boolean isPending() {
+        return wasSent() || (phase == Phase.NEW && !muted);
+    }
+
+    /** Has no effect if the target knows of the problem and its severity, or if the message was held before. */
+    void holdUntil(Instant time) {
+        boolean hasNews = phase == Phase.NEW || (phase == Phase.OPEN && hasRisen());
+        if (hasNews && heldUntil.isEmpty()) {
+            heldUntil = Optional.of(time);
+        }
+    }
+
+    boolean isHeld(Instant now) {
+        return heldUntil.filter(now::isBefore).isPresent();
     }
 
     /** Whether this incident is about an earlier event of the same kind and subject. */
@@ -138,7 +188,7 @@ final class Incident {
             }
             flaps = flapsAfterReturn();
             announced = Optional.empty();
-            notBefore = now.plus(BATCH_WINDOW);
+            notBefore = now.plus(batchWindowOf(current));
             enter(Phase.NEW, now);
         }
         ending = Optional.empty();
@@ -148,6 +198,9 @@ final class Incident {
                 && (current.is(ProblemKind.NOTIFY_FAILED) || current.is(ProblemKind.NODE_CRASHED))
                 && isOlderThan(current);
         if (wanted || muted) {
+            if (current.severity() != problem.severity()) {
+                heldUntil = Optional.empty(); // It was held behind problems of its earlier severity.
+            }
             problem = current;
         }
         if (current.isSilenced() || hasNewFault) {
@@ -166,7 +219,7 @@ final class Incident {
         }
     }
 
-    /** A problem that clears within the batch window, such as a reconnect, is not sent. A failed run always is. */
+    /** A problem that clears within the batch window is not sent. A failed run always is. */
     void cleared(Resolution resolution, Optional<String> cancelledBy, Instant now) {
         // The cause of the end can show a moment later than the end, for example the failure of a run that hung.
         ending = Optional.of(new Ending(
@@ -174,7 +227,8 @@ final class Incident {
                 ending.map(Ending::resolution)
                         .filter(first -> first == Resolution.RECOVERED && resolution != Resolution.REPLACED)
                         .orElse(resolution),
-                ending.flatMap(Ending::cancelledBy).or(() -> cancelledBy)));
+                ending.flatMap(Ending::cancelledBy).or(() -> cancelledBy),
+                /* unannounced= */ phase == Phase.NEW));
         if (phase == Phase.NEW
                 && (muted || isTentative(now) || now.isAfter(ending.get().at().plus(SENT_AFTER_END)))) {
             // It keeps the count of earlier flaps. Without any, it is forgotten, because the target never knew of it.
@@ -214,9 +268,9 @@ final class Incident {
             return Optional.empty();
         }
         if (phase == Phase.NEW) {
-            return muted ? Optional.empty() : Optional.of(Notification.Status.OPENED);
+            return firstMessage(now);
         }
-        if (!muted && (hasRisen() || (announced.isEmpty() && ending.isEmpty()))) {
+        if (!muted && needsOpenedAgain()) {
             return Optional.of(Notification.Status.OPENED);
         }
         if (ending.isPresent()) {
@@ -226,6 +280,33 @@ final class Incident {
         return muted || remind.isZero() || HealthRules.isPastEvent(problem) || now.isBefore(phaseAt.plus(remind))
                 ? Optional.empty()
                 : Optional.of(Notification.Status.REMINDER);
+    }
+
+    /** A delayed message must not present a problem as open that has ended meanwhile. */
+    private Optional<Notification.Status> firstMessage(Instant now) {
+        if (muted) {
+            return Optional.empty();
+        }
+        Optional<Ending> over = ending.filter(end -> end.resolution() != Resolution.REPLACED);
+        if (over.isEmpty() || !isDelayed(now)) {
+            return Optional.of(Notification.Status.OPENED);
+        }
+        return over.filter(end -> !now.isBefore(end.at().plus(SETTLING_TIME))).map(end -> Notification.Status.RESOLVED);
+    }
+
+    /** Whether "opened" was held, or is that of an outage which no node could deliver in time. */
+    private boolean isDelayed(Instant now) {
+        if (problem.is(ProblemKind.STORE_DOWN)) {
+            return !now.isBefore(phaseAt.plus(SETTLING_TIME));
+        }
+        return heldUntil.isPresent();
+    }
+
+    private boolean needsOpenedAgain() {
+        if (ending.isEmpty()) {
+            return hasRisen() || announced.isEmpty();
+        }
+        return hasRisen() && heldUntil.isEmpty();
     }
 
     private boolean hasRisen() {
@@ -238,6 +319,7 @@ final class Incident {
     void delivered(Notification.Status status, Problem sent, Instant now) {
         enter(status == Notification.Status.RESOLVED ? Phase.CLOSED : Phase.OPEN, now);
         announced = Optional.of(sent.severity());
+        ending = ending.map(end -> new Ending(end.at(), end.resolution(), end.cancelledBy(), /* unannounced= */ false));
         retryDelay = FIRST_RETRY_DELAY;
         notBefore = now;
     }
@@ -250,6 +332,7 @@ final class Incident {
     private void enter(Phase next, Instant at) {
         phase = next;
         phaseAt = at;
+        heldUntil = Optional.empty();
     }
 
     boolean isObsolete(Instant now) {
@@ -257,7 +340,7 @@ final class Incident {
     }
 
     boolean isTentative(Instant now) {
-        return phase == Phase.NEW && problem.failures() == 0 && now.isBefore(phaseAt.plus(BATCH_WINDOW));
+        return phase == Phase.NEW && problem.failures() == 0 && now.isBefore(phaseAt.plus(batchWindowOf(problem)));
     }
 
     JsonObject toJson() {
@@ -266,7 +349,8 @@ final class Incident {
                 .put("phase", phase.name())
                 .put("phaseAt", phaseAt.toEpochMilli())
                 .put("flaps", flaps)
-                .put("announced", announced.map(Problem.Severity::label).orElse(""));
+                .put("announced", announced.map(Problem.Severity::label).orElse(""))
+                .put("heldUntil", heldUntil.map(Instant::toString).orElse(null));
     }
 
     /** Reads a stored incident; empty if it is malformed. The new sender checks for itself whether it has cleared. */
@@ -284,6 +368,7 @@ final class Incident {
                     .orElse(Phase.NEW);
             incident.flaps = Math.max(0, Math.min(count.intValue(), RESOLVE_DELAYS.size() - 1));
             incident.muted = problem.isSilenced();
+            incident.heldUntil = new JsonFields(json).instant("heldUntil");
             // Earlier releases do not store it.
             Object severity = json.getValue(
                     "announced",

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.monitor.notify;
 
+import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.store.records.SharedRecords;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -16,8 +17,9 @@ final class IncidentStore {
     private static final Duration TTL = Duration.ofDays(30);
 
     /** Differs from every real revision, so a loaded incident is written once more. */
-    private static final Revision UNKNOWN =
-            new Revision(new Incident.Progress(Incident.Phase.NEW, Instant.EPOCH, 0, Optional.empty()), Instant.EPOCH);
+    private static final Revision UNKNOWN = new Revision(
+            new Incident.Progress(Incident.Phase.NEW, Instant.EPOCH, 0, Optional.empty(), Optional.empty()),
+            Instant.EPOCH);
 
     private final SharedRecords records;
     private final String kind;
@@ -50,12 +52,21 @@ final class IncidentStore {
         });
     }
 
+    /** Reads one stored incident, without adding it to {@link #incidents()}. */
+    Future<Optional<Incident>> read(Problem.Key key) {
+        return records.read(kind, nameOf(key)).map(stored -> stored.flatMap(entry -> Incident.fromJson(entry.value())));
+    }
+
+    private static String nameOf(Problem.Key key) {
+        return key.kind() + ":" + key.subject();
+    }
+
     /** Writes the incidents that changed, and deletes those that were dropped, one at a time. */
     Future<Void> save(Instant now) {
         Future<Void> writes = Future.succeededFuture();
         Set<String> dropped = new HashSet<>(saved.keySet());
         for (Incident incident : incidents.all()) {
-            String name = incident.problem().kind() + ":" + incident.problem().subject();
+            String name = nameOf(incident.problem().key());
             dropped.remove(name);
             Revision revision = new Revision(incident.progress(), now.truncatedTo(ChronoUnit.DAYS));
             Duration ttl = incident.progress().phase() == Incident.Phase.CLOSED ? Incident.FLAP_MEMORY : TTL;

@@ -31,6 +31,15 @@ final class Incidents {
                 incident.problem().key(), incident, (known, read) -> known.supersedes(read) ? known : read));
     }
 
+    /** Adds an incident that a node has kept for itself, unless the known one accounts for it. */
+    void adopt(Incident own) {
+        byKey.merge(own.problem().key(), own, (known, added) -> known.covers(added) ? known : added);
+    }
+
+    void remove(Incident incident) {
+        byKey.remove(incident.problem().key(), incident);
+    }
+
     void clear() {
         byKey.clear();
     }
@@ -71,14 +80,18 @@ final class Incidents {
 
     /** The problems for which this message is due, together with those for which it is about to be. */
     List<Notification.Item> due(Notification.Status status, Instant now, Duration remind) {
-        return dueAt(status, now, remind).isEmpty()
-                ? List.of()
-                : dueAt(status, now.plus(Incident.BATCH_WINDOW), remind);
+        if (dueAt(status, now, remind, incident -> true).isEmpty()) {
+            return List.of();
+        }
+        return dueAt(status, now.plus(Incident.BATCH_WINDOW), remind, incident -> true);
     }
 
-    private List<Notification.Item> dueAt(Notification.Status status, Instant time, Duration remind) {
+    /** The selected problems for which this message is due at that time, the most severe first. */
+    List<Notification.Item> dueAt(
+            Notification.Status status, Instant time, Duration remind, Predicate<Incident> selected) {
         return byKey.values().stream()
                 .filter(incident -> incident.due(time, remind).equals(Optional.of(status)))
+                .filter(selected)
                 .sorted(Comparator.comparing(
                                 (Incident incident) -> incident.problem().severity())
                         .reversed())

@@ -20,6 +20,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Renders a notification for each kind of target.
@@ -62,7 +63,15 @@ record MessageText(String node, String dashboard, Map<String, String> jobs, Next
     }
 
     String forMail(Notification message) {
-        return text(message, Detail.LAST_LINES, MAX_DESCRIBED);
+        List<String> paragraphs = new ArrayList<>(List.of(message.title()));
+        paragraphs.add(describe(message.items().stream().limit(MAX_DESCRIBED), Detail.LAST_LINES, "\n\n"));
+        int others = message.items().size() - MAX_DESCRIBED;
+        if (others > 0) { // They are named, because status does not list those that have ended.
+            paragraphs.add(
+                    others + " more:\n" + describe(message.items().stream().skip(MAX_DESCRIBED), Detail.SUBJECT, "\n"));
+            paragraphs.add(statusHint());
+        }
+        return signed(paragraphs);
     }
 
     /** Slack reads angle brackets as links and mentions even where formatting is off. */
@@ -114,18 +123,25 @@ record MessageText(String node, String dashboard, Map<String, String> jobs, Next
     private String text(Notification message, Detail detail, int described) {
         List<String> paragraphs = new ArrayList<>(List.of(message.title()));
         String separator = detail == Detail.SUBJECT ? ", " : detail == Detail.SUMMARY ? "\n" : "\n\n";
-        paragraphs.add(message.items().stream()
-                .limit(described)
-                .map(item -> describe(item, detail))
-                .collect(Collectors.joining(separator)));
+        paragraphs.add(describe(message.items().stream().limit(described), detail, separator));
         int omitted = message.items().size() - described;
         if (omitted > 0 || detail.compareTo(Detail.SUMMARY) >= 0) {
-            paragraphs.add((omitted > 0 ? omitted + " more not shown. " : "")
-                    + nextStep.lines("For the open problems, run: indexer-coordinator status")
-                            .get(0));
+            paragraphs.add((omitted > 0 ? omitted + " more not shown. " : "") + statusHint());
         }
-        paragraphs.add("Sent by node " + node + ".");
-        return String.join("\n\n", paragraphs);
+        return signed(paragraphs);
+    }
+
+    private String statusHint() {
+        return nextStep.lines("For the open problems, run: indexer-coordinator status")
+                .get(0);
+    }
+
+    private String signed(List<String> paragraphs) {
+        return String.join("\n\n", paragraphs) + "\n\nSent by node " + node + ".";
+    }
+
+    private String describe(Stream<Notification.Item> items, Detail detail, String separator) {
+        return items.map(item -> describe(item, detail)).collect(Collectors.joining(separator));
     }
 
     private String describe(Notification.Item item, Detail detail) {
@@ -141,7 +157,7 @@ record MessageText(String node, String dashboard, Map<String, String> jobs, Next
                     .map(text -> detail == Detail.LAST_LINES ? text : ShortOutput.line(text, SHORT_DESCRIPTION))
                     .ifPresent(text -> lines.add("Description: " + text));
         }
-        if (item.resolution().isEmpty() && detail != Detail.SUMMARY) {
+        if (item.needsDetails() && detail != Detail.SUMMARY) {
             lines.addAll(facts(item, detail));
         }
         return lines.stream().map(PrintableText::escaped).collect(Collectors.joining("\n"));
@@ -161,25 +177,32 @@ record MessageText(String node, String dashboard, Map<String, String> jobs, Next
                     .filter(end.at()::isAfter)
                     .map(since -> " after " + TimeText.of(Duration.between(since, end.at())))
                     .orElse("");
+            String cause = end.unannounced() ? " The problem was: " + problem.summary() : "";
             if (problem.is(ProblemKind.STORE_DOWN)) {
                 // The store may have been up throughout. Only a node's access to it is known.
-                return "Resolved: access to " + problem.subject() + " is restored" + after + ".";
+                return "Resolved: access to " + problem.subject() + " is restored" + after + "." + cause;
             }
-            return "Resolved: " + problem.subject() + " is back" + after + ".";
+            return "Resolved: " + problem.subject() + " is back" + after + "." + cause;
         }
-        String heading = end.cancelledBy()
-                .map(operator -> "Cancelled by " + operator)
-                .orElseGet(() -> heading(end.resolution()));
+        String heading =
+                end.cancelledBy().map(operator -> "Cancelled by " + operator).orElseGet(() -> heading(problem, end));
         return heading + ". The problem was: " + problem.summary();
     }
 
-    private static String heading(Resolution resolution) {
-        return switch (resolution) {
-            case RECOVERED -> "Resolved";
+    private static String heading(Problem problem, Notification.Ending end) {
+        return switch (end.resolution()) {
+            case RECOVERED -> recoveryHeading(problem, end);
             case REMOVED -> "No longer applies";
             case REPLACED -> "Replaced by a different problem";
             case EXPIRED, UNKNOWN -> "No longer listed, but not known to be fixed";
         };
+    }
+
+    private static String recoveryHeading(Problem problem, Notification.Ending end) {
+        if (!end.unannounced()) {
+            return "Resolved";
+        }
+        return problem.is(ProblemKind.FAILING) ? "Failed and recovered" : "Opened and resolved";
     }
 
     private List<String> facts(Notification.Item item, Detail detail) {

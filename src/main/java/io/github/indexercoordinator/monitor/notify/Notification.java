@@ -35,14 +35,20 @@ record Notification(Status status, List<Item> items) {
         Optional<Resolution> resolution() {
             return ending.map(Ending::resolution);
         }
+
+        /** Whether the message describes the problem itself, and not only its end. */
+        boolean needsDetails() {
+            return ending.map(Ending::unannounced).orElse(true);
+        }
     }
 
     /**
      * How a problem has ended.
      *
      * @param at when the sender first saw that
+     * @param unannounced whether the target has received no "opened" for the problem
      */
-    record Ending(Instant at, Resolution resolution, Optional<String> cancelledBy) {
+    record Ending(Instant at, Resolution resolution, Optional<String> cancelledBy, boolean unannounced) {
         /** One word for people. Programs receive the resolution. */
         String label() {
             return cancelledBy.isPresent() ? "cancelled" : resolution.label();

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -164,15 +165,17 @@ public final class NotifyVerticle extends VerticleBase {
         Optional<HealthReport> last =
                 health.latest().filter(report -> !report.succession().ranHere().isEmpty());
         if (last.isEmpty()) {
-            return handOver(TargetNotifier::close);
+            return sendLast((target, notifier) -> notifier.sendHeld()).compose(sent -> handOver(TargetNotifier::close));
         }
-        return sendLastResults(last.get()).compose(sent -> handOver(TargetNotifier::resign));
+        return sendLast((target, notifier) -> notifier.sendLastResults(
+                                last.get(), new Routing(target.filter(), configuration.current()))
+                        .transform(sent -> notifier.sendHeld()))
+                .compose(sent -> handOver(TargetNotifier::resign));
     }
 
-    private Future<?> sendLastResults(HealthReport report) {
+    private Future<?> sendLast(BiFunction<NotifySettings.Target, TargetNotifier, Future<Void>> delivery) {
         List<Future<Void>> deliveries = new ArrayList<>();
-        notifiers.forEach((target, notifier) -> deliveries.add(
-                notifier.sendLastResults(report, new Routing(target.filter(), configuration.current()))));
+        notifiers.forEach((target, notifier) -> deliveries.add(delivery.apply(target, notifier)));
         return Future.join(deliveries)
                 .timeout(LAST_RESULTS_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
                 .otherwiseEmpty();

@@ -72,6 +72,13 @@ final class SenderElection {
         });
     }
 
+    /** Leaves a vacant role to the last sender until this time. */
+    void awaitLastSender(Instant until) {
+        if (until.isAfter(otherExpiresAt)) {
+            otherExpiresAt = until;
+        }
+    }
+
     private Future<Result> renew(SharedRecord own, Candidate self) {
         JsonObject next = toJson(self.faults, self.offers);
         if (!self.nextSenders.isEmpty()) {
@@ -101,6 +108,7 @@ final class SenderElection {
 
     /** Takes the role from any node. That node notices it before its next message, and later reloads the incidents. */
     Future<Void> preempt(DeliveryFaults faults) {
+        otherExpiresAt = Instant.EPOCH;
         return records.put(KIND, targetId, toJson(faults, /* offered= */ false), TTL);
     }
 

@@ -45,9 +45,11 @@ final class TargetNotifier {
     private final Function<Notification, Future<Notification>> details;
     private final String node;
     private final InstantSource clock;
+    private final OutageDelay outageDelay = new OutageDelay();
+    private final LocalOutages outages;
 
-    /** Without a quorum of stores no sender can be elected, so every node reports that outage itself. */
-    private final Incidents outage = new Incidents();
+    /** Empty for webhooks and commands, whose receivers group for themselves. */
+    private final Optional<Grouping> grouping;
 
     private Instant electedAt = Instant.EPOCH;
     private boolean sender;
@@ -82,6 +84,8 @@ final class TargetNotifier {
         this.channel = channel;
         this.election = new SenderElection(records, channel.id(), node);
         this.store = new IncidentStore(records, channel.id());
+        this.outages = new LocalOutages(store, outageDelay, node);
+        this.grouping = channel.readByPeople() ? Optional.of(new Grouping()) : Optional.empty();
         this.silences = new Silences(records);
         this.details = details;
         this.node = node;
@@ -94,25 +98,44 @@ final class TargetNotifier {
      * @param wanted selects the problems for this target
      * @param remind the interval between reminders; zero for none
      */
-    void update(HealthReport report, Predicate<Problem> wanted, Duration remind) {
+    void update(HealthReport latest, Predicate<Problem> wanted, Duration remind) {
         Instant now = clock.instant();
-        reloadIfStoreReturned(report);
-        outage.observe(report, wanted.and(problem -> report.quorumLost() && concernsOutage(problem)), now);
+        reloadIfStoreReturned(latest);
+        if (latest.quorumLost()) {
+            prepareElectionAfterOutage(latest, now);
+        }
+        HealthReport report = outageDelay.apply(latest, now);
+        if (sender) {
+            outages.observeAsSender(report, wanted, now);
+        } else {
+            outages.observe(report, wanted, now);
+        }
         if (sender && !report.quorumLost()) {
             observe(report, wanted, now);
         }
         channel.mail().ifPresent(this::retryIfDue);
         if (cycle.isComplete()) {
-            cycle = sendNext(outage, remind)
-                    .compose(sent -> sendForRemovedJobs(report, wanted))
-                    .compose(sent -> sendForFleet(report, remind))
+            cycle = sendDue(report, wanted, remind)
                     .onFailure(cause -> LOG.debug("the notification state is unavailable", cause));
         }
     }
 
-    /** After Magento's database has moved, the old store may never return, and only a restart ends the outage. */
-    private static boolean concernsOutage(Problem problem) {
-        return problem.is(ProblemKind.STORE_DOWN) || problem.is(ProblemKind.RESTART_REQUIRED);
+    /** Only the last sender knows what it has sent, so it should keep its role. */
+    private void prepareElectionAfterOutage(HealthReport report, Instant now) {
+        electedAt = Instant.EPOCH;
+        if (!sender && LocalOutages.listsOutage(report)) {
+            election.awaitLastSender(now.plus(LocalOutages.SENDER_RETURN_TIME));
+        }
+    }
+
+    private Future<Void> sendDue(HealthReport report, Predicate<Problem> wanted, Duration remind) {
+        if (!report.quorumLost()) {
+            return sendForRemovedJobs(report, wanted).compose(sent -> sendForFleet(report, remind));
+        }
+        if (sender || outages.hasWaitedForSender(clock.instant())) {
+            return sendNext(outages.incidents(), remind);
+        }
+        return Future.succeededFuture();
     }
 
     private void observe(HealthReport report, Predicate<Problem> wanted, Instant now) {
@@ -120,6 +143,7 @@ final class TargetNotifier {
         if (channel.readByPeople()) {
             store.incidents().withholdReplaced(now);
         }
+        grouping.ifPresent(groups -> groups.markHeld(store.incidents(), now));
     }
 
     /** Also after this node has passed on the sender's role, because no other node has these mails. */
@@ -156,21 +180,30 @@ final class TargetNotifier {
         if (current.equals(ownProblems) || report.quorumLost()) {
             return Future.succeededFuture();
         }
+        return takeRole().compose(taken -> {
+            ownProblems = current;
+            return sendResults(report, wanted, jobs);
+        });
+    }
+
+    private Future<Void> takeRole() {
         return election.preempt(faults).compose(taken -> store.load()).compose(read -> {
             sender = true;
             loaded = true;
             setOffering(false);
-            ownProblems = current;
-            return sendAtOnce(report, wanted, jobs);
+            return Future.succeededFuture();
         });
     }
 
+    private Future<Void> sendResults(HealthReport report, Predicate<Problem> wanted, Predicate<String> jobs) {
+        observe(report, wanted, clock.instant());
+        return sendAtOnce(problem -> jobs.test(problem.subject()));
+    }
+
     /** The incidents are stored first, so that the next sender repeats a delivery that does not finish here. */
-    private Future<Void> sendAtOnce(HealthReport report, Predicate<Problem> wanted, Predicate<String> jobs) {
+    private Future<Void> sendAtOnce(Predicate<Problem> selected) {
         Instant now = clock.instant();
         Instant settled = now.plus(Incident.SETTLING_TIME);
-        Predicate<Problem> selected = problem -> jobs.test(problem.subject());
-        observe(report, wanted, now);
         Future<Void> sent = store.save(now).otherwiseEmpty();
         for (Notification.Status status : Notification.Status.values()) {
             List<Notification.Item> due = store.incidents().due(status, settled, Duration.ZERO).stream()
@@ -184,9 +217,6 @@ final class TargetNotifier {
     }
 
     private Future<Void> sendForFleet(HealthReport report, Duration remind) {
-        if (report.quorumLost()) {
-            return Future.succeededFuture();
-        }
         if (!nextSenders.equals(report.succession().nextSenders())) {
             nextSenders = report.succession().nextSenders();
             electedAt = Instant.EPOCH;
@@ -198,7 +228,7 @@ final class TargetNotifier {
             nextSenders = List.of();
         }
         boolean hasObserved = sender;
-        return elect().compose(elected -> {
+        return elect().compose(elected -> shareOutages()).compose(shared -> {
             if (!sender || !hasObserved) {
                 return Future.succeededFuture();
             }
@@ -206,6 +236,23 @@ final class TargetNotifier {
             return store.save(clock.instant())
                     .transform(saved -> isOffered() ? Future.<Void>succeededFuture() : sendUnlessSilenced(remind))
                     .compose(sent -> store.save(clock.instant()));
+        });
+    }
+
+    /** A follower takes the role if it alone knows of an outage, because only the sender may change the incidents. */
+    private Future<Void> shareOutages() {
+        if (sender) {
+            outages.moveToFleet();
+            return Future.succeededFuture();
+        }
+        return outages.checkAgainstFleet(clock.instant()).compose(abandoned -> {
+            if (!abandoned) {
+                return Future.succeededFuture();
+            }
+            return takeRole().compose(taken -> {
+                outages.moveToFleet();
+                return store.save(clock.instant());
+            });
         });
     }
 
@@ -261,9 +308,14 @@ final class TargetNotifier {
         Instant now = clock.instant();
         return Stream.of(Notification.Status.values())
                 .filter(status -> !now.isBefore(notBefore))
-                .map(status -> new Notification(status, incidents.due(status, now, remind)))
+                .map(status -> new Notification(status, due(incidents, status, now, remind)))
                 .filter(message -> !message.items().isEmpty())
                 .findFirst();
+    }
+
+    private List<Notification.Item> due(Incidents incidents, Notification.Status status, Instant now, Duration remind) {
+        return grouping.map(groups -> groups.due(incidents, status, now, remind))
+                .orElseGet(() -> incidents.due(status, now, remind));
     }
 
     private Future<Void> sendNext(Incidents incidents, Duration remind) {
@@ -307,6 +359,7 @@ final class TargetNotifier {
                     .log(result.succeeded() ? "notification sent" : "notification not delivered");
             if (result.succeeded()) {
                 incidents.delivered(message, clock.instant());
+                grouping.ifPresent(groups -> groups.delivered(message, clock.instant()));
             } else {
                 incidents.undelivered(message, clock.instant());
             }
@@ -339,7 +392,8 @@ final class TargetNotifier {
     }
 
     /** Sends the results of a replaced node's last runs, because its successor may lack their jobs or this target. */
-    Future<Void> sendLastResults(HealthReport report, Predicate<Problem> wanted) {
+    Future<Void> sendLastResults(HealthReport latest, Predicate<Problem> wanted) {
+        HealthReport report = outageDelay.apply(latest, clock.instant());
         return cycle.transform(finished -> sendForRemovedJobs(report, wanted))
                 .compose(sent -> {
                     nextSenders = List.of();
@@ -350,8 +404,29 @@ final class TargetNotifier {
                     if (!sender) {
                         return Future.succeededFuture();
                     }
-                    return sendAtOnce(report, wanted, report.succession().ranHere()::contains);
+                    return sendResults(report, wanted, report.succession().ranHere()::contains);
                 });
+    }
+
+    /** Sends the collected messages before the node stops, because no other node may be left to send them. */
+    Future<Void> sendHeld() {
+        Set<Problem.Key> held = grouping.map(groups -> groups.held(store.incidents(), clock.instant()))
+                .orElse(Set.of());
+        if (held.isEmpty()) {
+            return Future.succeededFuture();
+        }
+        // If the election fails, a duplicate is better than silence.
+        cycle = cycle.transform(finished -> {
+                    setOffering(false);
+                    return elect();
+                })
+                .transform(elected -> {
+                    if (!sender) {
+                        return Future.succeededFuture();
+                    }
+                    return sendAtOnce(problem -> held.contains(problem.key()));
+                });
+        return cycle;
     }
 
     /** Hands the target over to a different node, even during a delivery. */

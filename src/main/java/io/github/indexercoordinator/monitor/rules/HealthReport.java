@@ -58,6 +58,21 @@ public record HealthReport(
         return problem.is(ProblemKind.RESTART_REQUIRED) && problem.quiet();
     }
 
+    /** This report for a reader that presents some problems differently. */
+    public HealthReport withProblems(List<Problem> changed) {
+        return new HealthReport(
+                at,
+                changed,
+                unknownKinds,
+                unknown,
+                quorumLost,
+                heartbeatSkipped,
+                occurrences,
+                resolutions,
+                cancelledBy,
+                succession);
+    }
+
     /** This report for a reader that knows more about why some problems have ended. */
     public HealthReport withResolutions(Function<Problem, Resolution> changed) {
         return new HealthReport(

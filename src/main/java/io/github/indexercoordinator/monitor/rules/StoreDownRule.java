@@ -17,12 +17,13 @@ import java.util.stream.Stream;
 /** A lock store is unreachable or refuses writes. Critical if that keeps jobs from starting, or lets them run twice. */
 public final class StoreDownRule implements HealthRule {
 
-    /** One slow reply or a reconnect is not worth a notification, so a second probe must fail too. */
+    /** One slow reply or a reconnect is not an outage, so a second probe must fail too. */
     private static final Duration CONFIRMATION = Duration.ofSeconds(2);
 
     private static final String DETAILS = ". For details: indexer-coordinator doctor";
     private static final String AVOID_RESTART = ". Restarting a node loses its waiting slots";
     private static final String MAGENTO_WAITS = ", so Magento's jobs wait while other jobs run without it";
+    private static final String RUNS_TWICE = ", and jobs can run twice because ";
 
     @Override
     public ProblemKind kind() {
@@ -167,9 +168,13 @@ public final class StoreDownRule implements HealthRule {
 
     private static Problem split(StoreStatus store, String state, List<Member> cutOff) {
         String others = cutOff.size() > 1 ? " and " + (cutOff.size() - 1) + " more" : "";
-        String effect = "%s, and jobs can run twice because %s%s may be using only %s"
-                .formatted(state, cutOff.get(0).name(), others, store.name());
+        String effect = state + RUNS_TWICE + cutOff.get(0).name() + others + " may be using only " + store.name();
         return problem(store, Problem.Severity.CRITICAL, effect);
+    }
+
+    /** Whether this outage may have split the fleet. */
+    public static boolean isSplit(Problem outage) {
+        return outage.summary().contains(RUNS_TWICE);
     }
 
     /**

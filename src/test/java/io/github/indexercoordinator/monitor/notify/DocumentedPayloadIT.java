@@ -106,7 +106,8 @@ final class DocumentedPayloadIT {
     private static Notification.Item item(Problem problem, Optional<Resolution> resolution) {
         return new Notification.Item(
                 problem,
-                resolution.map(how -> new Notification.Ending(Instant.EPOCH, how, Optional.empty())),
+                resolution.map(
+                        how -> new Notification.Ending(Instant.EPOCH, how, Optional.empty(), /* unannounced= */ false)),
                 Optional.empty());
     }
 

@@ -137,7 +137,8 @@ final class MessageTextTest {
                 Notification.Status.RESOLVED,
                 List.of(new Notification.Item(
                         problem,
-                        Optional.of(new Notification.Ending(Instant.EPOCH, resolution, Optional.empty())),
+                        Optional.of(new Notification.Ending(
+                                Instant.EPOCH, resolution, Optional.empty(), /* unannounced= */ false)),
                         Optional.empty()))));
 
         assertThat(json.getString("status")).isEqualTo("resolved");

@@ -54,8 +54,15 @@ abstract class NotifierFixture {
     }
 
     TargetNotifier node(String name, boolean readByPeople) {
+        int smallestBatch = readByPeople ? 1 : 5;
         return new TargetNotifier(
-                new Channel("abc", "hook", readByPeople, 5, message -> receive(name, message), Optional.empty()),
+                new Channel(
+                        "abc",
+                        "hook",
+                        readByPeople,
+                        smallestBatch,
+                        message -> receive(name, message),
+                        Optional.empty()),
                 records,
                 Future::succeededFuture,
                 name,

@@ -207,6 +207,21 @@ final class NotifyVerticleIT {
         assertThat(messages("/hook")).containsExactly("opened feed");
     }
 
+    @Test
+    void collectedChatMessageIsSentAtShutdown() throws Exception {
+        start("targets: [{ slack: 'SINK/chat' }]", failing("feed", 1));
+        advanceUntil(
+                "the first failure arrives", 1, () -> !sink.requests("/chat").isEmpty());
+        health.report = report(List.of(failing("feed", 1), failing("backup", 1)), List.of(), Succession.NONE);
+        health.listeners.forEach(listener -> listener.accept(health.report));
+        onContext(Future::succeededFuture);
+
+        onContext(verticle::stop);
+
+        eventually("the second failure arrives", () -> sink.requests("/chat").size() == 2);
+        assertThat(sink.requests("/chat").get(1).body().getString("text")).contains("backup failed");
+    }
+
     /** The verticle is not deployed, because undeploying it could cut off a delivery on a busy machine. */
     private void start(String settings, Problem... problems) throws Exception {
         live.replace(configuration(settings));

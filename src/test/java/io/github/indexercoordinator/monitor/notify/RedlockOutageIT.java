@@ -10,6 +10,7 @@ import io.github.indexercoordinator.testing.RedisProcess;
 import io.vertx.core.Vertx;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,21 +31,25 @@ final class RedlockOutageIT {
                     indexers: { report: { command: ['true'], directory: . } }
                     """.formatted(first.uri(), second.uri(), third.uri());
             answer(EmbeddedNode.start(vertx, Files.writeString(folder.resolve("coordinator.yaml"), yaml)));
+            // The node was never the sender, so it first leaves the outage to one that may exist.
             expectMessages(sink, 0, "opened redis-2", "opened redis-3");
 
-            // With a majority, the elected sender reports the remaining server as a problem of the fleet.
+            // With a majority, the elected sender continues the incident of the remaining server.
             second.start();
-            expectMessages(sink, 2, "resolved redis-2", "opened redis-3");
+            expectMessages(sink, 2, "resolved redis-2");
 
             third.start();
-            expectMessages(sink, 4, "resolved redis-3", "resolved redis-3");
+            expectMessages(sink, 3, "resolved redis-3");
         } finally {
             answer(vertx.close());
         }
     }
 
     private static void expectMessages(NotificationSink sink, int earlier, String... expected) throws Exception {
-        eventually("the messages arrive", () -> sink.requests("/hook").size() >= earlier + expected.length);
+        eventually(
+                "the messages arrive",
+                Duration.ofMinutes(3),
+                () -> sink.requests("/hook").size() >= earlier + expected.length);
         assertThat(sink.requests("/hook").stream().skip(earlier))
                 .map(NotificationSink.Request::body)
                 .map(body -> body.getString("status") + " "

@@ -23,21 +23,21 @@ final class TargetNotifierTest extends NotifierFixture {
     @Test
     void recoveryMailDoesNotClaimThatTheStoreWasDown() {
         pass(
-                28,
+                48,
                 Problem.critical(ProblemKind.STORE_DOWN, "redis", "redis is unavailable to web2", "")
-                        .withSince(now.plusSeconds(1)));
+                        .withSince(now));
         pass(60);
 
         assertThat(RecordingNotifier.TEXT.forMail(received.get(1)))
-                .contains("Resolved: access to redis is restored after 28 s.")
+                .contains("Resolved: access to redis is restored after 48 s.")
                 .doesNotContain("is back");
     }
 
     @ParameterizedTest
-    @CsvSource({"true, 3", "false, 1"})
-    void outageThatEachNodeWordsDifferentlyIsSentOncePerSender(boolean quorumLost, int senderCount) {
+    @ValueSource(booleans = {false, true})
+    void outageThatEachNodeWordsDifferentlyIsSentOnce(boolean quorumLost) {
         pass(5);
-        for (int second = 0; second < 120; second++) {
+        for (int second = 0; second < 90; second++) {
             for (int i = 0; i < nodes.size(); i++) {
                 Problem own = Problem.critical(ProblemKind.STORE_DOWN, "redis", "redis is unavailable to web" + i, "");
                 nodes.get(i).update(report(List.of(own), Set.of(), quorumLost), wanted, remind);
@@ -50,8 +50,7 @@ final class TargetNotifierTest extends NotifierFixture {
         }
         pass(60);
 
-        assertThat(messages()).filteredOn("opened redis"::equals).hasSize(senderCount);
-        assertThat(messages()).hasSize(2 * senderCount);
+        assertThat(messages()).containsExactly("opened redis", "resolved redis");
     }
 
     @ParameterizedTest
@@ -114,9 +113,9 @@ final class TargetNotifierTest extends NotifierFixture {
     }
 
     @Test
-    void reconnectIsNotSentButABriefFailureIs() {
+    void briefProblemIsNotSentUnlessItIsAFailure() {
         pass(10);
-        pass(1, Problem.warning(ProblemKind.STORE_DOWN, "mysql", "MySQL is down.", "Start it."), failing("feed", 1));
+        pass(1, Problem.warning(ProblemKind.NODE_GONE, "web4", "web4 is gone.", "Start it."), failing("feed", 1));
         pass(60);
         assertThat(messages()).containsExactly("opened feed", "resolved feed");
         assertThat(received.get(0).problems()).hasSize(1);
@@ -358,7 +357,7 @@ final class TargetNotifierTest extends NotifierFixture {
 
     @Test
     void briefReturnKeepsTheFlapCount() {
-        Problem down = Problem.warning(ProblemKind.STORE_DOWN, "mysql", "MySQL is down.", "Start it.");
+        Problem down = Problem.warning(ProblemKind.NODE_GONE, "web4", "web4 is gone.", "Start it.");
         pass(20, down);
         pass(20);
         pass(1, down);
@@ -366,7 +365,7 @@ final class TargetNotifierTest extends NotifierFixture {
         pass(20, down);
         pass(50);
 
-        assertThat(messages()).containsExactly("opened mysql", "resolved mysql", "opened mysql");
+        assertThat(messages()).containsExactly("opened web4", "resolved web4", "opened web4");
     }
 
     @Test
@@ -417,20 +416,24 @@ final class TargetNotifierTest extends NotifierFixture {
     }
 
     @Test
-    void everyNodeReportsATotalStoreOutage() {
+    void everyNodeReportsATotalOutageThatLastsTwoMinutesAndOneResolvesIt() {
         pass(10);
         Problem down = Problem.critical(ProblemKind.STORE_DOWN, "redis", "Redis is down.", "Start it.");
         pass(120, report(List.of(down), Set.of(), /* quorumLost= */ true));
         pass(120);
-        assertThat(messages())
-                .containsExactly(
-                        "opened redis",
-                        "opened redis",
-                        "opened redis",
-                        "resolved redis",
-                        "resolved redis",
-                        "resolved redis");
-        assertThat(senders).containsExactly("web1", "web2", "web3", "web1", "web2", "web3");
+        assertThat(messages()).containsExactly("opened redis", "opened redis", "opened redis", "resolved redis");
+        assertThat(senders).containsExactly("web1", "web2", "web3", "web1");
+    }
+
+    @Test
+    void changeOfEnvPhpIsSentWithTheOutageThatItCauses() {
+        pass(10);
+        Problem down = Problem.critical(ProblemKind.STORE_DOWN, "mysql", "MySQL is down.", "Start it.");
+        Problem moved = Problem.critical(ProblemKind.RESTART_REQUIRED, "web1", "The database has moved.", "");
+
+        pass(40, report(List.of(down, moved), Set.of(), /* quorumLost= */ true));
+
+        assertThat(messages()).containsExactlyInAnyOrder("opened mysql", "opened web1");
     }
 
     @Test

@@ -1,0 +1,102 @@
+package io.github.indexercoordinator.monitor.notify;
+
+import io.github.indexercoordinator.monitor.fleet.Problem;
+import io.github.indexercoordinator.monitor.fleet.ProblemKind;
+import io.github.indexercoordinator.monitor.notify.Notification.Status;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Collects related problems for a target that people read. After a message, further ones with its status, kind and
+ * severity wait for a minute. A held message is only an incident that is not sent yet, so it is stored like any other.
+ * Not thread-safe.
+ */
+final class Grouping {
+    private static final Duration INTERVAL = Duration.ofMinutes(1);
+
+    private final Map<Group, Instant> sentAt = new HashMap<>();
+
+    private record Group(Status status, String kind, Problem.Severity severity) {
+        static Group of(Status status, Problem problem) {
+            return new Group(status, problem.kind(), problem.severity());
+        }
+    }
+
+    /** Outages are not collected, because {@link OutageDelay} has delayed them already. */
+    void delivered(Notification message, Instant now) {
+        if (message.status() != Status.REMINDER) {
+            message.problems().stream()
+                    .filter(problem -> !problem.is(ProblemKind.STORE_DOWN))
+                    .forEach(problem -> sentAt.put(Group.of(message.status(), problem), now));
+        }
+    }
+
+    /** Marks the incidents whose "opened" has to wait, so that any sender knows that they were held. */
+    void markHeld(Incidents incidents, Instant now) {
+        for (Incident incident : incidents.all()) {
+            collectingUntil(Status.OPENED, incident, now).ifPresent(incident::holdUntil);
+        }
+    }
+
+    /** The problems for which this message is due, together with those for which it is about to be. */
+    List<Notification.Item> due(Incidents incidents, Status status, Instant now, Duration remind) {
+        Predicate<Incident> ready = incident -> !isHeld(incident, status, incidents, now);
+        if (incidents.dueAt(status, now, remind, ready).isEmpty()) {
+            return List.of();
+        }
+        // Simultaneous recoveries can show in successive reports. The later ones would then wait for a minute.
+        Duration ahead = status == Status.RESOLVED ? Incident.SETTLING_TIME : Incident.BATCH_WINDOW;
+        return incidents.dueAt(
+                status,
+                now.plus(ahead),
+                remind,
+                incident -> collectingUntil(status, incident, now).isEmpty());
+    }
+
+    /** The problems whose message is due, or about to be, but has to wait. */
+    Set<Problem.Key> held(Incidents incidents, Instant now) {
+        return incidents.all().stream()
+                .filter(incident -> incident.due(now.plus(Incident.SETTLING_TIME), Duration.ZERO)
+                        .filter(status -> isHeld(incident, status, incidents, now))
+                        .isPresent())
+                .map(incident -> incident.problem().key())
+                .collect(Collectors.toSet());
+    }
+
+    /** Whether this incident's message has to wait, unless it can join that of a different one. */
+    private boolean isHeld(Incident incident, Status status, Incidents all, Instant now) {
+        if (status == Status.RESOLVED && incident.problem().is(ProblemKind.STORE_DOWN)) {
+            return waitsForOtherStore(incident, all, now);
+        }
+        return incident.isHeld(now) || collectingUntil(status, incident, now).isPresent();
+    }
+
+    /** A time in the future, after the clock was set back, holds nothing. */
+    private Optional<Instant> collectingUntil(Status status, Incident incident, Instant now) {
+        return Optional.ofNullable(sentAt.get(Group.of(status, incident.problem())))
+                .filter(sent -> !now.isBefore(sent))
+                .map(sent -> sent.plus(INTERVAL))
+                .filter(now::isBefore);
+    }
+
+    /** Stores that have failed together rarely return in the same second. */
+    private static boolean waitsForOtherStore(Incident outage, Incidents all, Instant now) {
+        if (isResolvedDue(outage, now.minus(INTERVAL))) {
+            return false;
+        }
+        return all.all().stream()
+                .filter(other -> other.problem().is(ProblemKind.STORE_DOWN) && other.isPending())
+                .anyMatch(other -> !isResolvedDue(other, now));
+    }
+
+    private static boolean isResolvedDue(Incident incident, Instant time) {
+        return incident.due(time, Duration.ZERO).equals(Optional.of(Status.RESOLVED));
+    }
+}

@@ -1,0 +1,180 @@
+package io.github.indexercoordinator.monitor.notify;
+
+import io.github.indexercoordinator.monitor.fleet.Problem;
+import io.github.indexercoordinator.monitor.fleet.ProblemKind;
+import io.github.indexercoordinator.monitor.rules.HealthReport;
+import io.github.indexercoordinator.monitor.rules.StoreDownRule;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides which store outages deserve a message: those that last, recur or split the fleet. Every node follows them,
+ * because it can become the sender at any time. Not thread-safe.
+ */
+final class OutageDelay {
+    /** Running jobs and waiting slots survive a shorter outage. */
+    static final Duration LASTING = Duration.ofSeconds(30);
+
+    /** The age up to which an outage waits for that of a different store, so that one message names both. */
+    static final Duration LONGEST_DELAY = LASTING.plusSeconds(10);
+
+    private static final int REPEATED_COUNT = 3;
+    private static final Duration REPEATED_WITHIN = Duration.ofMinutes(10);
+
+    /** After a total outage, the nodes reach the stores in different orders, which briefly looks like a split. */
+    private static final Duration RECONNECT_TIME = Duration.ofSeconds(10);
+
+    /** The current and the recent outages, the newest first. */
+    private final List<Outage> outages = new ArrayList<>();
+
+    private Instant quorumLostAt = Instant.EPOCH;
+
+    /** Returns the report with the outages that deserve no message yet marked as quiet. */
+    HealthReport apply(HealthReport report, Instant now) {
+        if (report.quorumLost()) {
+            quorumLostAt = now;
+        }
+        outages.removeIf(outage -> outage.ended && now.isAfter(outage.seenAt.plus(REPEATED_WITHIN)));
+        List<Problem> problems = new ArrayList<>();
+        List<Outage> listed = new ArrayList<>();
+        for (Problem problem : report.problems()) {
+            if (problem.is(ProblemKind.STORE_DOWN)) {
+                listed.add(track(problem, report.at(), now));
+            } else {
+                problems.add(problem);
+            }
+        }
+        for (Outage outage : outages) {
+            outage.ended = !listed.contains(outage);
+            if (outage.ended && outage.deservesMessage() && !outage.released) {
+                // It ended while it waited for a different store.
+                problems.add(outage.release().withQuiet(false));
+            }
+        }
+        listed.forEach(outage -> problems.add(present(outage, now)));
+        return report.withProblems(problems);
+    }
+
+    /** The start of the oldest current outage that began after this time. */
+    Optional<Instant> firstStartAfter(Instant time) {
+        return outages.stream()
+                .filter(outage -> !outage.ended)
+                .map(outage -> outage.start)
+                .filter(time::isBefore)
+                .min(Comparator.naturalOrder());
+    }
+
+    private Outage track(Problem problem, Instant reportedAt, Instant now) {
+        // The report's times are those of a store's clock.
+        Instant start = now.minus(Duration.between(problem.since().orElse(reportedAt), reportedAt));
+        List<Outage> earlier = outages.stream()
+                .filter(known -> known.problem.key().equals(problem.key()))
+                .toList();
+        // The late heartbeat of a different node can list an outage again.
+        Outage outage = earlier.stream()
+                .findFirst()
+                .filter(last -> !last.ended || start.isBefore(last.seenAt))
+                .orElseGet(() -> add(new Outage(problem, start)));
+        if (!outage.confirmed && !problem.quiet()) {
+            outage.repeated = completesSeries(earlier, now);
+            outage.confirmed = true;
+        }
+        outage.update(problem, now);
+        return outage;
+    }
+
+    private Outage add(Outage outage) {
+        outages.add(0, outage);
+        return outage;
+    }
+
+    private static boolean completesSeries(List<Outage> earlier, Instant now) {
+        if (earlier.stream().anyMatch(outage -> outage.repeated)) {
+            return false;
+        }
+        long unsent = earlier.stream()
+                .filter(outage -> outage.confirmed && !outage.released)
+                .filter(outage -> outage.start.isAfter(now.minus(REPEATED_WITHIN)))
+                .count();
+        return unsent + 1 >= REPEATED_COUNT;
+    }
+
+    private Problem present(Outage outage, Instant now) {
+        if (isConfirmedSplit(outage, now)) {
+            return outage.release();
+        }
+        if (!outage.deservesMessage() || waitsForOtherStore(outage)) {
+            return outage.problem.withQuiet(true);
+        }
+        return outage.release();
+    }
+
+    private boolean isConfirmedSplit(Outage outage, Instant now) {
+        if (now.isBefore(quorumLostAt.plus(RECONNECT_TIME))) {
+            return false;
+        }
+        return outage.splitSince
+                .filter(since -> !now.isBefore(since.plus(Incident.BATCH_WINDOW)))
+                .isPresent();
+    }
+
+    /** A released outage waits too, because the other store's short outage raises its severity for that time. */
+    private boolean waitsForOtherStore(Outage outage) {
+        if (!outage.released && outage.hasLasted(LONGEST_DELAY)) {
+            return false;
+        }
+        return outages.stream().anyMatch(other -> !other.ended && !other.deservesMessage());
+    }
+
+    /** One uninterrupted outage of one store. Its times are those of this node's clock. */
+    private static final class Outage {
+        final Instant start;
+        Problem problem;
+        Instant seenAt;
+        Optional<Instant> splitSince = Optional.empty();
+        boolean confirmed;
+        boolean repeated;
+        boolean released;
+        boolean ended;
+
+        Outage(Problem problem, Instant start) {
+            this.problem = problem;
+            this.start = start;
+            this.seenAt = start;
+        }
+
+        void update(Problem current, Instant now) {
+            problem = current;
+            seenAt = now;
+            if (!StoreDownRule.isSplit(current) || current.quiet()) {
+                splitSince = Optional.empty();
+            } else if (splitSince.isEmpty()) {
+                splitSince = Optional.of(now);
+            }
+        }
+
+        boolean hasLasted(Duration length) {
+            return !seenAt.isBefore(start.plus(length));
+        }
+
+        boolean deservesMessage() {
+            if (released || repeated) {
+                return true;
+            }
+            return confirmed && hasLasted(LASTING);
+        }
+
+        Problem release() {
+            released = true;
+            if (!repeated) {
+                return problem;
+            }
+            return problem.withSummary("%s (at least %d outages within %d min)"
+                    .formatted(problem.summary(), REPEATED_COUNT, REPEATED_WITHIN.toMinutes()));
+        }
+    }
+}
