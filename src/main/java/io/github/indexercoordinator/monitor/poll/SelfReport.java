@@ -32,6 +32,9 @@ import org.slf4j.LoggerFactory;
 final class SelfReport {
     private static final Logger LOG = LoggerFactory.getLogger(SelfReport.class);
 
+    /** More outages than this within a missed run's delay are frequent enough to be notified themselves. */
+    private static final int MAX_EARLIER_RECOVERIES = 4;
+
     private final String name;
     private final LocalNode node;
     private final StoreProbe stores;
@@ -42,6 +45,7 @@ final class SelfReport {
     private final RefusedTriggers refused = new RefusedTriggers();
 
     private final Map<String, String> startFaults = new TreeMap<>();
+    private final List<Instant> earlierRecoveries = new ArrayList<>();
     private Future<?> startChecks = Future.succeededFuture();
     private Optional<Member> published = Optional.empty();
     private Optional<Member> namesake = Optional.empty();
@@ -70,6 +74,10 @@ final class SelfReport {
     /** Notes whether this node can take locks and publish heartbeats. */
     void setAvailable(boolean available) {
         if (available && inOutage) {
+            recoveredAt.ifPresent(earlierRecoveries::add);
+            if (earlierRecoveries.size() > MAX_EARLIER_RECOVERIES) {
+                earlierRecoveries.remove(0);
+            }
             recoveredAt = Optional.of(stores.now());
         }
         if (!available && !inOutage) {
@@ -180,6 +188,7 @@ final class SelfReport {
                 published.flatMap(Member::report).map(NodeReport::startedAt).orElse(now),
                 configuredAt,
                 recoveredAt,
+                List.copyOf(earlierRecoveries),
                 problems,
                 local.keySet(),
                 unknown,

@@ -15,6 +15,7 @@ import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.monitor.fleet.snapshot.JobStatus;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -24,8 +25,8 @@ public final class MissedRunRule extends JobRule {
     /** How long a trigger that an outage has dropped is shown. */
     public static final Duration SHOWN_FOR = Duration.ofHours(24);
 
-    /** Most jobs are triggered again soon after a pause, which makes up for the dropped trigger. */
-    private static final Duration NOTIFIED_AFTER_PAUSE = Duration.ofMinutes(15);
+    /** Most jobs are triggered again soon after a pause or an outage, which makes up for the dropped trigger. */
+    private static final Duration NOTIFIED_AFTER = Duration.ofMinutes(15);
 
     @Override
     public ProblemKind kind() {
@@ -71,7 +72,6 @@ public final class MissedRunRule extends JobRule {
     }
 
     private Problem droppedByPause(JobStatus job, Instant at, Instant fleetTime) {
-        Instant notifyAt = Suspensions.pausesIn(job.lock().ledger()).deadline(at, NOTIFIED_AFTER_PAUSE);
         String remedy = job.lock().remainingPause().isEmpty()
                 ? RunAdvice.of(job.settings())
                 : "After the pause: " + RunAdvice.afterPause(job.settings());
@@ -81,7 +81,12 @@ public final class MissedRunRule extends JobRule {
                         job.name() + " missed a run while it was paused, and has not run since",
                         unlessPending(job, remedy))
                 .withSince(at)
-                .withQuiet(fleetTime.isBefore(notifyAt));
+                .withQuiet(fleetTime.isBefore(notifyAt(job, at)));
+    }
+
+    /** The time during which the job is paused does not count. */
+    private static Instant notifyAt(JobStatus job, Instant from) {
+        return Suspensions.pausesIn(job.lock().ledger()).deadline(from, NOTIFIED_AFTER);
     }
 
     private static String unlessPending(JobStatus job, String remedy) {
@@ -90,7 +95,6 @@ public final class MissedRunRule extends JobRule {
                 : remedy;
     }
 
-    /** Quiet, because the outage was notified. */
     private void checkOutage(JobStatus job, FleetSnapshot fleet, Findings findings) {
         if (!fleet.canStart(job.settings())) {
             // The outage is reported instead. It does not make up for a run, and it hides the nodes' reports.
@@ -121,7 +125,16 @@ public final class MissedRunRule extends JobRule {
                                         ? RunAdvice.of(job.settings())
                                         : "Run it again when it is no longer paused or locked"))
                 .withSince(missed)
-                .withQuiet(true));
+                .withQuiet(fleet.at().isBefore(notifyAt(job, endOfOutage(missed, fleet)))));
+    }
+
+    /** When the last node had recovered from the outage that dropped the trigger. A later outage does not count. */
+    private static Instant endOfOutage(Instant missed, FleetSnapshot fleet) {
+        return knownNodes(fleet).stream()
+                .flatMap(node -> node.report().stream())
+                .flatMap(report -> report.firstRecoveryAfter(missed).stream())
+                .max(Comparator.naturalOrder())
+                .orElse(missed);
     }
 
     /**

@@ -142,6 +142,59 @@ final class RefusedTriggerTest {
         assertThat(shop.problems()).containsExactly("overdue a");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1200})
+    void droppedRunIsNotifiedFifteenMinutesAfterTheOutageHasEnded(int furtherSeconds) throws Exception {
+        ObservedFleet shop = new ObservedFleet(fleet, JOB);
+        refuse("slot");
+        fleet.store().silent = true;
+        fleet.advanceSeconds(furtherSeconds);
+        fleet.store().silent = false;
+
+        fleet.advanceSeconds(14 * 60);
+        assertThat(shop.messages()).doesNotContain("opened missed-run a");
+        fleet.advanceSeconds(90);
+        assertThat(shop.messages()).containsOnlyOnce("opened missed-run a");
+
+        runOnOtherNode("later");
+        fleet.advanceSeconds(40);
+        assertThat(shop.messages()).endsWith("recovered missed-run a");
+    }
+
+    @Test
+    void laterOutageDoesNotPostponeTheMessageAboutADroppedRun() throws Exception {
+        ObservedFleet shop = new ObservedFleet(fleet, JOB);
+        refuse("slot");
+        fleet.advanceSeconds(12 * 60);
+        fleet.store().silent = true;
+        fleet.advanceSeconds(20);
+        fleet.store().silent = false;
+        fleet.advanceSeconds(3 * 60);
+
+        assertThat(shop.messages()).containsExactly("opened missed-run a");
+    }
+
+    @Test
+    void shortOutageSendsNothingIfTheJobRunsAgainSoon() throws Exception {
+        ObservedFleet shop = new ObservedFleet(fleet, JOB);
+        refuse("slot");
+        fleet.advanceSeconds(600);
+        runOnOtherNode("later");
+        fleet.advanceSeconds(1200);
+
+        assertThat(shop.messages()).isEmpty();
+    }
+
+    @Test
+    void droppedSlotIsNotifiedOnlyAsOverdue() throws Exception {
+        ObservedFleet shop = new ObservedFleet(fleet, NIGHTLY);
+        fleet.advanceSeconds(300);
+        refuse("slot");
+        fleet.advanceSeconds(1800);
+
+        assertThat(shop.messages()).containsExactly("opened overdue a");
+    }
+
     private void runOnOtherNode(String id) {
         fleet.trigger("web2", "a", id);
         fleet.exit(0, 0);

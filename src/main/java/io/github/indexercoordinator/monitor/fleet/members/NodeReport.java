@@ -22,6 +22,7 @@ import java.util.stream.Stream;
  * @param instance differs for each start, so that two processes with one name can be told apart
  * @param configuredAt when its shared settings last changed, or when it started
  * @param recoveredAt when it could take locks again after its last outage
+ * @param earlierRecoveries the same for a few outages before that, the oldest first
  * @param kinds the kinds of problems that it checks itself
  * @param unknownKinds those that it cannot evaluate now, or that did not fit into the heartbeat
  * @param missed by job, when it last dropped a trigger during a store outage
@@ -34,6 +35,7 @@ public record NodeReport(
         Instant startedAt,
         Instant configuredAt,
         Optional<Instant> recoveredAt,
+        List<Instant> earlierRecoveries,
         List<Problem> problems,
         Set<String> kinds,
         Set<String> unknownKinds,
@@ -62,6 +64,13 @@ public record NodeReport(
         return problems.stream().filter(problem -> problem.key().equals(key)).findFirst();
     }
 
+    /** When the node could first take locks again after this time. */
+    public Optional<Instant> firstRecoveryAfter(Instant time) {
+        return Stream.concat(earlierRecoveries.stream(), recoveredAt.stream())
+                .filter(time::isBefore)
+                .findFirst();
+    }
+
     public JsonObject toJson() {
         JsonArray handled = handlersJson();
         JsonArray fitting = fitting(
@@ -75,6 +84,11 @@ public record NodeReport(
                 .put("startedAt", startedAt.toString())
                 .put("configuredAt", configuredAt.toString())
                 .put("recoveredAt", recoveredAt.map(Instant::toString).orElse(null))
+                .put(
+                        "earlierRecoveries",
+                        new JsonArray(earlierRecoveries.stream()
+                                .map(Instant::toEpochMilli)
+                                .toList()))
                 .put("problems", fitting)
                 .put("kinds", new JsonArray(List.copyOf(kinds)))
                 .put("unknownKinds", new JsonArray(List.copyOf(unknown)))
@@ -137,6 +151,9 @@ public record NodeReport(
                 fields.instant("startedAt").orElse(Instant.EPOCH),
                 fields.instant("configuredAt").orElse(Instant.EPOCH),
                 fields.instant("recoveredAt"),
+                fields.list("earlierRecoveries", Number.class).stream()
+                        .map(millis -> Instant.ofEpochMilli(millis.longValue()))
+                        .toList(),
                 fields.list("problems", JsonObject.class).stream()
                         .flatMap(problem -> Problem.fromJson(problem).stream())
                         .toList(),
