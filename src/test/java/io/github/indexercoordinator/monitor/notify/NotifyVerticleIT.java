@@ -5,6 +5,7 @@ import static io.github.indexercoordinator.testing.Eventually.answer;
 import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.LiveConfiguration;
@@ -18,6 +19,7 @@ import io.github.indexercoordinator.monitor.rules.HealthReport;
 import io.github.indexercoordinator.monitor.rules.Resolution;
 import io.github.indexercoordinator.store.records.MemoryRecordStore;
 import io.github.indexercoordinator.store.records.SharedRecords;
+import io.github.indexercoordinator.testing.LogCapture;
 import io.github.indexercoordinator.testing.NotificationSink;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -209,9 +211,13 @@ final class NotifyVerticleIT {
 
     @Test
     void collectedChatMessageIsSentAtShutdown() throws Exception {
-        start("targets: [{ slack: 'SINK/chat' }]", failing("feed", 1));
-        advanceUntil(
-                "the first failure arrives", 1, () -> !sink.requests("/chat").isEmpty());
+        try (LogCapture log = new LogCapture(TargetNotifier.class)) {
+            start("targets: [{ slack: 'SINK/chat' }]", failing("feed", 1));
+            advanceUntil(
+                    "the first failure is delivered",
+                    1,
+                    () -> !log.messages(Level.INFO).isEmpty());
+        }
         health.report = report(List.of(failing("feed", 1), failing("backup", 1)), List.of(), Succession.NONE);
         health.listeners.forEach(listener -> listener.accept(health.report));
         onContext(Future::succeededFuture);
