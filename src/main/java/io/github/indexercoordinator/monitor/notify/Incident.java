@@ -158,6 +158,10 @@ final class Incident {
         return phase == Phase.OPEN;
     }
 
+    boolean isClosed() {
+        return phase == Phase.CLOSED;
+    }
+
     /** Whether the target has yet to receive a message. */
     boolean isPending() {
         return wasSent() || (phase == Phase.NEW && !muted);

@@ -98,7 +98,14 @@ final class LocalOutages {
 
     /** Adds to the fleet's incidents what they lack. Only for the sender, after it has loaded them. */
     void moveToFleet() {
-        incidents.all().stream().filter(Incident::isPending).forEach(fleet.incidents()::adopt);
+        for (Incident own : incidents.all()) {
+            if (own.isPending()) {
+                fleet.incidents().adopt(own);
+            } else if (own.isClosed()) {
+                // It shows the followers that its "resolved" was sent.
+                fleet.incidents().restore(List.of(own));
+            }
+        }
         incidents.clear();
         waitingSince = Optional.empty();
     }

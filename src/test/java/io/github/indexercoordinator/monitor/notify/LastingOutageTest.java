@@ -111,6 +111,21 @@ final class LastingOutageTest extends OutageFixture {
         assertThat(hooks).hasSize(4);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {10, 25})
+    void redlockServerThatReturnsBeforeTheMajorityIsResolvedOnce(int secondsApart) throws Exception {
+        start(Setup.REDLOCK);
+        stop("redis-1 redis-2 redis-3");
+        pass(40);
+        for (String store : stores.keySet()) {
+            restore(store);
+            pass(secondsApart);
+        }
+        pass(120);
+
+        assertSent("redis-1 redis-2 redis-3", "opened", "resolved");
+    }
+
     @Test
     void outageThatEndsWhileItWaitsForTheOtherStoreIsSent() throws Exception {
         start(Setup.BOTH);
