@@ -55,6 +55,13 @@ final class TriggerCommand extends Subcommand implements Callable<Integer> {
                     + " when several servers share a crontab line. Waits 1 to 5 minutes if no lock store responds.")
     private @Nullable Duration slot;
 
+    @Option(
+            names = "--called-uptime",
+            hidden = true,
+            description =
+                    "When the launcher that passes on this waiting call was called, in seconds of the boot clock.")
+    private @Nullable Double calledUptime;
+
     @Option(names = "--node", paramLabel = "URL", description = NodeTarget.OPTION_HELP)
     private @Nullable String node;
 
@@ -120,12 +127,21 @@ final class TriggerCommand extends Subcommand implements Callable<Integer> {
         }
         try {
             TriggerRequest request = new TriggerRequest(indexers, triggerId(), wait.patience());
-            return slot == null || request.waits()
-                    ? request
-                    : request.waitingSince(root.host().clock().now());
+            return slotCall().map(request::as).orElse(request);
         } catch (IllegalArgumentException e) {
             throw misused(String.valueOf(e.getMessage()));
         }
+    }
+
+    private Optional<TriggerRequest.Call> slotCall() {
+        if (calledUptime != null) {
+            Duration calledAt = Duration.ofMillis((long) (1000 * calledUptime));
+            return Optional.of(new TriggerRequest.Call(calledAt, /* waitsForStore= */ false));
+        }
+        if (slot == null || wait.patience().isPresent()) {
+            return Optional.empty();
+        }
+        return Optional.of(new TriggerRequest.Call(root.host().clock().now(), /* waitsForStore= */ true));
     }
 
     private String triggerId() {

@@ -67,7 +67,7 @@ final class ExecAcquisition {
     private Decision.Answer decide(Ledger ledger, LockObservation locks, String token) {
         RunInfo info = order.info().withStart(locks.clockMicros() / 1000);
         if (awaitsOtherServers()) {
-            return new Decision.Answer(Decision.Kind.WAITS, ledger, /* mustBeStored= */ false, List.of());
+            return SlotCall.testWrite(ledger, locks);
         }
         if (order.slot().isPresent()) {
             SlotCall call = order.slot().get().call();

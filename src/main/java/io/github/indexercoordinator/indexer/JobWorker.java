@@ -422,6 +422,10 @@ public final class JobWorker {
                 polls.schedule(PollPolicy::afterTriggerForOthers);
             } else if (event instanceof Released released && isPendingAfter(released)) {
                 polls.takeTurnIn(PollPolicy.turnAfter(released, memory.ledger().settledFence()));
+            } else if (event instanceof Released released
+                    && thisJob
+                    && released.run().kind() == RunKind.EXEC) {
+                onLedgerChanged(); // Its process has exited, so only a node can restore the run if a store loses it.
             }
         });
     }
@@ -512,7 +516,7 @@ public final class JobWorker {
         if (retirement != null || !newestSettings().policy().enabled()) {
             triggers.skipWaitingSlot(any -> true);
         } else if (!eligible()) {
-            // No other node has received a call, so it waits here to be stored for them.
+            // Perhaps no other node has received a call, so it waits here to be stored for them.
             triggers.skipWaitingSlot(slot -> !slot.isSlotCall());
         }
     }

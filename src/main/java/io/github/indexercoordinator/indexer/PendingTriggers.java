@@ -81,8 +81,8 @@ final class PendingTriggers {
         Duration receivedAt = since.plus(BootClock.STEP).minus(mergeWindow(trigger, job));
         Optional<Duration> slotAt =
                 trigger.slot().map(slot -> now.plus(BootClock.STEP).minus(age));
-        TriggerRequest request =
-                new TriggerRequest(trigger.id(), trigger.source(), receivedAt, trigger.followUp(), slotAt);
+        TriggerRequest request = new TriggerRequest(
+                trigger.id(), trigger.source(), receivedAt, trigger.followUp(), slotAt, trigger.isSlotCall());
         Consumer<JsonObject> safeReply = decision -> {
             try {
                 reply.accept(decision);
@@ -247,22 +247,8 @@ final class PendingTriggers {
     private void skipAsUnavailable(Predicate<Pending> test) {
         List<Pending> skipped = pending.stream().filter(test).toList();
         pending.removeIf(test);
-        for (Pending next : skipped) {
-            Duration waited = resources.clock().now().minus(next.since());
-            if (isCopyOfWaitingCall(next.trigger())) {
-                next.reply().accept(replies.unavailableWhileSlotWaits(next.trigger(), waited));
-            } else {
-                next.reply().accept(replies.unavailable(next.trigger(), waited));
-            }
-        }
-    }
-
-    /** The launcher also sends a waiting call to the other nodes, and that copy comes back here if Redis is down. */
-    private boolean isCopyOfWaitingCall(Trigger trigger) {
-        return !trigger.broadcast()
-                && pending.stream()
-                        .map(Pending::trigger)
-                        .anyMatch(other -> other.isSlotCall() && other.id().equals(trigger.id()));
+        Duration now = resources.clock().now();
+        skipped.forEach(next -> next.reply().accept(replies.unavailable(next.trigger(), now.minus(next.since()))));
     }
 
     void skipAll(SkipReason reason) {

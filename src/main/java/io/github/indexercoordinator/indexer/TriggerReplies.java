@@ -69,13 +69,6 @@ final class TriggerReplies {
         reply.accept(skip(trigger, reason, Optional.empty(), Optional.empty()));
     }
 
-    /** Publishes nothing, because a slot with the trigger's id still waits, and its decision is the event. */
-    JsonObject unavailableWhileSlotWaits(Trigger trigger, Duration waited) {
-        return resources
-                .json()
-                .write(events.get().skipped(trigger, SkipReason.UNAVAILABLE, Optional.empty(), Optional.of(waited)));
-    }
-
     private JsonObject skip(Trigger trigger, SkipReason reason, Optional<Holder> holder, Optional<Duration> waited) {
         CoordinatorEvent skipped = events.get().skipped(trigger, reason, holder, waited);
         if (trigger.followUp().isPresent()) {

@@ -87,9 +87,9 @@ final class Attempt {
         if (!triggers.isEmpty() && actsAsPoll()) {
             race.memory().reconnects().pastSlotRequested(readAt);
         }
-        Optional<Duration> resultWait = waitForLastResult(reading.ledger().last(), writable);
-        if (resultWait.isPresent()) {
-            return done(new RaceOutcome.Recovering(resultWait.get(), Optional.empty()));
+        Optional<Duration> decisionWait = waitBeforeDeciding(reading.ledger().last(), writable);
+        if (decisionWait.isPresent()) {
+            return done(new RaceOutcome.Recovering(decisionWait.get(), Optional.empty()));
         }
         Obstacles obstacles = reading.obstacles();
         if (obstacles.heldBack()) {
@@ -139,14 +139,21 @@ final class Attempt {
                 .allMatch(trigger -> trigger.isLateSlot(readAt) || (delaysCatchUp && trigger.isCatchUp()));
     }
 
-    /** A late slot depends on when the last run has ended, which that run's node may be about to store. */
-    private Optional<Duration> waitForLastResult(LastRun last, List<LockStore> writable) {
-        boolean resultIsMissing = last.fence() > 0 && last.info().endedAtMillis() == 0;
-        boolean hasLateSlot = triggers.stream().anyMatch(trigger -> trigger.isLateSlot(readAt));
-        if (!hasLateSlot || !actsAsPoll() || !resultIsMissing) {
+    /** When to read again, if other nodes may be about to store something on which a late slot's decision depends. */
+    private Optional<Duration> waitBeforeDeciding(LastRun last, List<LockStore> writable) {
+        if (triggers.stream().noneMatch(trigger -> trigger.isLateSlot(readAt)) || !actsAsPoll()) {
             return Optional.empty();
         }
-        return race.memory().reconnects().delay(race, last, writable, readAt);
+        Reconnects reconnects = race.memory().reconnects();
+        boolean resultIsMissing = last.fence() > 0 && last.info().endedAtMillis() == 0;
+        // Another server may have called much earlier in the slot. Only the restored id would then show that a lost run
+        // covers the call, and queuing the call would replace that id.
+        boolean idMayBeMissing =
+                !reconnects.isStarting(readAt) && triggers.stream().anyMatch(TriggerRequest::isCall);
+        if (!resultIsMissing && !idMayBeMissing) {
+            return Optional.empty();
+        }
+        return reconnects.delay(race, last, writable, readAt);
     }
 
     private Reading merge(Map<LockStore, View> views, Map<LockStore, Copy> copies) {

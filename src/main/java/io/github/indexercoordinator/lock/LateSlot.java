@@ -16,7 +16,8 @@ import java.util.Optional;
  *   <li>{@code trigger.SchedulePoller} or {@code trigger.CallGrace} gives it a time and a grace period.
  *   <li>While the stores are down, {@code indexer.PendingTriggers} keeps the newest slot in memory. A caller repeats
  *       its call to learn the decision.
- *   <li>When they return, {@link Attempt} waits for the last run's result, if that is missing.
+ *   <li>When they return, {@link Attempt} waits for the last run's result, if that is missing. For a call, it
+ *       also waits for restored trigger ids.
  *   <li>{@link Decision} drops the slot by the rules in this class, or else queues it.
  *   <li>{@link Reconnects} delays its run, so that another node can restore a run that the stores have lost.
  * </ol>

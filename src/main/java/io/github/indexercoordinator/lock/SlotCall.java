@@ -2,12 +2,14 @@ package io.github.indexercoordinator.lock;
 
 import io.github.indexercoordinator.lock.Decision.Answer;
 import io.github.indexercoordinator.lock.Decision.Kind;
+import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * One call of {@code exec --slot}, and the rule that decides whether it starts its command. The rule is pure, so a
@@ -22,11 +24,14 @@ import java.util.Optional;
  * @param user the socket client's user, who may resume the run after a node restart; empty without the socket
  * @param canStart false if the caller's server cannot run the command. The call is then never granted and does not take
  *     the slot. It is recorded as waiting, so it is reported as missed unless a different server runs the job.
- * @param storesUpFor present if the call has waited for the lock stores, which makes it a {@link LateSlot}: for how
- *     long they have answered its tries since then
+ * @param storesUpFor present if the call is decided as a {@link LateSlot}: for how long the lock stores have answered
+ *     its tries since it last found them down
  */
 public record SlotCall(
         String slotId, Duration calledAt, String user, boolean canStart, Optional<Duration> storesUpFor) {
+    private static final LedgerField<JsonObject> WRITE_TEST =
+            new LedgerField<>("writeTest", Function.identity(), Function.identity());
+
     public SlotCall(String slotId, Duration calledAt, String user, boolean canStart) {
         this(slotId, calledAt, user, canStart, Optional.empty());
     }
@@ -40,7 +45,7 @@ public record SlotCall(
         return new SlotCall("", Duration.ZERO, user);
     }
 
-    /** A later try of this call, which has found the lock stores down. */
+    /** A later try of this call. */
     public SlotCall late(Duration upFor) {
         return new SlotCall(slotId, calledAt, user, canStart, Optional.of(upFor));
     }
@@ -53,6 +58,14 @@ public record SlotCall(
         return storesUpFor
                 .filter(upFor -> upFor.compareTo(recoveryTime.plus(Reconnects.WRITE_BACK_TIME)) < 0)
                 .isPresent();
+    }
+
+    /**
+     * The answer while a call {@link #awaitsOtherServers}. It changes the ledger only to test that the stores accept
+     * writes: other servers can restore nothing in a read-only store, so that time must not count.
+     */
+    public static Answer testWrite(Ledger ledger, LockObservation locks) {
+        return refusal(Kind.WAITS, ledger, ledger.withNewest(WRITE_TEST, locks.clockMicros(), JsonObject.of()));
     }
 
     /** Whether an {@code exec --slot} has run this slot, or waits to. */

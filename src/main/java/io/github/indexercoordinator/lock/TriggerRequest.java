@@ -13,13 +13,15 @@ import java.util.Optional;
  * @param followUp present if a node derived the trigger from stored state
  * @param slotAt present for a slot of the job's schedule, or a call of {@code trigger --slot}: its time by the boot
  *     clock. The source does not show that, because any sender can choose it.
+ * @param isCall whether that slot is a call, which its caller repeats until it is decided
  */
 public record TriggerRequest(
         Optional<String> id,
         String source,
         Duration receivedAt,
         Optional<FollowUp> followUp,
-        Optional<Duration> slotAt) {
+        Optional<Duration> slotAt,
+        boolean isCall) {
     /** How long a trigger waits for the lock stores. A slot waits longer, and is then a late slot. */
     public static final Duration STORE_WAIT = Duration.ofSeconds(2);
 
@@ -27,6 +29,15 @@ public record TriggerRequest(
 
     public TriggerRequest(Optional<String> id, String source, Duration receivedAt) {
         this(id, source, receivedAt, Optional.empty(), Optional.empty());
+    }
+
+    public TriggerRequest(
+            Optional<String> id,
+            String source,
+            Duration receivedAt,
+            Optional<FollowUp> followUp,
+            Optional<Duration> slotAt) {
+        this(id, source, receivedAt, followUp, slotAt, /* isCall= */ false);
     }
 
     /** The key of a trigger id in a ledger: the first 16 hex digits of its SHA-256. */

@@ -101,6 +101,6 @@ public record Trigger(
     }
 
     Trigger asBroadcast() {
-        return new Trigger(job, id, source, true);
+        return new Trigger(job, id, source, /* broadcast= */ true, Optional.empty(), slot);
     }
 }

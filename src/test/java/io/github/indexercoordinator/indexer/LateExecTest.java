@@ -9,6 +9,7 @@ import io.github.indexercoordinator.testing.ObservedFleet.ExecProcess;
 import io.github.indexercoordinator.testing.VirtualFleet;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +45,21 @@ final class LateExecTest {
         assertThat(shop.attempt("a", call.late(WAIT.minusMillis(1))).result().result())
                 .isEqualTo(new Exec.Result.AwaitsOtherServers());
         assertThat(verdict(call.late(WAIT))).isEqualTo(Kind.GRANTED);
+    }
+
+    /** Other servers can restore nothing while the store is read-only, so that time must not count. */
+    @Test
+    void storeThatRejectsWritesHasNotAnswered() {
+        SlotCall call = shop.slotCall();
+        fleet.store().beforeWrite = write -> fleet.store().silent = true;
+
+        ExecProcess attempt = shop.attempt("a", call.late(Duration.ZERO));
+        for (int i = 0; i < 300; i++) {
+            fleet.store().silent = false;
+            fleet.time().advance(Duration.ofMillis(10));
+        }
+
+        assertThat(attempt.result().result()).isEqualTo(new Exec.Result.Unanswered(Optional.empty()));
     }
 
     @Test
@@ -120,8 +136,9 @@ final class LateExecTest {
     void callDoesNotRepeatARunThatTheStoreHasLost(int web2ReconnectsAfter) {
         fleet.cutOff("web1");
         SlotCall call = shop.slotCall();
-        shop.attempt("a", call).exit(0);
-        fleet.job("web2", "a").onLedgerChanged();
+        ExecProcess run = shop.attempt("a", call);
+        run.exit(0);
+        fleet.job("web2", "a").onEvent(run.lastEvent());
         fleet.advanceSeconds(10);
         fleet.cutOff("web2");
         fleet.store().forget();

@@ -341,17 +341,39 @@ final class WaitingCallTest {
         assertThat(TriggerDecisions.remainingWait(answer.future().result())).contains(Duration.ofMillis(296_010));
     }
 
+    /** The cut-off server's call comes later in the slot than the other server's run. */
+    @ParameterizedTest
+    @CsvSource({"0, 6", "5, 6", "40, 11"})
+    void callDoesNotRepeatARunThatTheStoreHasLost(int calledAt, int web2ReconnectsAfter) throws Exception {
+        start(DAILY + ", onInterrupt: fail");
+        fleet.cutOff("web1");
+        callAtTheSlot("web2");
+        fleet.exit(0, 0);
+        advanceTo(calledAt);
+        Call late = new Call("web1", ID);
+        advanceTo(50);
+        fleet.cutOff("web2");
+        fleet.store().forget();
+
+        fleet.reconnect("web1");
+        advanceTo(50 + web2ReconnectsAfter);
+        fleet.reconnect("web2");
+        advanceTo(200);
+
+        assertThat(late.result).isEqualTo("confirmed");
+        assertThat(fleet.runs()).containsExactly("a@web2#1");
+    }
+
     @Test
-    void plainCopyOfAWaitingCallIsRefusedWithoutAnEvent() throws Exception {
+    void callThatArrivesOverRedisKeepsItsAge() throws Exception {
         start(DAILY);
-        storeFails();
-        callAtTheSlot("web1");
 
-        Promise<JsonObject> copy = submit("web1", JsonObject.of("indexer", "a", "id", ID));
-        advanceTo(5);
+        Trigger copy = parser.parse(JsonObject.of("indexer", "a", "id", ID, TriggerParser.CALLED_MS_AGO, 5000), "redis")
+                .broadcast()
+                .triggers()
+                .get(0);
 
-        assertThat(copy.future().result().getString("reason")).isEqualTo("unavailable");
-        assertThat(fleet.published("skipped", "reason")).isEmpty();
+        assertThat(copy.slot().orElseThrow().at()).isEqualTo(SLOT.minusSeconds(10));
     }
 
     @ParameterizedTest

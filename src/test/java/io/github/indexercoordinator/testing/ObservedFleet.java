@@ -3,13 +3,18 @@ package io.github.indexercoordinator.testing;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.LiveConfiguration;
+import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.event.RunKind;
+import io.github.indexercoordinator.guard.CommandStartException;
+import io.github.indexercoordinator.guard.GuardTerm;
+import io.github.indexercoordinator.guard.GuardedProcess;
 import io.github.indexercoordinator.indexer.Canceller;
 import io.github.indexercoordinator.indexer.Exec;
 import io.github.indexercoordinator.indexer.LockTarget;
 import io.github.indexercoordinator.indexer.Revoker;
 import io.github.indexercoordinator.indexer.WorkHost;
+import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.LedgerMemory;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.OwnerToken;
@@ -23,6 +28,7 @@ import io.github.indexercoordinator.store.records.SharedRecords;
 import io.github.indexercoordinator.time.Timers;
 import io.github.indexercoordinator.trigger.TriggerSlot;
 import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -179,6 +185,7 @@ public final class ObservedFleet {
     /** An {@code exec} whose command runs until the test ends it, or until its lease is lost. */
     public final class ExecProcess implements Timers {
         private final List<ScriptedLauncher.Command> commands = new ArrayList<>();
+        private final List<CoordinatorEvent> events = new ArrayList<>();
         private final Future<Exec.Result> result;
         private boolean killed;
 
@@ -201,7 +208,17 @@ public final class ObservedFleet {
                             new LedgerMemory(),
                             fleet.wallClock(),
                             () -> OwnerToken.create("shell", 1, random),
-                            (run, first) -> launcher.launch(target.command(run, List.of()), first, line -> {}))
+                            new Exec.Workload() {
+                                @Override
+                                public GuardedProcess start(LastRun run, GuardTerm first) throws CommandStartException {
+                                    return launcher.launch(target.command(run, List.of()), first, line -> {});
+                                }
+
+                                @Override
+                                public void happened(CoordinatorEvent event) {
+                                    events.add(event);
+                                }
+                            })
                     .run();
         }
 
@@ -211,6 +228,11 @@ public final class ObservedFleet {
 
         public Future<Exec.Result> result() {
             return result;
+        }
+
+        /** The newest event of the run, as Redis would publish it. */
+        public JsonObject lastEvent() {
+            return new EventJson("shell").write(events.get(events.size() - 1));
         }
 
         public void exit(int code) {

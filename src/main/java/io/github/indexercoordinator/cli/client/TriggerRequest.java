@@ -15,16 +15,20 @@ import java.util.Optional;
  * @param id 1 to 128 printable ASCII characters
  * @param patience how long to wait for the runs; empty: not at all
  * @param onlyInvalid whether the runs rebuild the invalid Magento indexes of their groups, instead of their own
- * @param calledAt present if the trigger waits for the lock stores: when the command was called, by the boot clock
+ * @param call present for {@code --slot} without {@code --wait}
  */
 public record TriggerRequest(
-        List<String> indexers,
-        String id,
-        Optional<Duration> patience,
-        boolean onlyInvalid,
-        Optional<Duration> calledAt) {
+        List<String> indexers, String id, Optional<Duration> patience, boolean onlyInvalid, Optional<Call> call) {
     private static final int RANDOM_BYTES = 10;
     private static final String SOURCE = "cli";
+
+    /**
+     * A call that nodes keep during a store outage, and decide as of its time.
+     *
+     * @param at by the boot clock
+     * @param waitsForStore false if the launcher waits instead, and this process only passes the call on
+     */
+    public record Call(Duration at, boolean waitsForStore) {}
 
     public TriggerRequest {
         indexers = List.copyOf(indexers);
@@ -49,33 +53,32 @@ public record TriggerRequest(
     }
 
     public TriggerRequest of(List<String> checked) {
-        return new TriggerRequest(checked, id, patience, onlyInvalid, calledAt);
+        return new TriggerRequest(checked, id, patience, onlyInvalid, call);
     }
 
-    /** This request as a call that was made at this time of the boot clock, and waits for the lock stores. */
-    public TriggerRequest waitingSince(Duration time) {
-        return new TriggerRequest(indexers, id, patience, onlyInvalid, Optional.of(time));
+    public TriggerRequest as(Call made) {
+        return new TriggerRequest(indexers, id, patience, onlyInvalid, Optional.of(made));
+    }
+
+    /** Whether this process repeats the request for as long as a node lets it wait for a lock store. */
+    public boolean waitsForStore() {
+        return call.filter(Call::waitsForStore).isPresent();
     }
 
     public boolean waits() {
         return patience.isPresent();
     }
 
-    /** The message for Redis. */
-    public JsonObject message() {
-        return body().put("indexer", new JsonArray(indexers));
+    /** The message for Redis, at this time of the boot clock. */
+    public JsonObject messageAt(Duration now) {
+        return bodyAt(now).put("indexer", new JsonArray(indexers));
     }
 
-    /** The body for a node, whose URL names the job, at this time of the boot clock. */
+    /** The same for one node, whose URL names the job. */
     public JsonObject bodyAt(Duration now) {
-        JsonObject body = body();
-        calledAt.ifPresent(
-                time -> body.put(TriggerParser.CALLED_MS_AGO, now.minus(time).toMillis()));
-        return body;
-    }
-
-    private JsonObject body() {
         JsonObject body = new JsonObject().put("id", id).put("source", SOURCE);
+        call.ifPresent(made -> body.put(
+                TriggerParser.CALLED_MS_AGO, Math.max(0, now.minus(made.at()).toMillis())));
         return onlyInvalid ? body.put(TriggerParser.ONLY_INVALID, true) : body;
     }
 }

@@ -42,10 +42,8 @@ public final class SlotWait {
     private final Consumer<String> errors;
     private String lastReason = "";
     private boolean hasConnected;
-    /** Whether a try has found the stores down before any had told the call to wait. */
-    private boolean hasMetOutage;
     /** Since when the stores have answered every try, by the boot clock; null if the last try found them down. */
-    private @Nullable Duration answeredSince;
+    private @Nullable Duration answeredSince = Duration.ZERO;
 
     private @Nullable ExecSession lastSession;
 
@@ -79,12 +77,11 @@ public final class SlotWait {
         Duration calledAt = call.calledAt().minus(BootClock.STEP);
         while (true) {
             Optional<String> recovering = recovery.get();
-            if (recovering.isPresent()) {
+            if (recovering.isPresent() && limits.storeGrace().isEmpty()) {
                 hasConnected = true;
-                storesAnswered();
                 waitsFor(messages.about(recovering.get()));
             } else {
-                SlotCall next = hasMetOutage && limits.storeGrace().isPresent() ? call.late(storesUpFor()) : call;
+                SlotCall next = nextTry(call, limits, recovering.isPresent());
                 ExecSession session = loop.await(() -> Future.succeededFuture(sessions.apply(next)));
                 lastSession = session;
                 OptionalInt exitCode = exitCode(session, loop.await(session::run));
@@ -117,26 +114,26 @@ public final class SlotWait {
         return limits.storeGrace().orElse(limits.patience());
     }
 
-    private void storesAnswered() {
-        if (answeredSince == null) {
-            answeredSince = clock.now();
+    /** @param nodeRefuses whether the local node grants no lock after a restart of Redis, which may be down again */
+    private SlotCall nextTry(SlotCall call, Limits limits, boolean nodeRefuses) {
+        if (nodeRefuses) {
+            return call.late(Duration.ZERO); // Never granted, so it only shows whether the stores answer.
         }
-    }
-
-    private Duration storesUpFor() {
-        return answeredSince == null ? Duration.ZERO : clock.now().minus(answeredSince);
+        if (limits.storeGrace().isEmpty() || lastSession == null) {
+            return call;
+        }
+        return call.late(answeredSince == null ? Duration.ZERO : clock.now().minus(answeredSince));
     }
 
     /** Empty if the call keeps waiting. */
     private OptionalInt exitCode(ExecSession session, Result result) throws CommandFailure {
         if (result instanceof Result.Unanswered unanswered
                 && unanswered.reason().isEmpty()) {
-            hasMetOutage |= !hasConnected;
             answeredSince = null;
-        } else {
-            storesAnswered();
+        } else if (answeredSince == null) {
+            answeredSince = clock.now();
         }
-        // This does not count as a connection, because the stores may still reject every write.
+        // This does not count as a connection, so the grace period applies again if the stores fail.
         if (result instanceof Result.AwaitsOtherServers) {
             waitsFor(messages.awaitsOtherServers());
             return OptionalInt.empty();

@@ -84,7 +84,7 @@ final class TriggerTransport {
     private Future<Long> publish(RedisLink redis) {
         String message = RedisConnections.eventNames(configuration)
                 .tag()
-                .addTo(request.message().encode());
+                .addTo(request.messageAt(clock.now()).encode());
         return redis.send(Request.cmd(Command.PUBLISH).arg(channel()).arg(message))
                 .map(count -> count == null ? 0L : count.toLong());
     }

@@ -143,7 +143,9 @@ final class TriggerWait {
 
     /** A call that waits for a lock store also outlasts a restart of its node. */
     private boolean keepsWaitingAfter(HttpFailure failure) {
-        failure.remainingWait().ifPresent(this::waitForStore);
+        if (request.waitsForStore()) {
+            failure.remainingWait().ifPresent(this::waitForStore);
+        }
         return !failure.isFinal() && storeWaitEnd != null && clock.now().compareTo(storeWaitEnd) < 0;
     }
 
@@ -355,8 +357,8 @@ final class TriggerWait {
             return;
         }
         Optional<Verdict> refusal = answers.refusal();
-        if (whyNodeWasAsked == null && request.calledAt().isPresent() && answers.skippedAs(SkipReason.UNAVAILABLE)) {
-            askNode("a lock store is unavailable"); // Only a trigger that is sent to one node can wait.
+        if (whyNodeWasAsked == null && request.waitsForStore() && answers.skippedAs(SkipReason.UNAVAILABLE)) {
+            askNode("a lock store is unavailable"); // An older node lets no call wait, but the local one may.
         } else if (refusal.isPresent() || whyNodeWasAsked != null) {
             decide(refusal.orElseGet(
                     () -> Verdict.refusal(ExitCode.UNAVAILABLE, unanswered(limit) + "; the job may not run")));

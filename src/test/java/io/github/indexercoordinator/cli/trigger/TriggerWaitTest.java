@@ -119,7 +119,12 @@ final class TriggerWaitTest implements TriggerWait.Source {
     }
 
     private void startSlotCall() {
-        TriggerRequest request = new TriggerRequest(List.of("price"), ID, Optional.empty()).waitingSince(time.now());
+        startSlotCall(/* waitsForStore= */ true);
+    }
+
+    private void startSlotCall(boolean waitsForStore) {
+        TriggerRequest request = new TriggerRequest(List.of("price"), ID, Optional.empty())
+                .as(new TriggerRequest.Call(time.now(), waitsForStore));
         wait = new TriggerWait("price", request, this, time, time, event -> {});
         state = Future.failedFuture("down");
     }
@@ -180,6 +185,27 @@ final class TriggerWaitTest implements TriggerWait.Source {
 
             assertThat(code()).isEqualTo(ExitCode.UNAVAILABLE);
         }
+    }
+
+    @Test
+    void callThatTheLauncherPassesOnDoesNotWait() {
+        startSlotCall(/* waitsForStore= */ false);
+        httpAnswer = refusedAs("unavailable", 60_000L);
+
+        wait.askNode("Redis is unavailable");
+
+        assertThat(code()).isEqualTo(ExitCode.UNAVAILABLE);
+    }
+
+    @Test
+    void slotCallSendsItsAgeOverRedisAndHttp() {
+        TriggerRequest request = new TriggerRequest(List.of("price"), ID, Optional.empty())
+                .as(new TriggerRequest.Call(Duration.ofSeconds(1), /* waitsForStore= */ false));
+        Duration now = Duration.ofSeconds(6);
+
+        assertThat(List.of(request.messageAt(now), request.bodyAt(now)))
+                .extracting(json -> json.getLong("calledMsAgo"))
+                .containsOnly(5000L);
     }
 
     /** Redis is up, but a required MySQL is not. */

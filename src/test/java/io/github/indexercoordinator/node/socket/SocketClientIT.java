@@ -240,7 +240,7 @@ final class SocketClientIT {
 
         Call call = converse("trigger -q --slot a", "wait [" + waiting("a", 60_000) + "]");
 
-        assertThat(call.output()).endsWith(" trigger -q --id=t-1 a\n");
+        assertThat(call.output()).containsPattern(" trigger -q --id=t-1 --called-uptime=[\\d.]+ a\n");
         assertThat(call.exitCode()).isZero();
     }
 
