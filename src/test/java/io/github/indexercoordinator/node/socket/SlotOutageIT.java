@@ -63,7 +63,7 @@ final class SlotOutageIT {
         SlotSite.avoidFullHour();
         site.startNode("web1");
         cutOffRedis();
-        Process triggerOverSocket = site.commandOn("web1", "trigger -q --slot=1h once");
+        Process triggerOverSocket = site.commandOn("web1", "trigger -q --slot=1h late");
         Process execOverSocket = site.exec("web1", "-q --slot=1h daily", "echo ran");
         Process execInJvm = waiting(site.exec("web2", "--slot=1h daily", "echo ran"), false);
         Process triggerInJvm = waiting(site.commandOn("web1", "trigger --slot=1h busy"), true);
@@ -80,9 +80,9 @@ final class SlotOutageIT {
         assertThat(execs).extracting(Exit::code).containsOnly(0);
         assertThat(execs).extracting(Exit::out).containsExactlyInAnyOrder("ran\n", "");
         assertThat(execs.get(0).err()).isEmpty();
-        eventually("both jobs have run", () -> site.ranConfiguredCommand("once") && site.ranConfiguredCommand("busy"));
+        eventually("both jobs have run", () -> site.ranConfiguredCommand("late") && site.ranConfiguredCommand("busy"));
         assertThat(site.log("web1").lines())
-                .filteredOn(line -> line.matches(".*lock-won.* indexer=once .*"))
+                .filteredOn(line -> line.matches(".*lock-won.* indexer=late .*"))
                 .hasSize(1);
     }
 
@@ -130,6 +130,22 @@ final class SlotOutageIT {
 
         assertThat(Exit.of(call).out()).isEqualTo("ran\n");
         assertThat(uptimeOfRedis()).isGreaterThanOrEqualTo(TTL.minusSeconds(1));
+    }
+
+    /** The node still reports the wait after the restart, although Redis is down again. */
+    @Test
+    void jvmGivesUpIfRedisFailsDuringItsWaitAfterARestart() throws Exception {
+        site.startNode("web1");
+        redis.kill();
+        redis.start();
+        eventually(
+                "the node has seen the restart",
+                () -> Exit.of(site.exec("web1", "late", "true")).err().contains("restarted"));
+        cutOffRedis();
+
+        Exit exit = Exit.of(site.commandOn("web1", "exec -q --slot --capture late -- echo ran"));
+
+        assertThat(exit.code()).isEqualTo(69);
     }
 
     private Duration uptimeOfRedis() throws Exception {

@@ -281,6 +281,13 @@ final class SocketClientIT {
         assertThat(call.exitCode()).isZero();
     }
 
+    @Test
+    void callThatArrivesDuringAWaitIsLateButNeedsNoFurtherWait() throws Exception {
+        Call call = converse("exec -q --slot a -- x", "wait a: Redis has restarted", "ok 60", "skipped a: paused");
+
+        assertThat(call.request()).matches("(?s).* a late=[1-9][\\d.]+");
+    }
+
     private void installJavaThatPrintsItsArguments() throws IOException {
         Path java = Files.createDirectories(installed("bin")).resolve("java");
         Files.setPosixFilePermissions(
