@@ -233,11 +233,25 @@ final class DueRunCheck {
             facts.exception("due run forgotten by the store and by every node that knew of it", due);
         } else if (due.cause == Cause.SLOT && !stored && isTakenForServed(due)) {
             facts.exception("slot that no node could store, just after a run or the job's first configuration", due);
+        } else if (due.cause == Cause.CALL && metLostRelease(due)) {
+            facts.exception("call skipped because of a finished run whose release a store had lost", due);
         } else if (due.cause == Cause.FAILURE && wasOvertakenInSplit(due)) {
             facts.exception("failure replaced by a run that started later, on the other side of a split", due);
         } else {
             facts.fault(due.cause.label + " lost" + circumstance(due), due);
         }
+    }
+
+    /** Whether a store that never received a run's release could still show its lock, while another had lost it. */
+    private boolean metLostRelease(Due call) {
+        long ttl = jobs.apply(call.job).ttl().toMillis() * MS;
+        return facts.any(work -> work.countsFor(call.job)
+                && work.releasedAt < call.at
+                && call.at < work.releasedAt + ttl
+                && facts.stores.all.stream().anyMatch(store -> store.wasUnusable(work.endedAt, work.releasedAt))
+                && facts.lossOf(work.releasedAt)
+                        .filter(loss -> loss.at() <= call.at)
+                        .isPresent());
     }
 
     /** Whether a run of the job has started and succeeded while the run that failed was in progress. */

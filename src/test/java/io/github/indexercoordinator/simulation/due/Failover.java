@@ -94,7 +94,11 @@ final class Failover {
     void started(JsonObject lockWon) {
         String source = lockWon.getString("source");
         boolean isOfSlot = "schedule".equals(source) || "catch-up".equals(source);
-        if (isOfSlot && hasLostRun(lockWon.getString("indexer"), lockWon.getString("triggerId"))) {
+        String job = lockWon.getString("indexer");
+        // A queued run keeps the id of its first trigger, although a later slot may be the one that needs it.
+        boolean isDue = history.dueRuns.uncovered(world.now()).stream()
+                .anyMatch(due -> due.job.equals(job) && due.cause == DueRunCheck.Cause.SLOT);
+        if (isOfSlot && !isDue && hasLostRun(job, lockWon.getString("triggerId"))) {
             history.facts.fault(source + " repeated a run whose node had reconnected in time", lockWon);
         }
     }
