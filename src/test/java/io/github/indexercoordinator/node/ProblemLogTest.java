@@ -48,6 +48,7 @@ final class ProblemLogTest {
                     throw new AssertionError("no resolution is needed");
                 },
                 problem -> Optional.empty(),
-                Succession.NONE));
+                Succession.NONE,
+                /* mayBeSplit= */ false));
     }
 }

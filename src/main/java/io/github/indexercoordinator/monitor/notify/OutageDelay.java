@@ -3,7 +3,6 @@ package io.github.indexercoordinator.monitor.notify;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.rules.HealthReport;
-import io.github.indexercoordinator.monitor.rules.StoreDownRule;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -43,7 +42,7 @@ final class OutageDelay {
         List<Outage> listed = new ArrayList<>();
         for (Problem problem : report.problems()) {
             if (problem.is(ProblemKind.STORE_DOWN)) {
-                listed.add(track(problem, report.at(), now));
+                listed.add(track(problem, report, now));
             } else {
                 problems.add(problem);
             }
@@ -68,9 +67,9 @@ final class OutageDelay {
                 .min(Comparator.naturalOrder());
     }
 
-    private Outage track(Problem problem, Instant reportedAt, Instant now) {
+    private Outage track(Problem problem, HealthReport report, Instant now) {
         // The report's times are those of a store's clock.
-        Instant start = now.minus(Duration.between(problem.since().orElse(reportedAt), reportedAt));
+        Instant start = now.minus(Duration.between(problem.since().orElse(report.at()), report.at()));
         List<Outage> earlier = outages.stream()
                 .filter(known -> known.problem.key().equals(problem.key()))
                 .toList();
@@ -83,7 +82,7 @@ final class OutageDelay {
             outage.repeated = completesSeries(earlier, now);
             outage.confirmed = true;
         }
-        outage.update(problem, now);
+        outage.update(problem, report.mayBeSplit(), now);
         return outage;
     }
 
@@ -147,10 +146,10 @@ final class OutageDelay {
             this.seenAt = start;
         }
 
-        void update(Problem current, Instant now) {
+        void update(Problem current, boolean mayBeSplit, Instant now) {
             problem = current;
             seenAt = now;
-            if (!StoreDownRule.isSplit(current) || current.quiet()) {
+            if (!mayBeSplit || current.quiet()) {
                 splitSince = Optional.empty();
             } else if (splitSince.isEmpty()) {
                 splitSince = Optional.of(now);

@@ -20,6 +20,9 @@ import java.util.UUID;
  */
 final class SenderElection {
     private static final String KIND = "notify-sender";
+    /** Releases before 1.2 lack this field, and do not notify a run that an outage has dropped. */
+    private static final String NOTIFIES_MISSED_RUNS = "notifiesMissedRuns";
+
     private static final Duration TTL = Duration.ofSeconds(30);
     private static final Duration RENEWAL_AGE = TTL.dividedBy(3);
 
@@ -33,6 +36,8 @@ final class SenderElection {
 
     /** When the record of a different sender would expire. If it is missing before then, the store has lost it. */
     private Instant otherExpiresAt = Instant.EPOCH;
+
+    private boolean followsOlderSender;
 
     enum Role {
         FOLLOWER,
@@ -62,6 +67,7 @@ final class SenderElection {
 
     Future<Result> elect(Candidate self, Instant now) {
         return records.read(KIND, targetId).compose(found -> {
+            found.ifPresent(sender -> followsOlderSender = !sender.value().containsKey(NOTIFIES_MISSED_RUNS));
             if (found.isEmpty()) {
                 // The sender remembers the incidents that the store has lost, so it gets the time to come back.
                 return now.isBefore(otherExpiresAt)
@@ -77,6 +83,11 @@ final class SenderElection {
         if (until.isAfter(otherExpiresAt)) {
             otherExpiresAt = until;
         }
+    }
+
+    /** Whether the last sender that this node has read is of a release before 1.2. */
+    boolean followsOlderSender() {
+        return followsOlderSender;
     }
 
     private Future<Result> renew(SharedRecord own, Candidate self) {
@@ -138,6 +149,7 @@ final class SenderElection {
     }
 
     private JsonObject toJson(DeliveryFaults faults, boolean offered) {
-        return JsonObject.of("instance", instance, "offered", offered, "faults", faults.toJson());
+        return JsonObject.of(
+                "instance", instance, "offered", offered, "faults", faults.toJson(), NOTIFIES_MISSED_RUNS, true);
     }
 }

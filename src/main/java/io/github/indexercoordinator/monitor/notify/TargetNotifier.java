@@ -55,6 +55,7 @@ final class TargetNotifier {
     private boolean sender;
     private boolean loaded;
     private boolean offering;
+    private boolean quorumLost;
     private List<String> nextSenders = List.of();
 
     /** The problems of removed jobs that this draining node has last added to the incidents. */
@@ -104,7 +105,9 @@ final class TargetNotifier {
         if (latest.quorumLost()) {
             prepareElectionAfterOutage(latest, now);
         }
-        HealthReport report = outageDelay.apply(latest, now);
+        quorumLost = latest.quorumLost();
+        HealthReport delayed = outageDelay.apply(latest, now);
+        HealthReport report = reportsOutageAtOnce() ? latest : delayed;
         if (sender) {
             outages.observeAsSender(report, wanted, now);
         } else {
@@ -120,6 +123,11 @@ final class TargetNotifier {
         }
     }
 
+    /** An older sender relies on each node to report its own outage, and with it the runs that it may have dropped. */
+    private boolean reportsOutageAtOnce() {
+        return quorumLost && !sender && election.followsOlderSender();
+    }
+
     /** Only the last sender knows what it has sent, so it should keep its role. */
     private void prepareElectionAfterOutage(HealthReport report, Instant now) {
         electedAt = Instant.EPOCH;
@@ -132,7 +140,7 @@ final class TargetNotifier {
         if (!report.quorumLost()) {
             return sendForRemovedJobs(report, wanted).compose(sent -> sendForFleet(report, remind));
         }
-        if (sender || outages.hasWaitedForSender(clock.instant())) {
+        if (sender || reportsOutageAtOnce() || outages.hasWaitedForSender(clock.instant())) {
             return sendNext(outages.incidents(), remind);
         }
         return Future.succeededFuture();
@@ -372,12 +380,15 @@ final class TargetNotifier {
         channel.mail().ifPresent(mail -> noteWaitingMail(mail, Optional.empty()));
     }
 
-    /** A target that asks for a delay would refuse the other nodes too, so the role is not offered then. */
+    /**
+     * A target that asks for a delay would refuse the other nodes too, so the role is not offered then. Failures
+     * without a quorum do not count: no node can take the role, and its later success would put the blame on this one.
+     */
     private void onFailed(Throwable cause) {
         failedAt = clock.instant();
         faults = faults.failed(node, String.valueOf(cause.getMessage()), failedAt);
         Duration wait = DeliveryException.retryAfterOf(cause);
-        if (wait.isZero() && ++failures >= FAILURES_BEFORE_HANDOFF) {
+        if (wait.isZero() && !quorumLost && ++failures >= FAILURES_BEFORE_HANDOFF) {
             setOffering(true);
             wait = OFFER_TIME;
         }

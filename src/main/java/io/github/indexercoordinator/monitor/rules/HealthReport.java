@@ -22,6 +22,7 @@ import java.util.function.Function;
  * @param resolutions explains why an earlier problem {@linkplain #isResolved is resolved}
  * @param cancelledBy names the operator who ended an earlier problem by cancelling its run
  * @param succession what the observer leaves to newer nodes
+ * @param mayBeSplit whether some nodes may be using only Redis, and some only MySQL
  */
 public record HealthReport(
         Instant at,
@@ -33,7 +34,8 @@ public record HealthReport(
         List<Problem> occurrences,
         Function<Problem, Resolution> resolutions,
         Function<Problem, Optional<String>> cancelledBy,
-        Succession succession) {
+        Succession succession,
+        boolean mayBeSplit) {
     /** How long an event stays among the occurrences. Notifiers must remember a sent one for longer. */
     public static final Duration RECENT = Duration.ofMinutes(30);
 
@@ -70,7 +72,8 @@ public record HealthReport(
                 occurrences,
                 resolutions,
                 cancelledBy,
-                succession);
+                succession,
+                mayBeSplit);
     }
 
     /** This report for a reader that knows more about why some problems have ended. */
@@ -85,6 +88,7 @@ public record HealthReport(
                 occurrences,
                 changed,
                 cancelledBy,
-                succession);
+                succession,
+                mayBeSplit);
     }
 }

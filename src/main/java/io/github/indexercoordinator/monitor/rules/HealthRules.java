@@ -121,7 +121,8 @@ public final class HealthRules {
                 withSilences(results.occurrences, fleet),
                 resolutions::of,
                 resolutions::cancelledBy,
-                succession);
+                succession,
+                StoreDownRule.mayBeSplit(fleet));
     }
 
     /** Marks the silenced problems, and sorts all of them, the most severe first. */

@@ -128,7 +128,10 @@ public final class MissedRunRule extends JobRule {
                 .withQuiet(fleet.at().isBefore(notifyAt(job, endOfOutage(missed, fleet)))));
     }
 
-    /** When the last node had recovered from the outage that dropped the trigger. A later outage does not count. */
+    /**
+     * When the last node had recovered from the outage that dropped the trigger. A later outage counts only for a node
+     * that did not have this one.
+     */
     private static Instant endOfOutage(Instant missed, FleetSnapshot fleet) {
         return knownNodes(fleet).stream()
                 .flatMap(node -> node.report().stream())

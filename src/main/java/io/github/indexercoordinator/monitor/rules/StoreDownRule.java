@@ -20,10 +20,12 @@ public final class StoreDownRule implements HealthRule {
     /** One slow reply or a reconnect is not an outage, so a second probe must fail too. */
     private static final Duration CONFIRMATION = Duration.ofSeconds(2);
 
+    /** A node that reaches any store sends its heartbeat within this time, even if a request has to time out first. */
+    private static final Duration LATE_HEARTBEAT = Membership.HEARTBEAT.plusSeconds(6);
+
     private static final String DETAILS = ". For details: indexer-coordinator doctor";
     private static final String AVOID_RESTART = ". Restarting a node loses its waiting slots";
     private static final String MAGENTO_WAITS = ", so Magento's jobs wait while other jobs run without it";
-    private static final String RUNS_TWICE = ", and jobs can run twice because ";
 
     @Override
     public ProblemKind kind() {
@@ -168,13 +170,27 @@ public final class StoreDownRule implements HealthRule {
 
     private static Problem split(StoreStatus store, String state, List<Member> cutOff) {
         String others = cutOff.size() > 1 ? " and " + (cutOff.size() - 1) + " more" : "";
-        String effect = state + RUNS_TWICE + cutOff.get(0).name() + others + " may be using only " + store.name();
+        String effect = "%s, and jobs can run twice because %s%s may be using only %s"
+                .formatted(state, cutOff.get(0).name(), others, store.name());
         return problem(store, Problem.Severity.CRITICAL, effect);
     }
 
-    /** Whether this outage may have split the fleet. */
-    public static boolean isSplit(Problem outage) {
-        return outage.summary().contains(RUNS_TWICE);
+    /**
+     * Whether some nodes may be using only one store, and some only the other. Unless a node reaches both, the first
+     * sign is a late heartbeat, long before the problem becomes critical.
+     */
+    static boolean mayBeSplit(FleetSnapshot fleet) {
+        return canSplit(fleet) && fleet.canLock() && fleet.stores().stream().anyMatch(store -> maySplit(store, fleet));
+    }
+
+    private static boolean maySplit(StoreStatus store, FleetSnapshot fleet) {
+        if (store.isUp()) {
+            return splitSeenFromOutside(store, fleet).isPresent();
+        }
+        return !withOnly(store, fleet).isEmpty()
+                || !goneSinceOutage(store, fleet).isEmpty()
+                || fleet.liveNodes().stream()
+                        .anyMatch(node -> node.seenAt().plus(LATE_HEARTBEAT).isBefore(fleet.at()));
     }
 
     /**

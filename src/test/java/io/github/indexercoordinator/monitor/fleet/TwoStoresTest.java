@@ -243,7 +243,8 @@ final class TwoStoresTest {
                 List.of(),
                 ended -> Resolution.RECOVERED,
                 ended -> Optional.empty(),
-                Succession.NONE);
+                Succession.NONE,
+                /* mayBeSplit= */ false);
     }
 
     private List<Problem> outages(String store) {

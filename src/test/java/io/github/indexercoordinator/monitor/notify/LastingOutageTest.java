@@ -181,6 +181,19 @@ final class LastingOutageTest extends OutageFixture {
     }
 
     @Test
+    void relayThatFailedWithTheStoreIsNotBlamedOnTheSender() throws Exception {
+        start(Setup.REDIS);
+        relayDown = true;
+        outage("redis", 60);
+        pass(10);
+        relayDown = false;
+        pass(120);
+
+        assertSent("redis", "resolved");
+        assertThat(nodes).flatMap(Node::deliveryFaults).isEmpty();
+    }
+
+    @Test
     void outageBeforeTheFirstElectionIsSentOnceAsEnded() throws Exception {
         use(Setup.REDIS);
         stop("redis");

@@ -115,7 +115,8 @@ abstract class NotifierFixture {
                 List.of(event),
                 ended -> resolution,
                 ended -> Optional.empty(),
-                succession);
+                succession,
+                /* mayBeSplit= */ false);
     }
 
     HealthReport report(List<Problem> problems, Set<String> unknownKinds, boolean quorumLost) {
@@ -129,7 +130,8 @@ abstract class NotifierFixture {
                 List.of(),
                 ended -> resolution,
                 ended -> Optional.empty(),
-                succession);
+                succession,
+                /* mayBeSplit= */ false);
     }
 
     void pass(int seconds, HealthReport report) {

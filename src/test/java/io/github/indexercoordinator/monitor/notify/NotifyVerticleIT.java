@@ -290,7 +290,8 @@ final class NotifyVerticleIT {
                 occurrences,
                 ended -> Resolution.RECOVERED,
                 ended -> Optional.empty(),
-                succession);
+                succession,
+                /* mayBeSplit= */ false);
     }
 
     private static final class Feed implements HealthFeed {

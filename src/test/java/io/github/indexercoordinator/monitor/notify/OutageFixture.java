@@ -234,6 +234,12 @@ abstract class OutageFixture {
             return report.orElseThrow();
         }
 
+        List<Problem> deliveryFaults() {
+            return notifiers.stream()
+                    .flatMap(notifier -> notifier.problems().stream())
+                    .toList();
+        }
+
         void lose(String names) {
             setDown(names, true);
         }

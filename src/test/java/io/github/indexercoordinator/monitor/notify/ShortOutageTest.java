@@ -1,8 +1,13 @@
 package io.github.indexercoordinator.monitor.notify;
 
+import static io.github.indexercoordinator.testing.Eventually.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.monitor.fleet.Problem;
+import io.github.indexercoordinator.store.records.SharedRecords;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -77,6 +82,40 @@ final class ShortOutageTest extends OutageFixture {
         restore("redis mysql");
         pass(90);
         assertSent("redis mysql", "opened", "resolved");
+    }
+
+    /** Each side only sees that it lacks one store, and that the other side's heartbeats have stopped. */
+    @Test
+    void splitThatNoNodeSeesFromBothSidesIsSentToo() throws Exception {
+        start(Setup.BOTH);
+        for (int i = 0; i < nodes.size(); i++) {
+            nodes.get(i).lose(i < 2 ? "mysql" : "redis");
+        }
+        pass(25);
+
+        assertThat(outages(mails)).contains("opened mysql");
+        restore("redis mysql");
+        pass(120);
+        assertThat(openAtReceiver()).isEmpty();
+    }
+
+    /** Such a sender would not notify the runs that the outage has dropped. */
+    @Test
+    void nodeThatFollowsASenderOfAnEarlierReleaseReportsItsOwnOutageAtOnce() throws Exception {
+        use(Setup.REDIS);
+        SharedRecords records = new SharedRecords(List.copyOf(stores.values()), 1);
+        for (String target : List.of("mail", "hook")) {
+            answer(records.put("notify-sender", target, JsonObject.of("instance", "old"), Duration.ofHours(1)));
+        }
+        startNodes();
+        pass(20);
+
+        nodes.get(1).lose("redis");
+        pass(15);
+        nodes.get(1).regain("redis");
+        pass(120);
+
+        assertSent("redis", "opened", "resolved");
     }
 
     @ParameterizedTest
