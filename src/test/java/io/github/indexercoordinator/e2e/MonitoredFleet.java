@@ -163,6 +163,11 @@ final class MonitoredFleet implements AutoCloseable {
         page.awaitText(selector(kind, subject), summaryPart);
         expectNotification("opened", kind, subject);
         awaitNotifications("opened");
+        // The mail can have a different sender, for which an outage reaches 30 s a little later.
+        long opened = expectedNotifications.stream()
+                .filter(message -> message.startsWith("opened"))
+                .count();
+        eventually(store + " mails " + kind + " " + subject, () -> countInMails("Next step: ") >= opened);
         return problem;
     }
 
