@@ -88,27 +88,37 @@ public final class CronExpression {
         }
         List<CronPattern> alternatives = new ArrayList<>();
         for (String line : text.split(" ?\\|\\| ?", -1)) {
-            String[] fields = NICKNAMES
-                    .getOrDefault(line.toLowerCase(Locale.ROOT), line)
-                    .replace('?', '*')
-                    .split(" ", -1);
-            if (AWS_FIELDS.matcher(line).matches()) {
-                throw new UnfitException(
-                        "must have five fields, but has 6; if the last is the year, as in AWS, leave it out,"
-                                + " and the job runs every year. Write weekdays by name, because 1 is Sunday in AWS");
-            }
-            if (fields.length != CronField.values().length) {
-                throw new UnfitException(explainFieldCount(fields));
-            }
-            int count = Stream.of(fields)
-                    .mapToInt(field -> field.split("\\|", -1).length)
-                    .max()
-                    .orElseThrow();
-            for (int i = 0; i < count; i++) {
-                alternatives.add(new CronPattern(alternative(fields, i, count)));
+            try {
+                alternatives.addAll(patternsOf(line));
+            } catch (UnfitException invalid) {
+                throw ForeignSchedules.advice(line).map(UnfitException::new).orElse(invalid);
             }
         }
         return new CronExpression(text, alternatives, Optional.empty());
+    }
+
+    private static List<CronPattern> patternsOf(String line) throws UnfitException {
+        String[] fields = NICKNAMES
+                .getOrDefault(line.toLowerCase(Locale.ROOT), line)
+                .replace('?', '*')
+                .split(" ", -1);
+        if (AWS_FIELDS.matcher(line).matches()) {
+            throw new UnfitException(
+                    "must have five fields, but has 6; if the last is the year, as in AWS, leave it out,"
+                            + " and the job runs every year. Write weekdays by name, because 1 is Sunday in AWS");
+        }
+        if (fields.length != CronField.values().length) {
+            throw new UnfitException(explainFieldCount(fields));
+        }
+        int count = Stream.of(fields)
+                .mapToInt(field -> field.split("\\|", -1).length)
+                .max()
+                .orElseThrow();
+        List<CronPattern> patterns = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            patterns.add(new CronPattern(alternative(fields, i, count)));
+        }
+        return patterns;
     }
 
     private static Duration interval(String text) throws UnfitException {
@@ -147,9 +157,6 @@ public final class CronExpression {
         }
         if (fields.length == 1 && fields[0].equals("-")) {
             return "must not be \"-\"; for a job that runs only when it is triggered, use the empty schedule \"\"";
-        }
-        if (fields[0].contains("TZ=")) {
-            return "must not include a time zone; set scheduleZone instead";
         }
         Optional<String> equivalent = withoutSeconds(fields);
         if (equivalent.isPresent()) {

@@ -12,11 +12,13 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Finds what the author of five valid cron fields cannot have meant, and the form that they probably wanted. */
 record ScheduleAdvice(CronPattern pattern) {
 
     private static final Pattern STEP = Pattern.compile("/(\\d+)");
+    private static final Pattern RANGE = Pattern.compile("(\\*|\\d+-\\d+)(/0*1)?|\\d+/0*1");
     private static final Map<CronField, String> UNITS =
             Map.of(CronField.MINUTE, "m", CronField.HOUR, "h", CronField.DAY, "d", CronField.WEEKDAY, "d");
 
@@ -29,6 +31,10 @@ record ScheduleAdvice(CronPattern pattern) {
                             "runs on each of these days of the month, and also on that weekday in every week; "
                                     + advice));
         }
+        if (pattern.text(CronField.MINUTE).matches("\\*(/0*1)?") && selectsSingleHours()) {
+            warnings.add(
+                    "runs sixty times in each of its hours; write 0 as the minute for one run, or 0-59 to keep all");
+        }
         for (CronField field : CronField.values()) {
             STEP.matcher(pattern.text(field))
                     .results()
@@ -40,6 +46,11 @@ record ScheduleAdvice(CronPattern pattern) {
                                             step, field.name().toLowerCase(Locale.ROOT), adviceForStep(field, step))));
         }
         return warnings;
+    }
+
+    /** A range of hours, as in {@code * 9-17}, shows that the author meant a period rather than a time. */
+    private boolean selectsSingleHours() {
+        return Stream.of(pattern.text(CronField.HOUR).split(",", -1)).noneMatch(RANGE.asMatchPredicate());
     }
 
     /** The expression for the dates on which both day fields match, if there is one. */

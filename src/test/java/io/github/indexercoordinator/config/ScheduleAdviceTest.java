@@ -27,6 +27,42 @@ final class ScheduleAdviceTest {
                 .warnings();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"* 4 * * *", "* 0 1 * *", "* */2 * * *", "* 4,16 * * MON", "*/1 4 * * *", "* 8-20/4 * * *"})
+    void everyMinuteOfSingleHoursCausesAWarning(String schedule) {
+        assertThat(warningsOf(schedule)).singleElement().asString().contains("sixty times", "write 0 as the minute");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"* * * * *", "* */1 * * *", "* 9-17 * * 1-5", "* 23,0-5 * * *", "0-59 4 * * *", "*/5 4 * * *"})
+    void everyMinuteOfAPeriodIsAccepted(String schedule) {
+        assertThat(warningsOf(schedule)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        16 14 * * * America/Detroit     | set scheduleZone
+        0 16 14 * * * Europe/Berlin     | set scheduleZone
+        0 6 * * * utc                   | set scheduleZone
+        0 6 * * * PST                   | set scheduleZone
+        0 6 * * * +02:00                | set scheduleZone
+        @daily Asia/Tokyo               | set scheduleZone
+        CRON_TZ=Asia/Tokyo 0 6 * * *    | set scheduleZone
+        0 0 6 * * MON                   | write "0 6 * * MON"
+        every 10 minutes                | write "@every 10m"
+        Every hour                      | write "@every 1h"
+        every 30s                       | write "@every 30s"
+        2 days                          | write "@every 2d"
+        every 2 months                  | must not be in words
+        every day at 3 am               | must not be in words
+        at 5am every day Europe/Berlin  | must not be in words
+        daily                           | must not be in words
+        """)
+    void zoneOrWordsInAScheduleGetTheirOwnAdvice(String schedule, String advice) {
+        assertThatThrownBy(() -> CronExpression.parse(schedule)).hasMessageContaining(advice);
+    }
+
     private static long slotsIn2027(String text) throws Exception {
         CronExpression expression = CronExpression.parse(text);
         LocalDateTime first = expression.next(LocalDateTime.of(2026, 12, 31, 23, 59));
