@@ -1,10 +1,12 @@
 package io.github.indexercoordinator.config;
 
 import io.github.indexercoordinator.config.host.HostName;
+import io.github.indexercoordinator.config.host.HostZone;
 import io.github.indexercoordinator.config.yaml.Place;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.security.CodeSource;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,6 +26,7 @@ public final class ConfigurationLoader implements ConfigurationSource {
     private final Path workingDirectory;
     private final List<Path> elsewhere;
     private final Supplier<String> hostName;
+    private final ZoneId hostZone;
     private final Installations installations;
     private final CodeSettings code;
 
@@ -57,10 +60,21 @@ public final class ConfigurationLoader implements ConfigurationSource {
             List<Path> elsewhere,
             Supplier<String> hostName,
             Installations installations) {
+        this(environment, workingDirectory, elsewhere, hostName, HostZone.ignoringFiles(environment), installations);
+    }
+
+    private ConfigurationLoader(
+            Map<String, String> environment,
+            Path workingDirectory,
+            List<Path> elsewhere,
+            Supplier<String> hostName,
+            ZoneId hostZone,
+            Installations installations) {
         this.environment = Map.copyOf(environment);
         this.workingDirectory = workingDirectory;
         this.elsewhere = List.copyOf(elsewhere);
         this.hostName = hostName;
+        this.hostZone = hostZone;
         this.installations = installations;
         code = CodeSettings.NONE;
     }
@@ -70,6 +84,7 @@ public final class ConfigurationLoader implements ConfigurationSource {
         workingDirectory = base.workingDirectory;
         elsewhere = base.elsewhere;
         hostName = base.hostName;
+        hostZone = base.hostZone;
         installations = base.installations;
         this.code = code;
     }
@@ -83,8 +98,9 @@ public final class ConfigurationLoader implements ConfigurationSource {
      */
     public static ConfigurationLoader ofProcess(Installations installations) {
         Path workingDirectory = Path.of("").toAbsolutePath();
+        ZoneId hostZone = HostZone.of(System.getenv());
         return new ConfigurationLoader(
-                System.getenv(), workingDirectory, besideProgram(), HostName::current, installations);
+                System.getenv(), workingDirectory, besideProgram(), HostName::current, hostZone, installations);
     }
 
     /**
@@ -157,8 +173,7 @@ public final class ConfigurationLoader implements ConfigurationSource {
             CodeSettings.useOnlyGivenStores(document, values);
         }
         NamedFiles files = new NamedFiles(values, folder);
-        Configuration configuration = new ConfigurationReader(
-                        values, files, substitution, hostName, Timetable.hostZone(environment))
+        Configuration configuration = new ConfigurationReader(values, files, substitution, hostName, hostZone)
                 .read(sources, document.indexers().keySet(), magento);
         faults.throwIfAny(configuration);
         return Faults.withMaskedWarnings(configuration);

@@ -1,14 +1,12 @@
 package io.github.indexercoordinator.config;
 
 import io.github.indexercoordinator.config.yaml.UnfitException;
-import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -37,15 +35,6 @@ public record Timetable(List<Schedule> schedules) {
     /** One cron expression. */
     public static Timetable parse(String expression, ZoneId zone) throws UnfitException {
         return new Timetable(List.of(new Schedule(CronExpression.parse(expression), zone)));
-    }
-
-    /** The zone in which cron runs on this host. */
-    public static ZoneId hostZone(Map<String, String> environment) {
-        try {
-            return ZoneId.of(environment.getOrDefault("TZ", "").replaceFirst("^:", ""));
-        } catch (DateTimeException unsetOrNotAName) {
-            return ZoneId.systemDefault();
-        }
     }
 
     /** How Debian's cron would run these expressions differently. */

@@ -1,17 +1,17 @@
 package io.github.indexercoordinator.config.crontab;
 
 import io.github.indexercoordinator.config.Timetable;
+import io.github.indexercoordinator.config.host.HostZone;
 import io.github.indexercoordinator.config.host.ThisUser;
-import io.github.indexercoordinator.config.host.UntrustedFile;
 import io.github.indexercoordinator.config.yaml.UnfitException;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.ZoneId;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * What an import assumes about the server, because a crontab does not say it.
@@ -20,13 +20,20 @@ import java.util.TreeMap;
  * @param homes the home directories by user
  * @param isCronie true for cronie, and false for Debian's cron
  */
-public record CronHost(String user, Map<String, String> homes, ZoneId zone, boolean isCronie) {
+public record CronHost(
+        String user, Map<String, String> homes, ZoneId zone, boolean isCronie, CronEnvironment environment) {
     /** The user of the packaged service. */
     static final String NODE_USER = "www-data";
 
     public static CronHost local(Map<String, String> environment) throws IOException {
+        return of(Path.of("/"), environment);
+    }
+
+    /** The system whose files are in this directory. */
+    static CronHost of(Path root, Map<String, String> environment) throws IOException {
+        SystemFiles files = new SystemFiles(root);
         Map<String, String> homes = new HashMap<>(Map.of(NODE_USER, "/var/www"));
-        UntrustedFile.read(Path.of("/etc/passwd"))
+        files.read("etc/passwd")
                 .lines()
                 .map(line -> line.split(":", -1))
                 .filter(fields -> fields.length > 5)
@@ -34,13 +41,17 @@ public record CronHost(String user, Map<String, String> homes, ZoneId zone, bool
         String user = ThisUser.nameOrUid();
         homes.put(user, environment.getOrDefault("HOME", System.getProperty("user.home")));
         homes.remove(user, ThisUser.UNKNOWN);
-        boolean cronie = Files.exists(Path.of("/etc/pam.d/crond"));
-        return new CronHost(user, homes, Timetable.hostZone(environment), cronie);
+        // Red Hat and Debian give cronie's PAM service different names.
+        Optional<String> cronie = Stream.of("crond", "cronie")
+                .filter(service -> files.exists("etc/pam.d/" + service))
+                .findFirst();
+        return new CronHost(
+                user, homes, HostZone.of(environment, root), cronie.isPresent(), CronEnvironment.of(files, cronie));
     }
 
     /** The same server, for the crontab of a different user. */
     public CronHost forUser(String owner) {
-        return new CronHost(owner, homes, zone, isCronie);
+        return new CronHost(owner, homes, zone, isCronie, environment);
     }
 
     /** The times at which cron starts a line; empty if a schedule cannot express them. */
@@ -69,7 +80,7 @@ public record CronHost(String user, Map<String, String> homes, ZoneId zone, bool
     /** The variables that cron gives to the command. */
     Map<String, String> variablesOf(Crontab.Entry entry) {
         Map<String, String> all =
-                new TreeMap<>(Map.of("SHELL", "/bin/sh", "PATH", "/usr/bin:/bin", "HOME", homeOf(userOf(entry))));
+                new TreeMap<>(Map.of("SHELL", "/bin/sh", "PATH", environment.path(), "HOME", homeOf(userOf(entry))));
         all.putAll(entry.variables());
         all.put("LOGNAME", userOf(entry));
         return all;

@@ -147,7 +147,10 @@ public final class CrontabImport {
                             ? "Assumed: CRON_TZ overrides that zone, as in cronie."
                             : "Assumed: CRON_TZ is ignored, as in Debian's cron. For cronie, copy it to scheduleZone.");
         }
-        all.add("Assumed: cron's environment. For supercronic, delete PATH from env, set directory,"
+        all.addAll(new EnvironmentAdvice(
+                        ofKind(Kind.JOB).stream().map(job -> job.entry).toList(), host)
+                .lines());
+        all.add("Assumed: the crontab is for cron. For supercronic, delete PATH from env, set directory,"
                 + " and copy CRON_TZ to scheduleZone.");
         return all;
     }

@@ -15,6 +15,9 @@ final class Programs {
     private static final Pattern HARMLESS =
             Pattern.compile("date|cat|logger|mailx?|sendmail|mutt|shuf|expr|yes|wait|trap|ulimit");
 
+    /** Includes the brace that closes a group of such steps. */
+    private static final Pattern PRINTS = Pattern.compile("((/usr)?/bin/)?(echo|printf|date|logger|tee)|}");
+
     private static final Pattern ALERT = Pattern.compile("(?i)alert|notif|mail|slack|pager");
     private static final Pattern LOCK_TOOL =
             Pattern.compile("solo|lockrun|setlock|lckdo|lockf|withlock|with-lock-ex|(dot)?lockfile(-create)?");
@@ -36,6 +39,10 @@ final class Programs {
 
     static boolean isMonitoringPing(Step step) {
         return isClient(step) && step.words().stream().anyMatch(CurlCalls.MONITORING_URL.asPredicate());
+    }
+
+    static boolean onlyPrints(Step step) {
+        return PRINTS.matcher(step.path()).matches();
     }
 
     static boolean maySendAlert(Step step) {

@@ -70,6 +70,9 @@ final class Translation {
                 .keySet()
                 .removeIf(variable ->
                         CRON_SETTINGS.contains(variable) && !entry.command().contains(variable));
+        if (!entry.variables().containsKey("PATH")) {
+            variables.put("PATH", host.environment().pathOfJobs());
+        }
         scripts = ScriptReview.of(command, variables);
         Optional<String> reasonToStay = reasonToStay(apparentUsers).or(() -> reasonInScripts(host));
         name = reasonToStay.isPresent() ? "" : names.ofLine(command.line(), entry.description());
@@ -236,18 +239,36 @@ final class Translation {
         if (scripts.startsTimedWorker()) {
             describeTimedWorker();
         }
-        CurlCalls.warning(words(command.expandedLine())).ifPresent(warning -> {
-            hidesFailures = true;
-            notes.add("HIDES FAILURES: " + warning + ".");
-        });
+        describeHiddenFailures();
+    }
+
+    private void describeHiddenFailures() {
+        CurlCalls.warning(words(command.expandedLine())).ifPresent(this::noteHiddenFailure);
         checks(List.of(0, 1)).hiddenFailure(words(command.line())).ifPresent(warning -> {
-            hidesFailures = true;
-            notes.add("HIDES FAILURES: "
-                    + (kind == Kind.JOB
+            noteHiddenFailure(
+                    kind == Kind.JOB
                             ? warning
-                            : "only its last command decides the result; in the new line, use bash -eo pipefail -c and &&")
-                    + ".");
+                            : "only its last command decides the result; in the new line, use bash -eo pipefail -c and &&");
         });
+        if (endsWithFailureMessage(Step.of(command.line()))) {
+            noteHiddenFailure(
+                    "the message after || makes a failed run succeed; remove it, or write || { echo …; exit 1; }");
+        }
+    }
+
+    private void noteHiddenFailure(String warning) {
+        hidesFailures = true;
+        notes.add("HIDES FAILURES: " + warning + ".");
+    }
+
+    /** As in {@code work || echo failed}, where cron's mail was the alert. */
+    private static boolean endsWithFailureMessage(List<Step> steps) {
+        for (int at = steps.size() - 1; at > 0 && Programs.onlyPrints(steps.get(at)); at--) {
+            if (steps.get(at - 1).next().equals("||")) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private void describeTimedWorker() {

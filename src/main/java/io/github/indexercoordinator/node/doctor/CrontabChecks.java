@@ -40,11 +40,17 @@ public final class CrontabChecks {
                 checks.check(CrontabFile.MAIN, checks.host);
             }
             checks.list(CrontabFile.DIRECTORY).forEach(file -> checks.check(file, checks.host));
-            checks.checkUsers(Path.of(checks.host.isCronie() ? "/var/spool/cron" : "/var/spool/cron/crontabs"));
+            checks.checkUsers(spoolIn(Path.of("/var/spool/cron")));
             return checks.findings();
         } catch (IOException unknown) {
             return List.of(Finding.warning(SUBJECT, "the crontabs were not checked: " + unknown.getMessage(), ""));
         }
+    }
+
+    /** Debian keeps the users' crontabs in a subdirectory, also with cronie. Red Hat does not. */
+    static Path spoolIn(Path directory) {
+        Path subdirectory = directory.resolve("crontabs");
+        return Files.isDirectory(subdirectory) ? subdirectory : directory;
     }
 
     /** Only root may read the spool directory, but {@code crontab -l} prints the caller's own file. */

@@ -24,8 +24,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The decisions of an import. {@code CrontabImportIT} compares the jobs with the real cron. */
 final class CrontabImportTest {
-    private static final CronHost DEBIAN =
-            new CronHost("www-data", Map.of("www-data", "/var/www"), ZoneId.of("Europe/Berlin"), /* isCronie= */ false);
+    private static final CronHost DEBIAN = new CronHost(
+            "www-data",
+            Map.of("www-data", "/var/www"),
+            ZoneId.of("Europe/Berlin"),
+            /* isCronie= */ false,
+            CronEnvironment.PLAIN);
 
     @TempDir
     Path folder;
@@ -186,7 +190,8 @@ final class CrontabImportTest {
 
     @Test
     void cronieHonorsItsZoneVariable() throws Exception {
-        CronHost cronie = new CronHost(DEBIAN.user(), DEBIAN.homes(), DEBIAN.zone(), /* isCronie= */ true);
+        CronHost cronie =
+                new CronHost(DEBIAN.user(), DEBIAN.homes(), DEBIAN.zone(), /* isCronie= */ true, CronEnvironment.PLAIN);
 
         assertThat(imported("CRON_TZ=Asia/Tokyo\n@daily work", cronie)).contains("    scheduleZone: Asia/Tokyo");
     }

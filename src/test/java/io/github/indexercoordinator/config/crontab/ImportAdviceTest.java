@@ -24,8 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an import says about the lines that could behave differently as jobs, and how it names them. */
 final class ImportAdviceTest {
-    private static final CronHost DEBIAN =
-            new CronHost("www-data", Map.of("www-data", "/var/www"), ZoneId.of("UTC"), /* isCronie= */ false);
+    private static final CronHost DEBIAN = new CronHost(
+            "www-data", Map.of("www-data", "/var/www"), ZoneId.of("UTC"), /* isCronie= */ false, CronEnvironment.PLAIN);
 
     @TempDir
     Path folder;
@@ -346,6 +346,34 @@ final class ImportAdviceTest {
 
         assertThat(yaml.contains("HIDES FAILURES: curl")).isEqualTo(warns);
         assertThat(load(yaml, "").warnings().toString().contains("curl -fsSL")).isEqualTo(warns);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '¦', quoteCharacter = '´', textBlock = """
+        bin/work || echo "stalled?"                    ¦ true
+        bin/work || /bin/echo failed >&2               ¦ true
+        cd /srv && bin/work || printf failed >>log     ¦ true
+        bin/work && echo done || echo failed           ¦ true
+        bin/work || { date; echo failed; } >>log       ¦ true
+        bin/work || (echo failed)                      ¦ true
+        bin/work || echo failed | logger -t work       ¦ true
+        bash -c 'bin/work || echo failed'              ¦ true
+        bin/work || true                               ¦ false
+        bin/work || :                                  ¦ false
+        bin/work || bin/alert                          ¦ false
+        bin/work || echo failed | mail -s work ops     ¦ false
+        bin/work || { echo failed; exit 1; }           ¦ false
+        bin/work || (echo failed; false)               ¦ false
+        bin/work && echo done                          ¦ false
+        bin/work '|| echo'                             ¦ false
+        """)
+    void messageAfterAFailureHidesThatFailure(String line, boolean hides) throws Exception {
+        for (String settings : List.of("", "MAILTO=ops@example.com\n")) {
+            CrontabImport result = imported(settings + "@daily " + line);
+
+            assertThat(text(result).contains("HIDES FAILURES: the message")).isEqualTo(hides);
+            assertThat(result.summary().get(0).contains("hide a failure: 1.")).isEqualTo(hides);
+        }
     }
 
     @Test

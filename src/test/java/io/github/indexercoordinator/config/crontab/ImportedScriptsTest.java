@@ -253,8 +253,12 @@ final class ImportedScriptsTest {
     }
 
     private String imported(String crontab) throws Exception {
-        CronHost host =
-                new CronHost("www-data", Map.of("www-data", home.toString()), ZoneId.of("UTC"), /* isCronie= */ false);
+        CronHost host = new CronHost(
+                "www-data",
+                Map.of("www-data", home.toString()),
+                ZoneId.of("UTC"),
+                /* isCronie= */ false,
+                CronEnvironment.PLAIN);
         return String.join(
                 "\n", new CrontabImport(Crontab.parse("tab", crontab, /* hasUserColumn= */ false), host).yaml());
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
+import io.github.indexercoordinator.config.crontab.CronEnvironment;
 import io.github.indexercoordinator.config.crontab.CronHost;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -213,13 +214,28 @@ final class CrontabChecksTest {
                 .toList();
     }
 
+    @Test
+    void usersCrontabsAreFoundInEitherLayout() throws Exception {
+        assertThat(CrontabChecks.spoolIn(folder)).isEqualTo(folder);
+
+        Path debian = Files.createDirectory(folder.resolve("crontabs"));
+
+        assertThat(CrontabChecks.spoolIn(folder)).isEqualTo(debian);
+    }
+
     private List<Finding> findings(String jobs, String crontab) throws Exception {
         Path spool = Files.createDirectories(folder.resolve("spool"));
         Files.writeString(spool.resolve("shop"), crontab + "\n");
         Configuration configuration = new ConfigurationLoader(Map.of(), folder, List.of(), () -> "web1")
                 .load(Files.writeString(folder.resolve("c.yaml"), jobs));
         CrontabChecks checks = new CrontabChecks(
-                configuration, new CronHost("shop", Map.of("shop", "/srv"), ZoneId.of("UTC"), /* isCronie= */ false));
+                configuration,
+                new CronHost(
+                        "shop",
+                        Map.of("shop", "/srv"),
+                        ZoneId.of("UTC"),
+                        /* isCronie= */ false,
+                        CronEnvironment.PLAIN));
         checks.checkUsers(spool);
         return checks.findings();
     }

@@ -1,0 +1,88 @@
+package io.github.indexercoordinator.config.crontab;
+
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What the local cron gives to its commands, apart from the crontab's own variables.
+ *
+ * @param path applies if the crontab sets no {@code PATH}
+ * @param systemVariables the names in {@code /etc/environment}; empty if this user cannot read that file
+ */
+public record CronEnvironment(String path, Optional<List<String>> systemVariables, PamUmask umask) {
+    private static final String CLASSIC_PATH = "/usr/bin:/bin";
+
+    /** Debian 12 as installed. */
+    public static final CronEnvironment PLAIN =
+            new CronEnvironment(CLASSIC_PATH, Optional.of(List.of()), PamUmask.UNUSED);
+
+    private static final String SERVICE_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+
+    /** Some versions of cron search these too. The order is that of cronie 1.7. */
+    private static final List<String> FURTHER_DIRECTORIES =
+            List.of("/usr/sbin", "/sbin", "/usr/local/sbin", "/usr/local/bin", "/snap/bin");
+
+    /** In the order in which they override each other. */
+    private static final List<String> UNIT_FILES = List.of(
+            "etc/systemd/system/cron.service.d/override.conf",
+            "etc/systemd/system/cron.service",
+            "usr/lib/systemd/system/cron.service",
+            "lib/systemd/system/cron.service");
+
+    /** Reads the settings for cronie's PAM service, or without one, those for Debian's cron. */
+    static CronEnvironment of(SystemFiles files, Optional<String> cronieService) {
+        Optional<Map<String, String>> variables = readVariables(files);
+        String path = CLASSIC_PATH;
+        if (cronieService.isEmpty() && inheritsPath(files)) {
+            path = withoutVariables(variables.orElse(Map.of()).getOrDefault("PATH", SERVICE_PATH));
+        }
+        return new CronEnvironment(
+                path,
+                variables.map(all -> List.copyOf(all.keySet())),
+                PamUmask.of(cronieService.orElse("cron"), files));
+    }
+
+    /** Cron's path and then the other standard directories, so that a crontab from a different system loses none. */
+    String pathOfJobs() {
+        List<String> directories = new ArrayList<>(List.of(path.split(":", -1)));
+        directories.addAll(FURTHER_DIRECTORIES.stream()
+                .filter(directory -> !directories.contains(directory))
+                .toList());
+        return String.join(":", directories);
+    }
+
+    private static Optional<Map<String, String>> readVariables(SystemFiles files) {
+        try {
+            return Optional.of(PamEnvironment.parse(files.read("etc/environment")));
+        } catch (NoSuchFileException missing) {
+            return Optional.of(Map.of());
+        } catch (IOException unreadable) {
+            return Optional.empty();
+        }
+    }
+
+    /** Since 22.04, Ubuntu starts cron with {@code -P}, so that its commands get the path from PAM. */
+    private static boolean inheritsPath(SystemFiles files) {
+        Optional<String> command = UNIT_FILES.stream()
+                .flatMap(unit -> files.settings(unit).stream())
+                .filter(line -> line.matches("ExecStart\\h*=.+"))
+                .findFirst();
+        if (command.isPresent()) {
+            return command.get().matches(".*\\h-[a-z]*P.*");
+        }
+        return files.settings("etc/os-release").stream().anyMatch(line -> line.matches("ID(_LIKE)?=.*ubuntu.*"));
+    }
+
+    /** PAM does not expand an entry such as {@code $PATH}, so cron finds nothing in it. A job would refuse it. */
+    private static String withoutVariables(String path) {
+        return Stream.of(path.split(":", -1))
+                .filter(directory -> !directory.contains("$"))
+                .collect(Collectors.joining(":"));
+    }
+}

@@ -1,0 +1,226 @@
+package io.github.indexercoordinator.config.crontab;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.indexercoordinator.config.ConfigurationLoader;
+import io.github.indexercoordinator.config.IndexerSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.ZoneId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Imports a line on systems whose cron has different settings. In the tables, ⏎ is a line break. */
+@Tag("gate")
+final class ImportedEnvironmentTest {
+    private static final String LINE = "0 4 * * * bin/backup";
+    private static final String UNIT = "lib/systemd/system/cron.service";
+    private static final String FURTHER = ":/usr/sbin:/sbin:/usr/local/sbin:/usr/local/bin:/snap/bin";
+    private static final String UBUNTU_PATH =
+            "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/usr/games:/usr/local/games:/snap/bin";
+
+    private final Map<String, String> importerVariables = new HashMap<>();
+
+    @TempDir
+    Path root;
+
+    @BeforeEach
+    void installDebian() throws IOException {
+        write("etc/passwd", "www-data:x:33:33::/var/www:/usr/sbin/nologin");
+        write("etc/group", "root:x:0:⏎www-data:x:33:");
+        write("etc/pam.d/cron", "session required pam_env.so⏎@include common-session-noninteractive");
+        write(UNIT, "[Service]⏎ExecStart=/usr/sbin/cron -f $EXTRA_OPTS");
+    }
+
+    private void installUbuntu() throws IOException {
+        write("etc/os-release", "ID=ubuntu⏎ID_LIKE=debian");
+        write("etc/environment", "PATH=\"" + UBUNTU_PATH + '"');
+        write(UNIT, "[Service]⏎ExecStart=/usr/sbin/cron -f -P $EXTRA_OPTS");
+    }
+
+    @Test
+    void onUbuntuAJobGetsTheSystemsPath() throws Exception {
+        installUbuntu();
+
+        assertThat(job(LINE).environment()).containsEntry("PATH", UBUNTU_PATH);
+        assertThat(summary(LINE))
+                .contains("Assumed: cron's PATH is " + UBUNTU_PATH)
+                .doesNotContain("envFile");
+    }
+
+    @Test
+    void ubuntuIsRecognizedWithoutCron() throws Exception {
+        installUbuntu();
+        Files.delete(root.resolve(UNIT));
+
+        assertThat(job(LINE).environment()).containsEntry("PATH", UBUNTU_PATH);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '¦', textBlock = """
+        lib/systemd/system/cron.service                 ¦ ExecStart=/usr/sbin/cron -f $EXTRA_OPTS
+        etc/systemd/system/cron.service.d/override.conf ¦ ExecStart=⏎ExecStart=/usr/sbin/cron -f
+        etc/pam.d/cronie                                ¦ session required pam_env.so
+        """)
+    void otherCronsIgnoreTheSystemsPath(String file, String content) throws Exception {
+        installUbuntu();
+        write(file, content);
+
+        assertThat(job(LINE).environment()).containsEntry("PATH", "/usr/bin:/bin" + FURTHER);
+        assertThat(summary(LINE)).contains("/usr/bin:/bin" + FURTHER);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '¦', quoteCharacter = '´', textBlock = """
+        PATH=/first⏎PATH=/opt/bin:/bin             ¦ /opt/bin:/bin
+        ´  export PATH='/opt/my bin:/bin'´         ¦ /opt/my bin:/bin
+        PATH=/bin⏎#PATH=/old⏎PATH = /ignored       ¦ /bin
+        PATH="/opt/bin:\\⏎/bin"                     ¦ /opt/bin:/bin
+        PATH="/bin#:/cut"                          ¦ /bin
+        PATH="$PATH:/bin:${HOME}/bin"              ¦ /bin
+        """)
+    void systemPathIsReadAsPamReadsIt(String content, String path) throws Exception {
+        installUbuntu();
+        write("etc/environment", content);
+
+        assertThat(job(LINE).environment()).containsEntry("PATH", path + FURTHER);
+    }
+
+    @Test
+    void withoutASystemPathUbuntuSearchesLocalDirectoriesFirst() throws Exception {
+        installUbuntu();
+        write("etc/environment", "PATH=/opt⏎PATH");
+
+        assertThat(job(LINE).environment().get("PATH")).startsWith("/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin");
+    }
+
+    @Test
+    void crontabsOwnPathStaysUnchanged() throws Exception {
+        installUbuntu();
+
+        assertThat(job("PATH=/usr/bin:/bin\n" + LINE).environment()).containsEntry("PATH", "/usr/bin:/bin");
+        assertThat(summary("PATH=/usr/bin:/bin\n" + LINE)).doesNotContain("cron's PATH");
+    }
+
+    @Test
+    void lostVariablesAreNamedWithoutTheirValues() throws Exception {
+        write("etc/environment", "PATH=/bin⏎APP_ENV=production⏎export DB_PASSWORD='hunter2'⏎OWN=1⏎not a variable");
+        CrontabImport result = imported("OWN=2\n" + LINE);
+
+        assertThat(List.of(result.yaml().toString(), result.summary().toString()))
+                .allSatisfy(text -> assertThat(text)
+                        .contains("do not need APP_ENV, DB_PASSWORD, which", "envFile: /etc/environment")
+                        .doesNotContain("production", "hunter2"));
+        assertThat(job(LINE).environment()).doesNotContainKey("APP_ENV");
+    }
+
+    @Test
+    void unreadableVariablesAreReported() throws Exception {
+        Files.createDirectory(root.resolve("etc/environment"));
+
+        assertThat(summary(LINE)).contains("/etc/environment, which cron reads but this user cannot");
+    }
+
+    @Test
+    void plainSystemGetsNoAdviceAboutVariablesOrUmask() throws Exception {
+        assertThat(summary(LINE)).doesNotContain("/etc/environment", "umask");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '¦', textBlock = """
+        session optional pam_umask.so                         ¦ #UMASK 077 ¦ 0002
+        session optional pam_umask.so                         ¦ UMASK 077  ¦ 0007
+        session optional pam_umask.so nousergroups            ¦ UMASK 077  ¦ 0077
+        session optional pam_umask.so umask=0027 nousergroups ¦ UMASK 077  ¦ 0027
+        session optional pam_umask.so nousergroups            ¦ UMASK 022  ¦
+        ' #session optional pam_umask.so'                     ¦ UMASK 077  ¦
+        @include cron                                         ¦ UMASK 077  ¦
+        """)
+    void differentUmaskIsReported(String rule, String loginSettings, String umask) throws Exception {
+        write("etc/pam.d/common-session-noninteractive", rule);
+        write("etc/login.defs", loginSettings);
+        List<String> advice = imported("0 4 * * * www-data bin/backup", /* hasUserColumn= */ true).summary().stream()
+                .filter(line -> line.contains("umask"))
+                .toList();
+
+        if (umask == null) {
+            assertThat(advice).isEmpty();
+        } else {
+            assertThat(advice).singleElement().asString().endsWith("umask " + umask + ";");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"crond", "cronie"})
+    void cronieIsRecognizedUnderBothNames(String service) throws Exception {
+        write("etc/pam.d/" + service, "session required pam_env.so");
+
+        assertThat(zoneOf("CRON_TZ=Asia/Tokyo\n" + LINE)).isEqualTo(ZoneId.of("Asia/Tokyo"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '¦', textBlock = """
+        ''                             ¦ ../usr/share/zoneinfo/Europe/Berlin    ¦ Europe/Berlin
+        ''                             ¦ /usr/share/zoneinfo/posix/Asia/Kolkata ¦ Asia/Kolkata
+        ''                             ¦ writable/localtime                     ¦ Europe/Oslo
+        :/etc/localtime                ¦ /usr/share/zoneinfo/Europe/Berlin      ¦ Europe/Berlin
+        Asia/Tokyo                     ¦ /usr/share/zoneinfo/Europe/Berlin      ¦ Asia/Tokyo
+        /usr/share/zoneinfo/Asia/Tokyo ¦ /usr/share/zoneinfo/Europe/Berlin      ¦ Asia/Tokyo
+        """)
+    void scheduleGetsCronsTimeZone(String variable, String target, String zone) throws Exception {
+        importerVariables.put("TZ", variable);
+        Files.createDirectory(root.resolve("etc/writable"));
+        Files.createSymbolicLink(root.resolve("etc/writable/localtime"), Path.of("/usr/share/zoneinfo/Europe/Oslo"));
+        Files.createSymbolicLink(root.resolve("etc/localtime"), Path.of(target));
+
+        assertThat(zoneOf(LINE)).isEqualTo(ZoneId.of(zone));
+    }
+
+    @Test
+    void javasZoneAppliesIfNoLinkNamesOne() throws Exception {
+        assertThat(zoneOf(LINE)).isEqualTo(ZoneId.systemDefault());
+
+        Files.createSymbolicLink(root.resolve("etc/localtime"), Path.of("localtime"));
+
+        assertThat(zoneOf(LINE)).isEqualTo(ZoneId.systemDefault());
+    }
+
+    private void write(String file, String content) throws IOException {
+        Files.createDirectories(root.resolve(file).getParent());
+        Files.writeString(root.resolve(file), content.replace('⏎', '\n') + "\n");
+    }
+
+    private CrontabImport imported(String crontab) throws IOException {
+        return imported(crontab, /* hasUserColumn= */ false);
+    }
+
+    private CrontabImport imported(String crontab, boolean hasUserColumn) throws IOException {
+        return new CrontabImport(Crontab.parse("tab", crontab, hasUserColumn), CronHost.of(root, importerVariables));
+    }
+
+    private String summary(String crontab) throws IOException {
+        return String.join("\n", imported(crontab).summary());
+    }
+
+    private IndexerSettings job(String crontab) throws Exception {
+        Files.write(root.resolve("cron.yaml"), imported(crontab).yaml());
+        Path main = Files.writeString(root.resolve("c.yaml"), "include: cron.yaml");
+        return List.copyOf(new ConfigurationLoader(Map.of(), root, List.of(), () -> "web1")
+                        .load(main)
+                        .indexers()
+                        .values())
+                .get(0);
+    }
+
+    private ZoneId zoneOf(String crontab) throws Exception {
+        return job(crontab).schedule().orElseThrow().zone();
+    }
+}
