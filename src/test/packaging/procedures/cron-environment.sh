@@ -80,14 +80,15 @@ explain() {
 configure
 customize_server
 
-echo '* * * * * /shared/probe' >line
-{ cat line; grep -F '(env; umask)' "$page"; } | on web1 crontab -u www-data -
+{ echo '* * * * * /shared/probe'; grep -F '(env; umask)' "$page"; } | on web1 crontab -u www-data -
 on web1 systemctl restart cron
 eventually test -e probed
 eventually mentions 'APP_ENV=production(?s:.*)\n0007' on web1 sh -c 'cat /tmp/cron-env.*'
 on web1 crontab -u www-data -r
 mv probed under-cron
 
+# A schedule that is not due during the trigger
+echo '0 4 29 2 * /shared/probe' >line
 on web1 sudo -H -u www-data indexer-coordinator config import <line >imported.yaml 2>summary
 exits 1 grep -e production -e hunter2 imported.yaml summary
 mentions 'scheduleZone: Europe/Berlin' cat imported.yaml
