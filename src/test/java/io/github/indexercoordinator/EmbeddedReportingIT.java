@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.compatibility.TestStores;
+import io.github.indexercoordinator.testing.BrokenLog;
 import io.github.indexercoordinator.testing.LogCapture;
 import io.vertx.core.Context;
 import io.vertx.core.Promise;
@@ -62,6 +63,27 @@ final class EmbeddedReportingIT {
                 .containsSubsequence("lock-won", "skipped", "failed");
         assertThat(events).noneMatch(event -> event.getBoolean("onVertx"));
         assertThat(warnings("listener failed")).hasSameSizeAs(events);
+    }
+
+    @Test
+    void jobsRunAndAreReportedWhileTheLogThrowsErrors() throws Exception {
+        List<String> outcomes = new CopyOnWriteArrayList<>();
+        EmbeddedNode node = start(node("app")
+                .job("export", context -> context.log("exported"))
+                .set("jobs.backup.command", List.of("echo", "saved"))
+                .onEvent(event -> outcomes.add(event.getString("outcome", ""))));
+        eventually("the node is ready", node::isReady);
+
+        try (BrokenLog broken = new BrokenLog()) {
+            answer(node.trigger("export"));
+            answer(node.trigger("backup"));
+            eventually(
+                    "both runs have ended",
+                    () -> outcomes.stream().filter(text -> !text.isEmpty()).count() == 2);
+
+            assertThat(outcomes).filteredOn(text -> !text.isEmpty()).containsOnly("succeeded");
+            assertThat(broken.standardError()).contains("the log is broken", "exported", "saved");
+        }
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.github.indexercoordinator.event;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** Passes each event to several publishers in order. If one throws, the others still receive the event. */
 public final class FanOutPublisher implements EventPublisher {
@@ -22,8 +23,10 @@ public final class FanOutPublisher implements EventPublisher {
     private static void publishTo(EventPublisher publisher, CoordinatorEvent event, boolean publishedByStore) {
         try {
             publisher.publish(event, publishedByStore);
-        } catch (RuntimeException e) {
-            LOG.warn("{} could not publish {}", publisher.getClass().getSimpleName(), event.name(), e);
+        } catch (RuntimeException | Error e) {
+            LogLine.at(LOG, Level.WARN)
+                    .setCause(e)
+                    .log("{} could not publish {}", publisher.getClass().getSimpleName(), event.name());
         }
     }
 }

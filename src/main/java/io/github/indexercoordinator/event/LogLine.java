@@ -2,6 +2,7 @@ package io.github.indexercoordinator.event;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.Marker;
@@ -10,12 +11,16 @@ import org.slf4j.event.DefaultLoggingEvent;
 import org.slf4j.event.KeyValuePair;
 import org.slf4j.event.Level;
 import org.slf4j.event.LoggingEvent;
+import org.slf4j.helpers.MessageFormatter;
 import org.slf4j.spi.DefaultLoggingEventBuilder;
 import org.slf4j.spi.LoggingEventBuilder;
+import org.slf4j.spi.NOPLoggingEventBuilder;
 
 /**
  * Builds a log entry with key-value pairs. An application's layout may omit those, so in an embedded node the message
  * starts with the job and ends with the other pairs. The standalone program prints the pairs as fields.
+ *
+ * <p>Use it wherever a lock is held, because it never throws: if the log fails, the entry goes to standard error.
  */
 public final class LogLine extends DefaultLoggingEventBuilder {
     /** Marks a line that a job has printed. A log that cannot keep up drops these first. */
@@ -41,11 +46,34 @@ public final class LogLine extends DefaultLoggingEventBuilder {
     }
 
     public static LoggingEventBuilder at(Logger logger, Level level) {
-        return mustStandAlone() && logger.isEnabledForLevel(level) ? new LogLine(logger, level) : logger.atLevel(level);
+        return isEnabled(logger, level) ? new LogLine(logger, level) : NOPLoggingEventBuilder.singleton();
+    }
+
+    private static boolean isEnabled(Logger logger, Level level) {
+        try {
+            return logger.isEnabledForLevel(level);
+        } catch (RuntimeException | Error brokenFilter) {
+            return level.toInt() >= Level.INFO.toInt();
+        }
     }
 
     @Override
     protected void log(LoggingEvent event) {
+        if (mustStandAlone()) {
+            ((DefaultLoggingEvent) event).setMessage(withPairs(event));
+        }
+        try {
+            super.log(event);
+        } catch (RuntimeException | Error brokenLog) {
+            String sentence = mustStandAlone() ? event.getMessage() : withPairs(event);
+            System.err.println("indexer-coordinator: " + event.getLevel() + " "
+                    + MessageFormatter.basicArrayFormat(sentence, event.getArgumentArray())
+                    + " [the log failed: " + brokenLog + "]");
+            Optional.ofNullable(event.getThrowable()).ifPresent(cause -> cause.printStackTrace(System.err));
+        }
+    }
+
+    private static String withPairs(LoggingEvent event) {
         List<KeyValuePair> pairs = Objects.requireNonNullElse(event.getKeyValuePairs(), List.of());
         String job = pairs.stream()
                 .filter(pair -> pair.key.equals(JOB))
@@ -55,8 +83,6 @@ public final class LogLine extends DefaultLoggingEventBuilder {
                 .filter(pair -> !pair.key.equals(JOB))
                 .map(pair -> pair.key + " " + pair.value)
                 .collect(Collectors.joining(", "));
-        ((DefaultLoggingEvent) event)
-                .setMessage(job + event.getMessage() + (details.isEmpty() ? "" : " (" + details + ")"));
-        super.log(event);
+        return job + event.getMessage() + (details.isEmpty() ? "" : " (" + details + ")");
     }
 }

@@ -185,8 +185,9 @@ final class GuardedRun implements GuardedProcess {
             }
         } catch (IOException | NumberFormatException e) {
             log.warn("cannot read the guard's status", e);
+        } finally {
+            guardGone(); // Also after an Error, or the run would never end.
         }
-        guardGone();
     }
 
     private void hear(String[] words) {
@@ -215,14 +216,17 @@ final class GuardedRun implements GuardedProcess {
 
     private void endAfterOutput(Ending ending) {
         OutputCopy copying = copy;
-        if (copying == null) {
-            awaitOutput();
-        } else {
-            awaitCopy(copying, ending);
-            copying.finish();
+        try {
+            if (copying == null) {
+                awaitOutput();
+            } else {
+                awaitCopy(copying, ending);
+                copying.finish();
+            }
+        } finally {
+            boolean cut = !outputRead.isDone();
+            ended.tryComplete(new Ending(ending.exitCode(), ending.byItself(), ending.killedChildren(), cut));
         }
-        boolean cut = !outputRead.isDone();
-        ended.tryComplete(new Ending(ending.exitCode(), ending.byItself(), ending.killedChildren(), cut));
     }
 
     /** The next run may need what this one writes, so it lasts until its output is written, or until it is interrupted. */

@@ -117,7 +117,7 @@ public final class OutputLines {
         line.delete(0, length);
         try {
             lines.accept(text);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             log.warn("A line of output was lost", e);
         }
     }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.EventJson;
+import io.github.indexercoordinator.event.LogLine;
 import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.guard.CommandStartException;
@@ -38,6 +39,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Runs the work of {@code exec} or of a socket client under locks. {@link ExecAcquisition} waits for them, and {@link
@@ -230,10 +232,11 @@ public final class Exec {
 
     /** The one failure path: for work that cannot start, an unconfirmed exit, and an exception in any step. */
     private Future<Void> fail(Throwable cause) {
-        if (execution != null) {
-            return execution.work.abort(cause, execution::releaseFailed);
+        Execution granted = execution;
+        if (granted != null) {
+            return granted.work.abort(cause, () -> granted.releaseAfter(cause));
         }
-        LOG.atError()
+        LogLine.at(LOG, Level.ERROR)
                 .addKeyValue("indexer", order.target().primary())
                 .setCause(cause)
                 .log("internal error while waiting for the locks; please report it");
@@ -280,6 +283,7 @@ public final class Exec {
         private final LeasedWork work;
         private final boolean slotRun;
 
+        private @Nullable Ending ending;
         private Optional<RunResult> exit = Optional.empty();
         private Duration worked = Duration.ZERO;
         private boolean leaseLost;
@@ -315,29 +319,18 @@ public final class Exec {
                 workload.slotRunStarted();
             }
             Duration startedAt = host.clock().now().minus(worked);
-            return work.launch(first -> workload.start(run, first)).compose(ending -> {
+            return work.launch(first -> workload.start(run, first)).compose(reported -> {
                 worked = host.clock().now().minus(startedAt);
-                return exited(ending);
+                ending = reported;
+                return exited(reported);
             });
         }
 
         private Future<Result> exited(Ending ending) {
             workload.exited(ending);
-            boolean stopped = leaseLost || !ending.byItself();
-            RunResult ofCommand = order.info().kind() == RunKind.EXEC
-                    ? RunResult.of(ending.exitCode(), order.target().successCodes())
-                    : RunResult.of(ending.exitCode());
-            boolean outputLost = workload.output().filter(ExecOutput::isLost).isPresent();
-            RunResult own = ofCommand.succeeded() && outputLost ? ExecOutput.LOST : ofCommand;
-            exit = Optional.of(own).filter(code -> workload.hasResult());
-            LastRun ended;
-            if (stopped || exit.isEmpty()) {
-                ended = endedAs(stopped ? RunOutcome.LOCK_LOST : RunOutcome.INTERRUPTED);
-            } else {
-                ended = own.succeeded()
-                        ? endedAs(RunOutcome.SUCCEEDED)
-                        : run.execFailed(own.exitCode(), wallClock.millis());
-            }
+            boolean stopped = wasStopped(ending);
+            RunResult own = resultOf(ending);
+            LastRun ended = conclude(ending);
             Future<?> stored = stopped || workload.output().isEmpty()
                     ? Future.succeededFuture()
                     : host.onContext(workload.storeOutput(releasedEvent(ended)));
@@ -353,10 +346,43 @@ public final class Exec {
             return release(run.neverStarted(wallClock.millis())).map(new Result.GivenUp());
         }
 
-        Future<?> releaseFailed() {
-            return storeResult != null
-                    ? storeResult.get()
-                    : release(endedAs(leaseLost ? RunOutcome.LOCK_LOST : RunOutcome.FAILED));
+        private boolean wasStopped(Ending ending) {
+            return leaseLost || !ending.byItself();
+        }
+
+        private RunResult resultOf(Ending ending) {
+            RunResult ofCommand = order.info().kind() == RunKind.EXEC
+                    ? RunResult.of(ending.exitCode(), order.target().successCodes())
+                    : RunResult.of(ending.exitCode());
+            boolean outputLost = workload.output().filter(ExecOutput::isLost).isPresent();
+            return ofCommand.succeeded() && outputLost ? ExecOutput.LOST : ofCommand;
+        }
+
+        /** Keeps the result for the release, and returns the run with its outcome. */
+        private LastRun conclude(Ending ending) {
+            RunResult own = resultOf(ending);
+            exit = Optional.of(own).filter(code -> workload.hasResult());
+            if (wasStopped(ending)) {
+                return endedAs(RunOutcome.LOCK_LOST);
+            }
+            if (exit.isEmpty()) {
+                return endedAs(RunOutcome.INTERRUPTED);
+            }
+            return own.succeeded() ? endedAs(RunOutcome.SUCCEEDED) : run.execFailed(own.exitCode(), wallClock.millis());
+        }
+
+        /** An {@code Error} is a fault of this JVM, so it does not fail the work. */
+        Future<?> releaseAfter(Throwable cause) {
+            if (storeResult != null) {
+                return storeResult.get();
+            }
+            if (leaseLost) {
+                return release(endedAs(RunOutcome.LOCK_LOST));
+            }
+            if (cause instanceof Error) {
+                return release(ending == null ? endedAs(RunOutcome.INTERRUPTED) : conclude(ending));
+            }
+            return release(endedAs(RunOutcome.FAILED));
         }
 
         private LastRun endedAs(RunOutcome outcome) {

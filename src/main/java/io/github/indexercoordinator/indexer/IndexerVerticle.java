@@ -104,6 +104,8 @@ public final class IndexerVerticle extends VerticleBase {
         JobWorker made = new JobWorker(
                 settings, resources, new VertxTimers(vertx), task -> context.runOnContext(hop -> task.run()));
         worker = made;
+        // Vert.x would log what a timer or a callback throws, but loses it if the log fails too.
+        context.exceptionHandler(made::report);
         EventBus bus = vertx.eventBus();
         bus.<JsonObject>localConsumer(TriggerRouter.address(settings.id()), message -> triggered(made, message));
         bus.localConsumer(statusAddress(settings.id()), question -> question.reply(made.status()));

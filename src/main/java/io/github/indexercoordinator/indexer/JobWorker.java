@@ -216,10 +216,7 @@ public final class JobWorker {
 
     /** The one failure path. The worker races again, and skips the triggers that stay undecided, as in a store outage. */
     private void onError(Throwable cause) {
-        LogLine.at(LOG, Level.ERROR)
-                .addKeyValue("indexer", id)
-                .setCause(cause)
-                .log("internal error in the job's worker; please report it");
+        report(cause);
         polls.schedule(policy -> policy.afterUndecidedRace(PollTimer.RETRY_AFTER_ERROR));
         if (!racing()) {
             if (run == null) {
@@ -229,6 +226,13 @@ public final class JobWorker {
             stopIfIdle();
             retireIfIdle();
         }
+    }
+
+    void report(Throwable cause) {
+        LogLine.at(LOG, Level.ERROR)
+                .addKeyValue("indexer", id)
+                .setCause(cause)
+                .log("internal error in the job's worker; please report it");
     }
 
     private List<TriggerRequest> triggersForAttempt() {

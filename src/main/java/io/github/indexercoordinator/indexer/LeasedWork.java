@@ -328,7 +328,8 @@ final class LeasedWork implements Lease.Listener {
      * Gives up the locks after any step has failed. They are released only if no process can be running, and are
      * otherwise left to expire. Never fails.
      *
-     * @param recordFailure calls {@link #finish} and {@link #release}
+     * @param recordFailure calls {@link #finish} and {@link #release}. If it fails, it is called once more, and should
+     *     then skip the steps that it has already tried.
      */
     Future<Void> abort(Throwable cause, Supplier<Future<?>> recordFailure) {
         if (!(cause instanceof CommandStartException || cause instanceof UnprovenEndException)) {
@@ -336,18 +337,30 @@ final class LeasedWork implements Lease.Listener {
         }
         if (mayBeRunning) {
             lease.letExpire(); // The guard stops the process before then.
-        }
-        if (mayBeRunning || released) {
             return Future.succeededFuture();
         }
-        return Future.succeededFuture()
-                .<Void>compose(now -> recordFailure.get().mapEmpty())
-                .recover(again -> {
-                    describe(LogLine.at(LOG, Level.ERROR)).setCause(again).log("cannot report the run's failure");
+        return tryToRelease(recordFailure)
+                .recover(again -> tryToRelease(recordFailure))
+                .recover(lasting -> {
                     if (!released) {
                         lease.letExpire();
                     }
                     return Future.succeededFuture();
+                });
+    }
+
+    private Future<Void> tryToRelease(Supplier<Future<?>> recordFailure) {
+        if (released) {
+            return Future.succeededFuture();
+        }
+        return Future.succeededFuture()
+                .<Void>compose(now -> recordFailure.get().mapEmpty())
+                .andThen(tried -> {
+                    if (tried.failed()) {
+                        describe(LogLine.at(LOG, Level.ERROR))
+                                .setCause(tried.cause())
+                                .log("cannot report the run's failure");
+                    }
                 });
     }
 

@@ -3,6 +3,7 @@ package io.github.indexercoordinator.indexer;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.WhenBusy;
 import io.github.indexercoordinator.event.CoordinatorEvent;
+import io.github.indexercoordinator.event.LogLine;
 import io.github.indexercoordinator.event.QueueReason;
 import io.github.indexercoordinator.event.SkipReason;
 import io.github.indexercoordinator.lock.Decision.Answer;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * The triggers of one job that this node has received and not yet answered, oldest first. Each gets exactly one reply,
@@ -86,8 +88,10 @@ final class PendingTriggers {
         Consumer<JsonObject> safeReply = decision -> {
             try {
                 reply.accept(decision);
-            } catch (RuntimeException e) { // The other triggers still get their replies.
-                LoggerFactory.getLogger(PendingTriggers.class).error("cannot reply to a trigger of {}", job.id(), e);
+            } catch (RuntimeException | Error e) { // The other triggers still get their replies.
+                LogLine.at(LoggerFactory.getLogger(PendingTriggers.class), Level.ERROR)
+                        .setCause(e)
+                        .log("cannot reply to a trigger of {}", job.id());
             }
         };
         Pending added = new Pending(trigger, request, since, safeReply, /* isWaitingSlot= */ false);

@@ -39,6 +39,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
@@ -79,8 +80,8 @@ final class Run implements Lease.Listener {
     /** Whether the command has announced its database session, and has not reported to its plan since. */
     private volatile boolean awaitsReport;
 
-    /** A guard failure counts toward the attempt limit like a node crash, because a rerun would probably fail too. */
-    private boolean guardFailed;
+    /** A failed guard or an {@code Error} counts toward the attempt limit, because a rerun would probably fail too. */
+    private boolean countsAsCrash;
 
     /** The outcome of a run that is stopped before its plan is done. */
     private @Nullable RunOutcome stopOutcome;
@@ -93,6 +94,7 @@ final class Run implements Lease.Listener {
     private Promise<Void> delay = Promise.promise();
     private Timers.Timer timeout = () -> {};
     private boolean commandRan;
+    private boolean planIsDone;
     private boolean yielded;
     private boolean finished;
 
@@ -252,6 +254,7 @@ final class Run implements Lease.Listener {
         }
         if (stopOutcome == null && step instanceof RunPlan.Next.Done done) {
             result = Optional.of(done.result().masked(output::masked));
+            planIsDone = true;
         }
         return Future.succeededFuture(Optional.empty());
     }
@@ -273,9 +276,11 @@ final class Run implements Lease.Listener {
     }
 
     private GuardedProcess track(GuardedProcess process) {
-        boolean repeat = run().tries() > 1 || Interruptions.of(memory.ledger()) > 0;
-        RunProcessIds.of(process)
-                .onSuccess(ids -> resources.tracker().started(settings, run().ownerToken(), repeat, ids));
+        ignoringError(() -> {
+            boolean repeat = run().tries() > 1 || Interruptions.of(memory.ledger()) > 0;
+            RunProcessIds.of(process)
+                    .onSuccess(ids -> resources.tracker().started(settings, run().ownerToken(), repeat, ids));
+        });
         return process;
     }
 
@@ -357,7 +362,7 @@ final class Run implements Lease.Listener {
                     .map(Optional::of);
         }
         if (stopOutcome == null) { // no stop was requested and the lease is intact, so the guard was killed
-            guardFailed = true;
+            countsAsCrash = true;
             stopOutcome = RunOutcome.INTERRUPTED;
         }
         return Future.succeededFuture(Optional.empty());
@@ -425,11 +430,11 @@ final class Run implements Lease.Listener {
 
     /** A guard that is stopped together with its node has not failed, so the run is handed off without a limit. */
     private Future<Void> excuseGuardIfNodeStops() {
-        if (!guardFailed) {
+        if (!countsAsCrash) {
             return Future.succeededFuture();
         }
         Duration patience = nodeIsStopping.getAsBoolean() ? Duration.ZERO : withinLease(NODE_STOP_PATIENCE);
-        return waitFor(patience).andThen(waited -> guardFailed = !nodeIsStopping.getAsBoolean());
+        return waitFor(patience).andThen(waited -> countsAsCrash = !nodeIsStopping.getAsBoolean());
     }
 
     /** The one failure path: for a command that cannot start, an unconfirmed exit, and an exception in any step. */
@@ -447,10 +452,38 @@ final class Run implements Lease.Listener {
         return work.abort(cause, () -> {
             if (cause instanceof CommandStartException failure) {
                 recordFailedStart(failure);
+            } else if (cause instanceof Error) {
+                interruptUnlessDecided();
             } else {
                 result = Optional.of(RunResult.internalError(result));
             }
             return finish();
+        });
+    }
+
+    /** An {@code Error}, such as a missing class, is a fault of this JVM that says nothing about the job. */
+    private void interruptUnlessDecided() {
+        if (stopOutcome == null && !planIsDone) {
+            stopOutcome = RunOutcome.INTERRUPTED;
+            countsAsCrash = true;
+            result = Optional.of(RunResult.internalError(result));
+        }
+    }
+
+    /** For steps that only describe the run, so that an {@code Error} in one keeps no result from being stored. */
+    private <T> Optional<T> unlessError(Supplier<Optional<T>> step) {
+        try {
+            return step.get();
+        } catch (Error error) {
+            output.log(Level.ERROR).setCause(error).log("internal error in the run's records; please report it");
+            return Optional.empty();
+        }
+    }
+
+    private void ignoringError(Runnable step) {
+        var unused = unlessError(() -> {
+            step.run();
+            return Optional.empty();
         });
     }
 
@@ -461,8 +494,8 @@ final class Run implements Lease.Listener {
         result = Optional.of(RunResult.notStarted(message));
         if (stopOutcome == null) {
             // The signal that stops the node can also kill the process that was becoming the guard.
-            guardFailed = failure.worthRepeating() || nodeIsStopping.getAsBoolean();
-            stopOutcome = guardFailed ? RunOutcome.INTERRUPTED : RunOutcome.FAILED;
+            countsAsCrash = failure.worthRepeating() || nodeIsStopping.getAsBoolean();
+            stopOutcome = countsAsCrash ? RunOutcome.INTERRUPTED : RunOutcome.FAILED;
         }
     }
 
@@ -513,18 +546,20 @@ final class Run implements Lease.Listener {
     }
 
     private Future<Void> release() {
-        resources.outputs().close(id);
+        ignoringError(() -> resources.outputs().close(id));
         RunOutcome outcome = outcome();
-        CoordinatorEvent.Released released = events.released(
-                run(), work.stores(), outcome, result, worked, age(), output.tail(outcome), work.killedChildren());
+        Optional<String> tail = unlessError(() -> output.tail(outcome));
+        CoordinatorEvent.Released released =
+                events.released(run(), work.stores(), outcome, result, worked, age(), tail, work.killedChildren());
         String detail = hasYielded() ? Interruptions.YIELDED : released.detail().orElse("");
         long now = resources.wallClock().millis();
-        LastRun end = guardFailed ? run().execEnded(outcome, now) : run().ended(outcome, detail, now);
+        LastRun end = countsAsCrash ? run().execEnded(outcome, now) : run().ended(outcome, detail, now);
         LastRun ended = outcome.completed() && !outcome.succeeded() ? end.withError(failureReason(outcome)) : end;
         Settlement settlement =
                 settle(ended, outcome).with(indexes, ended, resources.peers().dependentsOf());
         CoordinatorEvent event = settlement.addTo(released);
-        Optional<String> unexpected = settings.policy().warnOnOutput() ? output.notableLine() : Optional.empty();
+        Optional<String> unexpected =
+                settings.policy().warnOnOutput() ? unlessError(output::notableLine) : Optional.empty();
         UnaryOperator<Ledger> record =
                 ledger -> UnexpectedOutput.update(settlement.change().apply(ledger), ended, unexpected);
         return work.release(ended, worked, record, events.announcement(run(), event))
@@ -557,7 +592,7 @@ final class Run implements Lease.Listener {
 
     /** A signal takes precedence over the output, which does not explain a kill. */
     private String failureReason(RunOutcome outcome) {
-        String line = output.errorLine();
+        String line = unlessError(() -> Optional.of(output.errorLine())).orElse("");
         return result.filter(failed -> outcome.equals(RunOutcome.FAILED))
                 .map(failed -> failed.error()
                         .filter(error -> output.isShared())

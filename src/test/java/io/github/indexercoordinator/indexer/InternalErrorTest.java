@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.Redactor;
+import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.guard.CommandLauncher;
 import io.github.indexercoordinator.guard.GuardedProcess;
@@ -15,6 +16,7 @@ import io.github.indexercoordinator.lock.LockStore;
 import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.lock.RunInfo;
+import io.github.indexercoordinator.testing.BrokenLog;
 import io.github.indexercoordinator.testing.ScriptedLauncher;
 import io.github.indexercoordinator.testing.SilenceableStore;
 import io.github.indexercoordinator.testing.VirtualTime;
@@ -37,7 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Throws an exception at each step of a run or an {@code exec}, in virtual time. */
+/** Throws an exception or an {@code Error} at each step of a run or an {@code exec}, in virtual time. */
 final class InternalErrorTest {
     private static final Duration TTL = Duration.ofMinutes(1);
     private static final Duration WORK = Duration.ofSeconds(15);
@@ -52,10 +54,12 @@ final class InternalErrorTest {
     private final ScriptedLauncher launcher = new ScriptedLauncher();
     private final RunSlots slots = new RunSlots(() -> 1);
     private final List<String> replies = new ArrayList<>();
+    private final List<String> releases = new ArrayList<>();
     private final Configuration configuration;
 
     private String faultyStep = "";
     private int faultsLeft = 1;
+    private boolean throwsError;
 
     InternalErrorTest(@TempDir Path folder) throws Exception {
         Path file = Files.writeString(folder.resolve("c.yaml"), "jobs: { price: { command: [work] } }");
@@ -108,6 +112,86 @@ final class InternalErrorTest {
         time.advance(TTL);
         assertThat(outcome()).as("the takeover").isEqualTo("succeeded");
         assertIsFree(worker);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "lock-won, interrupted succeeded",
+        "reply, succeeded",
+        "RunPlans.of, interrupted succeeded",
+        "RunPlan.begin, interrupted succeeded",
+        "RunPlan.ended, interrupted succeeded",
+        "RunPlan.indexChanges, succeeded",
+        "Archive.closeOutput, succeeded",
+        "dependents, succeeded",
+        "released, succeeded",
+        "Archive.end, succeeded"
+    })
+    void errorKeepsAKnownOutcomeAndOtherwiseInterruptsTheRun(String step, String outcomes) {
+        throwsError = true;
+        try (BrokenLog log = new BrokenLog()) {
+            JobWorker worker = trigger(step);
+
+            time.advance(WORK.multipliedBy(3));
+
+            assertThat(log.standardError()).contains("NoClassDefFoundError: " + step);
+            assertThat(releases).containsExactly(outcomes.split(" ", -1));
+            assertThat(outcome()).isEqualTo("succeeded");
+            assertThat(store.owner("price")).isEmpty();
+            assertIsFree(worker);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "RunPlan.indexChanges, 0, succeeded",
+        "Archive.closeOutput, 0, succeeded",
+        "Archive.closeOutput, 3, failed"
+    })
+    void lastingErrorAfterTheWorkKeepsItsOutcome(String step, int exitCode, String outcome) {
+        throwsError = true;
+        faultsLeft = Integer.MAX_VALUE;
+        launcher.working(command -> time.after(WORK, () -> command.exit(exitCode)));
+        trigger(step);
+
+        time.advance(WORK.plusSeconds(1));
+
+        assertThat(store.owner("price")).isEmpty();
+        time.advance(TTL.multipliedBy(2));
+        assertThat(releases).containsExactly(outcome);
+    }
+
+    @Test
+    void runThatAnErrorKeepsInterruptingIsGivenUp() {
+        throwsError = true;
+        faultsLeft = Integer.MAX_VALUE;
+        JobWorker worker = trigger("RunPlan.begin");
+
+        time.advance(TTL.minusSeconds(1));
+
+        assertThat(releases).containsExactly("interrupted", "interrupted", "interrupted");
+        assertThat(outcome()).isEqualTo("given-up");
+        assertIsFree(worker);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Workload.happened, interrupted",
+        "Workload.exited, succeeded",
+    })
+    void lastingErrorInAnExecFreesItsLocks(String step, String outcome) {
+        throwsError = true;
+        faultsLeft = Integer.MAX_VALUE;
+        try (BrokenLog log = new BrokenLog()) {
+            Future<Exec.Result> result = exec(step, Optional.empty());
+
+            time.advance(WORK.plusSeconds(1));
+
+            assertThat(result.cause()).hasMessage(step);
+            assertThat(log.standardError()).contains("NoClassDefFoundError: " + step);
+            assertThat(outcome()).isEqualTo(outcome);
+            assertThat(store.owner("price")).isEmpty();
+        }
     }
 
     @Test
@@ -272,7 +356,7 @@ final class InternalErrorTest {
                                 faulty(GuardedProcess.class, launcher.launch(command, term, output))),
                 time,
                 wallClock,
-                (event, publishedByStore) -> reach(event.name()),
+                this::publish,
                 new EventJson("web1"),
                 name -> () -> {},
                 this::newToken,
@@ -288,6 +372,13 @@ final class InternalErrorTest {
                 RunTracker.NONE,
                 peers,
                 /* hostIsClosing= */ () -> false);
+    }
+
+    private void publish(CoordinatorEvent event, boolean publishedByStore) {
+        if (event instanceof CoordinatorEvent.Released released) {
+            releases.add(released.outcome().label());
+        }
+        reach(event.name());
     }
 
     private String newToken() {
@@ -306,6 +397,9 @@ final class InternalErrorTest {
     private void reach(String step) {
         if (step.equals(faultyStep) && faultsLeft > 0) {
             faultsLeft--;
+            if (throwsError) {
+                throw new NoClassDefFoundError(step);
+            }
             throw new IllegalStateException(step);
         }
     }

@@ -162,9 +162,13 @@ final class ArchitectureTest {
     static final ArchRule oneWayOfLogging =
             noClasses().should().dependOnClassesThat().resideInAPackage("java.util.logging..");
 
+    /** {@code LogLine} prints an entry if the log fails. */
     @ArchTest
-    static final ArchRule onlyCommandsSpeakToTheTerminal =
-            noClasses().that(not(resideInAPackage(ROOT + ".cli.."))).should(ACCESS_STANDARD_STREAMS);
+    static final ArchRule onlyCommandsSpeakToTheTerminal = noClasses()
+            .that(not(resideInAPackage(ROOT + ".cli..")))
+            .and()
+            .doNotHaveFullyQualifiedName(ROOT + ".event.LogLine")
+            .should(ACCESS_STANDARD_STREAMS);
 
     private static String packagesOf(String layer) {
         return ROOT + "." + layer + "..";
