@@ -22,7 +22,6 @@ import io.github.indexercoordinator.trigger.redis.RedlockDeduplicator;
 import io.vertx.core.Deployable;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -70,7 +69,7 @@ final class TriggerSources {
         this.foreignMessages = foreignMessages;
         this.json = json;
         jobs = new KnownJobs(live);
-        parser = new TriggerParser(jobs, InstantSource.system(), CallGrace.of(live, loginIsRefused));
+        parser = new TriggerParser(jobs, CallGrace.of(live, host.wallClock(), loginIsRefused));
         rejections = new RejectionPublisher(events, host.wallClock());
         scheduler = new ScheduleVerticle(live, outdated, newIntake(DECISION_TIMEOUT), host.wallClock(), host.clock());
         RedlockDeduplicator duplicates = new RedlockDeduplicator();

@@ -2,7 +2,9 @@ package io.github.indexercoordinator.trigger;
 
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.config.Timetable;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
@@ -10,16 +12,23 @@ import java.util.function.BooleanSupplier;
 @FunctionalInterface
 public interface CallGrace {
     /** Lets no call wait. */
-    CallGrace NONE = (job, calledAt) -> Optional.empty();
+    CallGrace NONE = (job, age) -> Optional.empty();
 
     /** Empty if the call does not wait. */
-    Optional<ScheduledSlot> slotOf(String job, Instant calledAt);
+    Optional<ScheduledSlot> slotOf(String job, Duration age);
 
-    /** Lets calls wait unless the lock stores refuse this node's login, which no wait would change. */
-    static CallGrace of(LiveConfiguration live, BooleanSupplier loginIsRefused) {
-        return (job, calledAt) -> Optional.ofNullable(live.jobs().get(job))
-                .filter(settings -> !loginIsRefused.getAsBoolean())
-                .map(settings -> Timetable.graceOfCall(settings, calledAt))
-                .map(grace -> new ScheduledSlot(calledAt, grace, /* isCall= */ true));
+    /**
+     * Lets calls wait unless the lock stores refuse this node's login, which no wait would change.
+     *
+     * @param wallClock the one by which the job's worker measures a slot's age
+     */
+    static CallGrace of(LiveConfiguration live, InstantSource wallClock, BooleanSupplier loginIsRefused) {
+        return (job, age) -> {
+            Instant calledAt = wallClock.instant().minus(age);
+            return Optional.ofNullable(live.jobs().get(job))
+                    .filter(settings -> !loginIsRefused.getAsBoolean())
+                    .map(settings -> Timetable.graceOfCall(settings, calledAt))
+                    .map(grace -> new ScheduledSlot(calledAt, grace, /* isCall= */ true));
+        };
     }
 }

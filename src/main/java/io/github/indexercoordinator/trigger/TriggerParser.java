@@ -8,7 +8,6 @@ import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
@@ -52,7 +51,11 @@ public final class TriggerParser {
     }
 
     /** A parser whose triggers wait for the lock stores if their message has {@link #CALLED_MS_AGO}. */
-    public TriggerParser(KnownJobs jobs, InstantSource clock, CallGrace grace) {
+    public TriggerParser(KnownJobs jobs, CallGrace grace) {
+        this(jobs, InstantSource.system(), grace);
+    }
+
+    private TriggerParser(KnownJobs jobs, InstantSource clock, CallGrace grace) {
         this.known = jobs;
         this.clock = clock;
         this.grace = grace;
@@ -107,9 +110,9 @@ public final class TriggerParser {
                     "\"%s\" must be a number from 0 to %d, not %s"
                             .formatted(CALLED_MS_AGO, OLDEST_CALL.toMillis(), PrintableText.excerpt(age.toString())));
         }
-        Instant calledAt = clock.instant().minusMillis(millis.longValue());
+        Duration sinceCall = Duration.ofMillis(millis.longValue());
         List<Trigger> calls = parsed.triggers().stream()
-                .map(trigger -> trigger.withSlot(grace.slotOf(trigger.job(), calledAt)))
+                .map(trigger -> trigger.withSlot(grace.slotOf(trigger.job(), sinceCall)))
                 .toList();
         return new ParsedTriggers(calls, parsed.rejections());
     }

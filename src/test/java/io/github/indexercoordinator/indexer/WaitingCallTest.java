@@ -45,7 +45,7 @@ final class WaitingCallTest {
     private void start(String keys) throws Exception {
         operator = new ObservedFleet(fleet, "indexers: { a: { scheduleZone: UTC, " + keys + " } }");
         LiveConfiguration live = new LiveConfiguration(fleet.configuration("web1"));
-        parser = new TriggerParser(new KnownJobs(live), fleet.wallClock(), CallGrace.of(live, () -> loginIsRefused));
+        parser = new TriggerParser(new KnownJobs(live), CallGrace.of(live, fleet.wallClock(), () -> loginIsRefused));
         advanceTo(-5);
     }
 
