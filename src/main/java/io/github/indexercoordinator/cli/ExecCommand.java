@@ -12,6 +12,7 @@ import io.github.indexercoordinator.cli.exec.SlotWait;
 import io.github.indexercoordinator.cli.exec.SocketExec;
 import io.github.indexercoordinator.cli.text.HolderText;
 import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.Durations;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.Timetable;
 import io.github.indexercoordinator.event.RunKind;
@@ -165,7 +166,7 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
             output = Optional.of(lines);
         }
         if (slot != null && resumed == null) {
-            Duration calledAt = calledUptime == null ? uptime : Duration.ofMillis((long) (1000 * calledUptime));
+            Duration calledAt = calledUptime == null ? uptime : Durations.ofSeconds(calledUptime);
             Instant called = calledTime == null ? now : Instant.ofEpochSecond(calledTime);
             Duration length = slot;
             SlotCall call = new SlotCall(slotId(length, called), calledAt.plus(BootClock.STEP), "");

@@ -8,6 +8,7 @@ import io.github.indexercoordinator.cli.client.TriggerRequest;
 import io.github.indexercoordinator.cli.trigger.TriggerReport;
 import io.github.indexercoordinator.cli.trigger.TriggerSession;
 import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.Durations;
 import io.github.indexercoordinator.config.Purpose;
 import io.github.indexercoordinator.trigger.TriggerSlot;
 import java.time.Clock;
@@ -135,7 +136,7 @@ final class TriggerCommand extends Subcommand implements Callable<Integer> {
 
     private Optional<TriggerRequest.Call> slotCall() {
         if (calledUptime != null) {
-            Duration calledAt = Duration.ofMillis((long) (1000 * calledUptime));
+            Duration calledAt = Durations.ofSeconds(calledUptime);
             return Optional.of(new TriggerRequest.Call(calledAt, /* waitsForStore= */ false));
         }
         if (slot == null || wait.patience().isPresent()) {

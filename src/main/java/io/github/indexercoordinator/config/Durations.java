@@ -16,6 +16,11 @@ public final class Durations {
 
     private Durations() {}
 
+    /** Converts seconds with a fraction, to the millisecond. */
+    public static Duration ofSeconds(double seconds) {
+        return Duration.ofMillis((long) (1000 * seconds));
+    }
+
     /** Parses a duration. Only zero may omit its unit. */
     public static Duration read(String text) throws UnfitException {
         if (text.equals("0")) {

@@ -45,7 +45,7 @@ final class ErrorResponses {
 
     private static void sendError(RoutingContext request, int status) {
         HttpServerResponse response = request.response();
-        if (response.closed() || response.ended()) {
+        if (isOver(response)) {
             return; // a client that disconnects during a request is not a server error
         }
         if (status == 500) {
@@ -62,6 +62,9 @@ final class ErrorResponses {
     }
 
     static void send(RoutingContext request, int status, JsonObject extraFields) {
+        if (isOver(request.response())) {
+            return;
+        }
         request.response().setStatusCode(status).putHeader(HttpHeaders.CONTENT_TYPE, "application/problem+json");
         request.end(new JsonObject()
                 .put("type", "about:blank")
@@ -69,6 +72,10 @@ final class ErrorResponses {
                 .put("status", status)
                 .mergeIn(extraFields)
                 .toBuffer());
+    }
+
+    private static boolean isOver(HttpServerResponse response) {
+        return response.closed() || response.ended();
     }
 
     /** Fails a request after a read of the history: with 503 if its sources failed, and otherwise as usual. */

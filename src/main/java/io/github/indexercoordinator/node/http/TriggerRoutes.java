@@ -53,7 +53,7 @@ public record TriggerRoutes(
 
     private void post(RoutingContext request) {
         if (readiness.phase() == NodePhase.STOPPING) {
-            refuse(request, stopping());
+            ErrorResponses.send(request, 503, stopping());
             return;
         }
         try {
@@ -101,8 +101,9 @@ public record TriggerRoutes(
     private static void decided(RoutingContext request, Trigger trigger, JsonObject decision) {
         Optional<Duration> remainingWait = TriggerDecisions.remainingWait(decision);
         if (remainingWait.isPresent()) {
-            refuse(
+            ErrorResponses.send(
                     request,
+                    503,
                     unavailable(trigger)
                             .put(
                                     TriggerDecisions.REMAINING_WAIT_MS,
@@ -112,7 +113,7 @@ public record TriggerRoutes(
         Optional<JsonObject> refusal =
                 TriggerDecisions.skipReason(decision).flatMap(reason -> refusal(reason, trigger));
         if (refusal.isPresent()) {
-            refuse(request, refusal.get());
+            ErrorResponses.send(request, 503, refusal.get());
         } else if (request.queryParam("decision").isEmpty()) {
             accepted(request, responseBody(trigger));
         } else {
@@ -142,12 +143,6 @@ public record TriggerRoutes(
     /** Released versions of the trigger command ignore the reason, and match the wording of the detail. */
     private static JsonObject error(SkipReason reason, String detail) {
         return JsonObject.of("detail", detail, "reason", reason.label());
-    }
-
-    private static void refuse(RoutingContext request, JsonObject error) {
-        if (!request.response().closed() && !request.response().ended()) {
-            ErrorResponses.send(request, 503, error);
-        }
     }
 
     private static JsonObject responseBody(Trigger trigger) {

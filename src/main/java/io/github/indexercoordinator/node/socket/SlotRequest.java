@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.node.socket;
 
+import io.github.indexercoordinator.config.Durations;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.lock.SlotCall;
 import io.github.indexercoordinator.time.BootClock;
@@ -34,9 +35,10 @@ record SlotRequest(String job, Instant slotStart, SlotCall call) {
         }
         long period = Long.parseLong(words.get(0));
         String id = new TriggerSlot(Duration.ofSeconds(period)).id(calledTime);
-        SlotCall call = new SlotCall(id, duration(uptime).plus(BootClock.STEP), user, !option.equals(CANNOT_START));
+        SlotCall call =
+                new SlotCall(id, Durations.ofSeconds(uptime).plus(BootClock.STEP), user, !option.equals(CANNOT_START));
         if (option.startsWith(LATE)) {
-            call = call.late(duration(Double.parseDouble(option.substring(LATE.length()))));
+            call = call.late(Durations.ofSeconds(Double.parseDouble(option.substring(LATE.length()))));
         }
         return new SlotRequest(words.get(3), calledTime.minusSeconds(calledTime.getEpochSecond() % period), call);
     }
@@ -49,10 +51,6 @@ record SlotRequest(String job, Instant slotStart, SlotCall call) {
                     "UNIX_TIME " + calledTime + " is in the future; check the caller's clock");
         }
         return calledTime;
-    }
-
-    private static Duration duration(double seconds) {
-        return Duration.ofMillis((long) (1000 * seconds));
     }
 
     /** How long before this time of the boot clock the call was made. */

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.node.socket;
 
+import io.github.indexercoordinator.config.Durations;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.config.Timetable;
@@ -176,7 +177,7 @@ final class SocketClient {
 
     private Future<String> lock(List<String> words) {
         double seconds = Double.parseDouble(words.get(0));
-        Duration patience = seconds < 0 ? ENDLESS : Duration.ofMillis((long) (1000 * seconds));
+        Duration patience = seconds < 0 ? ENDLESS : Durations.ofSeconds(seconds);
         List<String> names = names(words);
         if (lock != null && lock.held()) {
             return lock.names().containsAll(names)
@@ -298,7 +299,7 @@ final class SocketClient {
         if (words.size() < 3) {
             return Future.failedFuture("usage: trigger-slot AGE SECONDS|id=ID JOB...");
         }
-        Duration age = Duration.ofMillis((long) (1000 * Double.parseDouble(words.get(0))));
+        Duration age = Durations.ofSeconds(Double.parseDouble(words.get(0)));
         return server.trigger(names(words.subList(1, words.size())), triggerId(words.get(1)), Optional.of(age))
                 .map(SocketClient::triggered);
     }
