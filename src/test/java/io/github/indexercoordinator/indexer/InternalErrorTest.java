@@ -152,13 +152,14 @@ final class InternalErrorTest {
         throwsError = true;
         faultsLeft = Integer.MAX_VALUE;
         launcher.working(command -> time.after(WORK, () -> command.exit(exitCode)));
-        trigger(step);
+        JobWorker worker = trigger(step);
 
         time.advance(WORK.plusSeconds(1));
 
         assertThat(store.owner("price")).isEmpty();
         time.advance(TTL.multipliedBy(2));
         assertThat(releases).containsExactly(outcome);
+        assertIsFree(worker);
     }
 
     @Test
