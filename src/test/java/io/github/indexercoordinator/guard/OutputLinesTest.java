@@ -40,10 +40,13 @@ class OutputLinesTest {
         List<String> received = new ArrayList<>();
         new OutputLines(line -> {
                     received.add(line);
+                    if (line.equals("a")) {
+                        throw new NoClassDefFoundError(line);
+                    }
                     throw new IllegalStateException(line);
                 })
-                .drain(stream("a\nb\n"));
-        assertEquals(List.of("a", "b"), received);
+                .drain(stream("a\nb\nc\n"));
+        assertEquals(List.of("a", "b", "c"), received);
     }
 
     private static List<String> lines(String text) {
