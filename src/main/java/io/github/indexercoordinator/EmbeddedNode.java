@@ -6,6 +6,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.config.CodeSettings;
 import io.github.indexercoordinator.config.ConfigurationException;
 import io.github.indexercoordinator.node.ListenerQueue;
+import io.github.indexercoordinator.node.NettyMixture;
 import io.github.indexercoordinator.node.NodeExposure;
 import io.github.indexercoordinator.node.NodeVerticle;
 import io.github.indexercoordinator.node.NodeVertx;
@@ -81,7 +82,7 @@ public final class EmbeddedNode {
      * @param configurationFile the fleet's configuration
      * @return completes when the node accepts triggers, even if a lock store is down; fails with a {@link
      *     ConfigurationException} if the configuration is invalid, and with an {@link IllegalStateException} if the
-     *     application's Vert.x or Netty is too old for the configuration
+     *     application's Vert.x, Netty, SLF4J or Micrometer is too old
      */
     public static Future<EmbeddedNode> start(Vertx vertx, Path configurationFile) {
         return start(vertx, configurationFile, Map.of());
@@ -111,14 +112,23 @@ public final class EmbeddedNode {
         if (unsupported.isPresent()) {
             return Future.failedFuture(unsupported.get());
         }
+        // Already here, because a mixture can keep Vert.x from starting.
+        NettyMixture.warnOnce();
         Vertx vertx = provided == null ? NodeVertx.embedded() : provided;
         boolean ownsVertx = provided == null;
         Future<EmbeddedNode> started = vertx.executeBlocking(() -> setup.prepare(vertx))
-                .compose(verticle -> vertx.deployVerticle(verticle)
+                .compose(verticle -> Deployer.deploy(vertx, verticle)
                         .map(deployment -> new EmbeddedNode(vertx, ownsVertx, verticle, deployment)));
         return ownsVertx
                 ? detached(started).recover(failure -> vertx.close().transform(done -> Future.failedFuture(failure)))
                 : started;
+    }
+
+    /** Verifying this call loads a type that Vert.x 4 lacks. The outer class must load there to refuse the start. */
+    private static final class Deployer {
+        static Future<String> deploy(Vertx vertx, NodeVerticle verticle) {
+            return vertx.deployVerticle(verticle);
+        }
     }
 
     /** A future that is bound to a context notifies no listener once that context's {@code Vertx} is closed. */

@@ -173,10 +173,15 @@ public final class NodeVerticle extends VerticleBase {
      */
     @Override
     public Future<?> start() {
-        Optional<IllegalStateException> unsupported = VertxRequirements.unmetFor(configuration.current())
+        Optional<IllegalStateException> unsupported = VertxRequirements.unmet()
+                .or(() -> VertxRequirements.unmetFor(configuration.current()))
                 .or(() -> VertxRequirements.unmetForHttp(configuration.current(), exposure.http()));
         if (unsupported.isPresent()) {
             return Future.failedFuture(unsupported.get());
+        }
+        if (!exposure.ownsJvm()) {
+            NettyMixture.warnOnce();
+            GlobalTelemetry.warnIfAgentLacksApi();
         }
         Node node = new Node(
                 vertx,
@@ -186,7 +191,7 @@ public final class NodeVerticle extends VerticleBase {
                 () -> Objects.requireNonNull(registry),
                 stateDirectory,
                 exposure::publish,
-                new RunTraces(host.wallClock(), () -> exposure.ownsJvm() || GlobalTelemetry.isProvided()));
+                new RunTraces(host.wallClock(), this::mayTrace));
         parts = node;
         stopping = null;
         registerReloadProblems(node);
@@ -235,6 +240,13 @@ public final class NodeVerticle extends VerticleBase {
                     warnAboutTimeZones();
                 })
                 .recover(failure -> stop().transform(stopped -> Future.failedFuture(failure)));
+    }
+
+    private boolean mayTrace() {
+        if (exposure.ownsJvm()) {
+            return GlobalTelemetry.hasApi();
+        }
+        return GlobalTelemetry.isProvided();
     }
 
     /** The names of the nodes that run on this Vert.x instance, by deployment. */

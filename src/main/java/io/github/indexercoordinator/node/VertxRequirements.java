@@ -15,8 +15,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Checks the Vert.x and Netty libraries that an embedding application has chosen. It looks for the features that the configured
- * stores need, because many mixtures of versions work. It must not link against any of them.
+ * Checks Vert.x and the other libraries that an embedding application has chosen. It looks for the features that the
+ * node needs, because many mixtures of versions work. It must not link against any of them.
  */
 public final class VertxRequirements {
     private static final String CORE = "vertx-core";
@@ -29,14 +29,29 @@ public final class VertxRequirements {
 
     private VertxRequirements() {}
 
-    /** Why no node can run on this Vert.x; empty if one can. */
+    /** Why no node can run on these libraries; empty if one can. */
     public static Optional<IllegalStateException> unmet() {
         if (!hasClass("io.vertx.core.VerticleBase")) {
-            return tooOld("a node", "5.0", CORE);
+            // No advice to upgrade, because a framework that selects Vert.x 4 breaks on Vert.x 5.
+            return refusal("a node needs Vert.x 5.0 or newer, but found vertx-core " + version(CORE)
+                    + "; an application that needs Vert.x 4, as Quarkus 3 does, cannot host a node,"
+                    + " so run the node as a separate process");
         }
-        return hasClass("io.netty.channel.MultiThreadIoEventLoopGroup")
-                ? Optional.empty()
-                : nettyTooOld("a node", "4.2.0", "netty-transport");
+        if (!hasClass("io.netty.channel.MultiThreadIoEventLoopGroup")) {
+            return nettyTooOld("a node", "4.2.0", "netty-transport");
+        }
+        // A class that only SLF4J 2 has would prove nothing, because 1.7 can precede it on the class path.
+        if (!hasMethod("org.slf4j.Logger", "atLevel")) {
+            return refusal("a node needs SLF4J 2.0 or newer, but found slf4j-api "
+                    + versionIn("META-INF/maven/org.slf4j/slf4j-api/pom.properties")
+                    + "; depend directly on version 2 of org.slf4j:slf4j-api, and on a backend for it,"
+                    + " such as Logback 1.5 or log4j-slf4j2-impl");
+        }
+        if (!hasClass("io.micrometer.prometheusmetrics.PrometheusMeterRegistry")) {
+            return refusal("a node needs micrometer-registry-prometheus 1.13 or newer;"
+                    + " upgrade all io.micrometer artifacts, or use Spring Boot 3.3 or newer");
+        }
+        return Optional.empty();
     }
 
     /**
@@ -69,12 +84,9 @@ public final class VertxRequirements {
     /** Why this Vert.x cannot reach the configured stores; empty if it can. */
     static Optional<IllegalStateException> unmetFor(Configuration configuration) {
         if (configuration.redis().topology() != Topology.NONE && !canOmitRedisClientId()) {
-            return tooOld("Redis", FOR_STORES, REDIS_CLIENT);
+            return tooOld("Redis", REDIS_CLIENT);
         }
-        return configuration
-                .mysql()
-                .flatMap(mysql -> outdatedForMysql())
-                .flatMap(module -> tooOld("MySQL", FOR_STORES, module));
+        return configuration.mysql().flatMap(mysql -> outdatedForMysql()).flatMap(module -> tooOld("MySQL", module));
     }
 
     private static Optional<String> outdatedForMysql() {
@@ -91,10 +103,13 @@ public final class VertxRequirements {
     }
 
     private static boolean canOmitRedisClientId() {
+        return hasMethod("io.vertx.redis.client.RedisOptions", "setClientId");
+    }
+
+    private static boolean hasMethod(String type, String name) {
         try {
-            return Arrays.stream(Class.forName("io.vertx.redis.client.RedisOptions", false, LOADER)
-                            .getMethods())
-                    .anyMatch(method -> method.getName().equals("setClientId"));
+            return Arrays.stream(Class.forName(type, false, LOADER).getMethods())
+                    .anyMatch(method -> method.getName().equals(name));
         } catch (ClassNotFoundException | LinkageError missing) {
             return false;
         }
@@ -104,17 +119,20 @@ public final class VertxRequirements {
         return LOADER.getResource(name.replace('.', '/') + ".class") != null;
     }
 
-    private static Optional<IllegalStateException> tooOld(String user, String required, String module) {
-        return Optional.of(new IllegalStateException(
-                "%s needs Vert.x %s or newer, but found %s %s; use version %s of all io.vertx artifacts"
-                        .formatted(user, required, module, version(module), FOR_STORES)));
+    private static Optional<IllegalStateException> refusal(String reason) {
+        return Optional.of(new IllegalStateException(reason));
+    }
+
+    private static Optional<IllegalStateException> tooOld(String store, String module) {
+        return refusal("%s needs Vert.x %s or newer, but found %s %s; use version %s of all io.vertx artifacts"
+                .formatted(store, FOR_STORES, module, version(module), FOR_STORES));
     }
 
     private static Optional<IllegalStateException> nettyTooOld(String user, String required, String module) {
-        return Optional.of(new IllegalStateException(
+        return refusal(
                 ("%s needs Netty %s or newer, but found %s; in Spring Boot, set the property netty.version to %s.Final or newer,"
                                 + " and otherwise import that version of io.netty:netty-bom")
-                        .formatted(user, required, nettyVersion(module), NETTY_FOR_HTTP)));
+                        .formatted(user, required, nettyVersion(module), NETTY_FOR_HTTP));
     }
 
     /** Each of Netty's jars has this file, with its own version. */
@@ -133,9 +151,13 @@ public final class VertxRequirements {
     }
 
     private static String version(String module) {
-        String file = module.equals(CORE)
-                ? "META-INF/vertx/vertx-version.txt"
-                : "META-INF/maven/io.vertx/" + module + "/pom.properties";
+        if (module.equals(CORE)) {
+            return versionIn("META-INF/vertx/vertx-version.txt");
+        }
+        return versionIn("META-INF/maven/io.vertx/" + module + "/pom.properties");
+    }
+
+    private static String versionIn(String file) {
         String unknown = "in an unknown version, or not at all";
         try (InputStream stream = LOADER.getResourceAsStream(file)) {
             String text = stream == null ? "" : new String(stream.readAllBytes(), StandardCharsets.UTF_8);

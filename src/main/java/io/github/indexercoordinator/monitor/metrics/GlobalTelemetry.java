@@ -2,22 +2,44 @@ package io.github.indexercoordinator.monitor.metrics;
 
 import io.opentelemetry.api.GlobalOpenTelemetry;
 import java.lang.reflect.Field;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides whether an embedded node may use {@link GlobalOpenTelemetry}. Its first use installs a permanent no-op
- * instance, after which the application could not register its own.
+ * instance, after which the application could not register its own. An application can also exclude the API.
  */
 public final class GlobalTelemetry {
+    private static final Logger LOG = LoggerFactory.getLogger(GlobalTelemetry.class);
     private static final String AUTOCONFIGURE = "otel.java.global-autoconfigure.enabled";
     private static final String AUTOCONFIGURE_VARIABLE = "OTEL_JAVA_GLOBAL_AUTOCONFIGURE_ENABLED";
 
     /** Both supply the instance at its first use. Older agents do not answer {@code isSet}. */
     private static final boolean SUPPLIED_ON_DEMAND = hasAgent() || isAutoconfigured();
 
+    private static final boolean HAS_API =
+            GlobalTelemetry.class.getClassLoader().getResource("io/opentelemetry/api/GlobalOpenTelemetry.class")
+                    != null;
+
     private GlobalTelemetry() {}
+
+    public static boolean hasApi() {
+        return HAS_API;
+    }
+
+    /** The agent does not supply the API, so the spans would be missing without a sign. */
+    public static void warnIfAgentLacksApi() {
+        if (!HAS_API && hasAgent()) {
+            LOG.warn("the OpenTelemetry agent receives no spans from this node, because opentelemetry-api is not on the"
+                    + " class path; to get them, remove its exclusion from the indexer-coordinator dependency");
+        }
+    }
 
     /** Whether the application or its operator has provided an instance. */
     public static boolean isProvided() {
+        if (!HAS_API) {
+            return false;
+        }
         try {
             return SUPPLIED_ON_DEMAND || GlobalOpenTelemetry.isSet();
         } catch (NoSuchMethodError olderApi) {

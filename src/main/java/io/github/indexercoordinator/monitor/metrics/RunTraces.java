@@ -75,7 +75,7 @@ public final class RunTraces implements EventPublisher, TriggerRouter.Observer {
     }
 
     private synchronized void decided(String indexer, Instant came, Span trigger, JsonObject decision) {
-        Span race = span(Context.root().with(trigger), "race", indexer, came).startSpan();
+        Span race = span(inside(trigger), "race", indexer, came).startSpan();
         String event = String.valueOf(decision.getValue("event"));
         Run run = runs.get(indexer);
         if (run != null && run.won.run().runId().equals(decision.getValue("runId"))) {
@@ -112,7 +112,7 @@ public final class RunTraces implements EventPublisher, TriggerRouter.Observer {
         Instant free = now.isBefore(released.at()) ? released.at() : now;
         Span root = ended(run, released.outcome(), released.at());
         released.exitCode().ifPresent(code -> root.setAttribute("indexer.run.exit_code", code));
-        span(Context.root().with(root), "release", released.indexerId(), released.at())
+        span(inside(root), "release", released.indexerId(), released.at())
                 .startSpan()
                 .end(free);
         root.end(free);
@@ -125,7 +125,7 @@ public final class RunTraces implements EventPublisher, TriggerRouter.Observer {
                 ? run.trigger
                 : span(Context.root(), won.reason(), won.indexerId(), won.at()).startSpan();
         won.previous().ifPresent(previous -> root.setAttribute("indexer.run.previous", previous.runId()));
-        Span span = span(Context.root().with(root), "run", won.indexerId(), won.at())
+        Span span = span(inside(root), "run", won.indexerId(), won.at())
                 .setAttribute("indexer.run.id", won.run().runId())
                 .setAttribute("indexer.run.reason", won.reason())
                 .setAttribute("indexer.run.fence", won.run().fencingToken())
@@ -141,6 +141,11 @@ public final class RunTraces implements EventPublisher, TriggerRouter.Observer {
         }
         span.end(at);
         return root;
+    }
+
+    /** This class must load without the API. With {@code Context.with}, the verifier would load one of its types. */
+    private static Context inside(Span parent) {
+        return parent.storeInContext(Context.root());
     }
 
     private SpanBuilder span(Context parent, String name, String indexer, Instant at) {
