@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -35,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class SpringBootIT {
     private static final String BOOT_3 = "3.5.16";
     private static final String BOOT_4 = "4.2.1";
-    private static final String ITS_OWN_NETTY = "";
+    private static final String ITS_OWN_NETTY = "${netty.version}";
     private static final Pattern STARTED = Pattern.compile("report started \\(run \\w+, trigger (\\S+)\\)");
 
     private final List<Process> started = new ArrayList<>();
@@ -204,8 +205,7 @@ final class SpringBootIT {
                 pom,
                 text.replace(BOOT_3, boot)
                         .replaceFirst(
-                                "<netty.version>.*",
-                                netty.isEmpty() ? "" : "<netty.version>" + netty + "</netty.version>"));
+                                "(?<=netty-bom</artifactId>\\s{1,20}<version>)[^<]+", Matcher.quoteReplacement(netty)));
         if (boot.equals(BOOT_4)) {
             addDependency("org.springframework.boot", "spring-boot-sql");
             replace("src/main/java/example/Jobs.java", "actuate.health", "health.contributor");
@@ -216,8 +216,8 @@ final class SpringBootIT {
     private void addDependency(String group, String artifact) throws Exception {
         replace(
                 "pom.xml",
-                "</dependencies>",
-                "<dependency><groupId>%s</groupId><artifactId>%s</artifactId></dependency></dependencies>"
+                "\n  </dependencies>",
+                "<dependency><groupId>%s</groupId><artifactId>%s</artifactId></dependency>\n  </dependencies>"
                         .formatted(group, artifact));
     }
 
