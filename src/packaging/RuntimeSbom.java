@@ -7,8 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Copies a CycloneDX SBOM from the first argument to the second. It adds the JDK that runs this program, and removes the
- * library that the POM leaves out of the executable jar.
+ * Copies a CycloneDX SBOM from the first argument to the second. It adds the JDK that runs this program, and removes
+ * the library that the POM leaves out of the executable jar.
  */
 final class RuntimeSbom {
     private static final String NOT_IN_JAR = "prometheus-metrics-exposition-formats";

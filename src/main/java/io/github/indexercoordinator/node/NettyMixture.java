@@ -44,8 +44,8 @@ public final class NettyMixture {
         }
         if (!outdated.isEmpty()) {
             LOG.warn(
-                    "the class path mixes Netty 4.1 and 4.2, which can break the application's clients and the node: found {};"
-                            + " import version 4.2 of io.netty:netty-bom before any other BOM,"
+                    "the class path mixes Netty 4.1 and 4.2, which can break the application's clients and the node:"
+                            + " found {}; import version 4.2 of io.netty:netty-bom before any other BOM,"
                             + " or in Spring Boot set the property netty.version",
                     String.join(", ", outdated));
         }
