@@ -4,6 +4,8 @@ import io.github.indexercoordinator.config.host.HostName;
 import io.github.indexercoordinator.config.host.HostZone;
 import io.github.indexercoordinator.config.yaml.Place;
 import java.net.URISyntaxException;
+import java.net.URL;
+import java.nio.file.FileSystemNotFoundException;
 import java.nio.file.Path;
 import java.security.CodeSource;
 import java.time.ZoneId;
@@ -211,9 +213,17 @@ public final class ConfigurationLoader implements ConfigurationSource {
 
     private static @Nullable Path programFolder() {
         CodeSource source = ConfigurationLoader.class.getProtectionDomain().getCodeSource();
+        if (source == null || source.getLocation() == null) {
+            return null;
+        }
+        return folderOf(source.getLocation());
+    }
+
+    /** Null if the program is not a file, as inside the jar of a Spring Boot application. */
+    static @Nullable Path folderOf(URL program) {
         try {
-            return source == null ? null : Path.of(source.getLocation().toURI()).getParent();
-        } catch (URISyntaxException e) {
+            return Path.of(program.toURI()).getParent();
+        } catch (URISyntaxException | FileSystemNotFoundException | IllegalArgumentException notAFile) {
             return null;
         }
     }

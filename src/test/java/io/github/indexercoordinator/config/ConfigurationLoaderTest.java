@@ -1,11 +1,13 @@
 package io.github.indexercoordinator.config;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.indexercoordinator.config.Configuration.LockSettings;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -27,6 +29,15 @@ class ConfigurationLoaderTest {
     @BeforeEach
     void useFolder() {
         load = new LoadedConfiguration(folder);
+    }
+
+    @Test
+    void libraryInsideAnotherJarHasNoFolderToSearch() throws Exception {
+        URI application = folder.resolve("app.jar").toUri();
+        URI nested = URI.create("jar:" + application + "!/BOOT-INF/lib/indexer-coordinator.jar!/");
+
+        assertThat(ConfigurationLoader.folderOf(application.toURL())).isEqualTo(folder);
+        assertThat(ConfigurationLoader.folderOf(nested.toURL())).isNull();
     }
 
     @Test
