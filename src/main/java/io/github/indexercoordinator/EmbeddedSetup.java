@@ -8,6 +8,7 @@ import io.github.indexercoordinator.config.NodeProfile;
 import io.github.indexercoordinator.config.Secret;
 import io.github.indexercoordinator.config.host.StateFolder;
 import io.github.indexercoordinator.config.host.ThisUser;
+import io.github.indexercoordinator.config.host.ThreadLifetime;
 import io.github.indexercoordinator.guard.CommandLauncher;
 import io.github.indexercoordinator.guard.CommandStartException;
 import io.github.indexercoordinator.guard.GuardLauncher;
@@ -40,6 +41,15 @@ record EmbeddedSetup(
 
     /** Loads the configuration and checks the host. Blocks. */
     NodeVerticle prepare(Vertx vertx) throws ConfigurationException, CommandStartException, IOException {
+        ThreadLifetime.retain();
+        try {
+            return createNode(vertx);
+        } finally {
+            ThreadLifetime.release();
+        }
+    }
+
+    private NodeVerticle createNode(Vertx vertx) throws ConfigurationException, CommandStartException, IOException {
         MagentoInstallations shops = MagentoInstallations.ofProcess();
         Configuration configuration =
                 settings.appliedBy(ConfigurationLoader.ofProcess(shops)).load(file);

@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 
 /** Calls the handler of a job that has no command, and passes all other jobs to the launcher for commands. */
@@ -36,7 +35,7 @@ final class HandlerLauncher implements HandlerHost {
 
     // Only a BlockingJob reuses these. A JobHandler is promised a thread of its own.
     private final Map<String, ContextInternal> blockingContexts = new ConcurrentHashMap<>();
-    private final Executor blockingThreads = Executors.newCachedThreadPool(new DaemonThreads("handler"));
+    private final Executor blockingThreads = DaemonThreads.pool("handler");
 
     HandlerLauncher(Vertx vertx, Map<String, JobHandler> handlers, CommandLauncher commands, BootClock clock) {
         this.vertx = vertx;

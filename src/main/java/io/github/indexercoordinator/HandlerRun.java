@@ -3,6 +3,7 @@ package io.github.indexercoordinator;
 import static java.util.Objects.requireNonNull;
 
 import io.github.indexercoordinator.config.host.DaemonThreads;
+import io.github.indexercoordinator.config.host.Timeouts;
 import io.github.indexercoordinator.event.LogLine;
 import io.github.indexercoordinator.guard.GuardTerm;
 import io.github.indexercoordinator.guard.GuardedCommand;
@@ -19,7 +20,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -132,12 +132,19 @@ final class HandlerRun implements HandlerProcess, JobContext {
 
     @Override
     public void abandonAfterGrace() {
-        CompletableFuture.delayedExecutor(command.killGrace().toMillis(), TimeUnit.MILLISECONDS, this::onNewThread)
-                .execute(() -> {
-                    if (!over.getAndSet(true)) {
-                        ended.fail(new UnprovenEndException("its future did not complete within killGrace"));
-                    }
-                });
+        CompletableFuture<Boolean> graceIsOver = new CompletableFuture<>();
+        ended.future().onComplete(result -> graceIsOver.complete(false));
+        var unused = Timeouts.complete(graceIsOver, true, command.killGrace()).thenAccept(isOver -> {
+            if (isOver) {
+                onNewThread(this::abandon);
+            }
+        });
+    }
+
+    private void abandon() {
+        if (!over.getAndSet(true)) {
+            ended.fail(new UnprovenEndException("its future did not complete within killGrace"));
+        }
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.github.indexercoordinator.config.host.JarText;
 import io.github.indexercoordinator.config.host.LaunchMechanism;
 import io.github.indexercoordinator.config.host.NodeVariables;
 import io.github.indexercoordinator.config.host.ThisUser;
+import io.github.indexercoordinator.config.host.Timeouts;
 import io.github.indexercoordinator.guard.GuardedCommand.Streams;
 import io.github.indexercoordinator.time.BootClock;
 import java.io.IOException;
@@ -23,10 +24,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -51,13 +48,7 @@ public final class GuardLauncher implements CommandLauncher {
 
     private static final Duration LONGEST_TURN = Duration.ofSeconds(1);
 
-    private final ThreadPoolExecutor turns = new ThreadPoolExecutor(
-            STARTS_AT_ONCE,
-            STARTS_AT_ONCE,
-            1,
-            TimeUnit.MINUTES,
-            new LinkedBlockingQueue<>(),
-            new DaemonThreads("guard"));
+    private final Executor turns = DaemonThreads.queue("guard", STARTS_AT_ONCE);
     private final GuardTools tools;
     private final RunCgroups cgroups;
     private final Path proc;
@@ -65,7 +56,7 @@ public final class GuardLauncher implements CommandLauncher {
     private final Executor threads;
 
     GuardLauncher(GuardTools tools, RunCgroups cgroups, Path proc, BootClock clock) {
-        this(tools, cgroups, proc, clock, Executors.newCachedThreadPool(new DaemonThreads("guard")));
+        this(tools, cgroups, proc, clock, DaemonThreads.pool("guard"));
     }
 
     GuardLauncher(GuardTools tools, RunCgroups cgroups, Path proc, BootClock clock, Executor threads) {
@@ -74,7 +65,6 @@ public final class GuardLauncher implements CommandLauncher {
         this.proc = proc;
         this.clock = clock;
         this.threads = threads;
-        turns.allowCoreThreadTimeOut(true);
     }
 
     /**
@@ -113,8 +103,7 @@ public final class GuardLauncher implements CommandLauncher {
                 reportFailure(start, step);
                 turn.complete(null);
             });
-            turn.completeOnTimeout(null, LONGEST_TURN.toMillis(), TimeUnit.MILLISECONDS)
-                    .join();
+            Timeouts.complete(turn, null, LONGEST_TURN).join();
         }));
     }
 

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.guard;
 
+import io.github.indexercoordinator.config.host.Timeouts;
 import io.github.indexercoordinator.time.BootClock;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -370,19 +371,17 @@ final class GuardedRun implements GuardedProcess {
     private void after(Duration delay, Runnable task) {
         CompletableFuture<Boolean> timer = new CompletableFuture<>();
         timers.add(timer);
-        var unused = timer.completeOnTimeout(true, delay.toMillis() + 1, TimeUnit.MILLISECONDS)
-                .thenAccept(due -> {
-                    timers.removeIf(CompletableFuture::isDone);
-                    if (due) {
-                        threads.execute(task);
-                    }
-                });
+        var unused = Timeouts.complete(timer, true, delay.plusMillis(1)).thenAccept(due -> {
+            timers.removeIf(CompletableFuture::isDone);
+            if (due) {
+                threads.execute(task);
+            }
+        });
         if (ended.future().isComplete()) {
             cancelTimers();
         }
     }
 
-    /** Only a normal completion removes a timeout from the JDK's queue; {@code cancel} does not. */
     private void cancelTimers() {
         timers.forEach(timer -> timer.complete(false));
     }

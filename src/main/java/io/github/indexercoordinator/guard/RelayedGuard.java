@@ -2,6 +2,7 @@ package io.github.indexercoordinator.guard;
 
 import static java.util.Objects.requireNonNull;
 
+import io.github.indexercoordinator.config.host.DaemonThreads;
 import io.github.indexercoordinator.time.BootClock;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -10,6 +11,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -24,6 +26,7 @@ public final class RelayedGuard implements GuardedProcess {
     private static final Pattern UNTIL = Pattern.compile("until \\d+ (\\d{1,15})");
     private static final Pattern EMPTY = Pattern.compile("empty \\d{1,3}( ended)?( children)?");
     private static final Pattern SIGNAL = Pattern.compile("signal (INT|TERM|HUP)");
+    private static final Executor THREADS = DaemonThreads.pool("guard");
 
     private final Consumer<String> lines;
     private final BootClock clock;
@@ -56,7 +59,8 @@ public final class RelayedGuard implements GuardedProcess {
 
     @Override
     public Future<Set<TcpConnection>> connections() {
-        return Future.fromCompletionStage(CompletableFuture.supplyAsync(requireNonNull(processes)::connections));
+        return Future.fromCompletionStage(
+                CompletableFuture.supplyAsync(requireNonNull(processes)::connections, THREADS));
     }
 
     @Override

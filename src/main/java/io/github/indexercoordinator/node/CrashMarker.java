@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.host.DaemonThreads;
 import io.github.indexercoordinator.config.host.NewFile;
+import io.github.indexercoordinator.config.host.Timeouts;
 import io.github.indexercoordinator.guard.ProcessTable;
 import io.github.indexercoordinator.monitor.fleet.JsonFields;
 import io.github.indexercoordinator.monitor.history.disk.DiskHistory;
@@ -22,9 +23,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,8 +41,7 @@ final class CrashMarker {
     private final Instant nodeStart;
 
     /** One thread keeps the writes in order, and is all that a hung disk can occupy. */
-    private final Executor writer = new ThreadPoolExecutor(
-            0, 1, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), new DaemonThreads("crash-marker"));
+    private final Executor writer = DaemonThreads.queue("crash-marker", 1);
 
     // Only the writer uses these.
     private boolean owned;
@@ -141,14 +138,14 @@ final class CrashMarker {
 
     /** Records a clean stop. Completes after a short time even if the disk hangs. */
     CompletionStage<Void> close() {
-        return onDisk(() -> {
-                    if (owned) {
-                        owned = false;
-                        Files.deleteIfExists(file);
-                    }
-                })
-                .copy() // A timeout of the original would cancel a deletion that has not started.
-                .completeOnTimeout(null, CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        CompletableFuture<Void> deleted = onDisk(() -> {
+            if (owned) {
+                owned = false;
+                Files.deleteIfExists(file);
+            }
+        });
+        // A timeout of the original would cancel a deletion that has not started.
+        return Timeouts.complete(deleted.copy(), null, CLOSE_TIMEOUT);
     }
 
     private interface DiskWork {

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.node;
 
 import io.github.indexercoordinator.config.host.DaemonThreads;
+import io.github.indexercoordinator.config.host.Timeouts;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -75,10 +76,9 @@ public final class ListenerQueue {
     /** Delivers the queued events within the limit, then interrupts the listener and drops the rest. */
     CompletionStage<Void> close(Duration limit) {
         executor.shutdown();
-        return drained.completeOnTimeout(false, limit.toMillis(), TimeUnit.MILLISECONDS)
-                .thenRun(() -> {
-                    dropped.addAndGet(executor.shutdownNow().size());
-                    logDropped();
-                });
+        return Timeouts.complete(drained, false, limit).thenRun(() -> {
+            dropped.addAndGet(executor.shutdownNow().size());
+            logDropped();
+        });
     }
 }

@@ -6,7 +6,9 @@ import io.github.indexercoordinator.config.EnvPhpFollower;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.config.RedisSettings.Topology;
 import io.github.indexercoordinator.config.Secret;
+import io.github.indexercoordinator.config.host.DaemonThreads;
 import io.github.indexercoordinator.config.host.FileAccess;
+import io.github.indexercoordinator.config.host.ThreadLifetime;
 import io.github.indexercoordinator.guard.HandlerHost;
 import io.github.indexercoordinator.indexer.NodePhase;
 import io.github.indexercoordinator.monitor.fleet.EnvPhpProblem;
@@ -36,6 +38,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -61,6 +64,7 @@ public final class NodeVerticle extends VerticleBase {
     private final Optional<ConfigurationLoader> discovery;
     private final HostResources host;
     private final Secret httpToken;
+    private final Executor deployer = DaemonThreads.queue("deployer", 1);
     private final Deque<String> sources = new ArrayDeque<>();
     private final Deque<String> followUps = new ArrayDeque<>();
     /** Notifications, HTTP and the fleet monitor, which outlast the runs in order to report how they ended. */
@@ -204,6 +208,7 @@ public final class NodeVerticle extends VerticleBase {
         configuration.onChange(next -> warnAboutTimeZones());
         JobRegistry jobs = new JobRegistry(vertx, configuration, node.runResources(), job -> deploy(job, workers()));
         registry = jobs;
+        ThreadLifetime.retain();
         return deployAll(node.notifiers(), new DeploymentOptions(), reporters)
                 .compose(deployed -> jobs.start())
                 .compose(deployed -> deploy(node.movedStores, new DeploymentOptions(), reporters))
@@ -330,7 +335,7 @@ public final class NodeVerticle extends VerticleBase {
     private Future<String> deploy(Deployable verticle, DeploymentOptions options) {
         // Deployed from this context, they would be our children, which Vert.x undeploys all at once before stop().
         CompletionStage<Future<String>> elsewhere =
-                CompletableFuture.supplyAsync(() -> vertx.deployVerticle(verticle, options));
+                CompletableFuture.supplyAsync(() -> vertx.deployVerticle(verticle, options), deployer);
         // Composing on the other thread would wrap a failure in a CompletionException.
         return Future.fromCompletionStage(elsewhere, context).compose(deploying -> deploying);
     }
@@ -374,7 +379,16 @@ public final class NodeVerticle extends VerticleBase {
                 .andThen(closed -> nodesInVertx().remove(deploymentID()))
                 .eventually(node.servers::close)
                 .eventually(() -> exposure.closeListeners(context))
-                .andThen(closed -> exposure.removeMeters(node.meters));
+                .andThen(closed -> exposure.removeMeters(node.meters))
+                .eventually(this::releaseThreads);
+    }
+
+    private Future<Void> releaseThreads() {
+        ThreadLifetime.release();
+        if (exposure.ownsJvm()) {
+            return Future.succeededFuture(); // They end with the process.
+        }
+        return ThreadLifetime.endUnused(vertx);
     }
 
     private Future<?> undeployAll(Deque<String> deployed) {

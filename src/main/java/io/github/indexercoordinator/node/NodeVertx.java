@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.node;
 
+import io.github.indexercoordinator.config.host.DaemonThreads;
 import io.github.indexercoordinator.monitor.metrics.NodeRegistry;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.vertx.core.Vertx;
@@ -31,7 +32,8 @@ public final class NodeVertx {
     static Vertx ofDoor() {
         VertxOptions one = options().setEventLoopPoolSize(1).setWorkerPoolSize(1);
         // Vert.x warns when one of its own threads makes another.
-        return CompletableFuture.supplyAsync(() -> Vertx.vertx(one)).join();
+        return CompletableFuture.supplyAsync(() -> Vertx.vertx(one), task -> DaemonThreads.start("socket-setup", task))
+                .join();
     }
 
     private static VertxOptions options() {

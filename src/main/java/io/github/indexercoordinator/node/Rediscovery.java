@@ -5,9 +5,7 @@ import io.github.indexercoordinator.config.host.DaemonThreads;
 import io.github.indexercoordinator.magento.MagentoModule;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Updates a node's jobs when {@link MagentoModule} suspects that Magento's indexers have changed. Asking Magento can take
@@ -17,14 +15,7 @@ final class Rediscovery extends VerticleBase {
     private final Reloader reloader;
     private final ConfigurationLoader loader;
     /** One request can wait. Further ones would find the same indexers. */
-    private final ThreadPoolExecutor executor = new ThreadPoolExecutor(
-            0,
-            1,
-            1,
-            TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(1),
-            new DaemonThreads("discovery"),
-            new ThreadPoolExecutor.DiscardPolicy());
+    private final ThreadPoolExecutor executor = DaemonThreads.queue("discovery", /* threads= */ 1, /* capacity= */ 1);
 
     Rediscovery(Reloader reloader, ConfigurationLoader loader) {
         this.reloader = reloader;

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.project;
 
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
@@ -14,6 +15,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -157,6 +159,23 @@ final class ArchitectureTest {
             .should()
             .callMethodWhere(target(nameMatching("setPeriodic|scheduleAtFixedRate|scheduleWithFixedDelay")))
             .because("RepeatingTimer logs a failed tick and continues");
+
+    @ArchTest
+    static final ArchRule oneWayOfStartingThreads = noClasses()
+            .that()
+            .haveNameNotMatching(".*\\.(cli\\..*|DaemonThreads|ListenerQueue.*)")
+            .should()
+            .callCodeUnitWhere(describe("the JDK supplies a thread", ArchitectureTest::usesThreadOfJdk))
+            .because("a stopping node ends only the threads of DaemonThreads and Timeouts");
+
+    private static boolean usesThreadOfJdk(JavaCall<?> call) {
+        String target = call.getTarget().getFullName();
+        if (target.matches(".*\\.(CompletableFuture|CompletionStage)\\.\\w+Async\\(.*")) {
+            return !target.endsWith("Executor)");
+        }
+        return target.matches("java\\..*(\\.(Thread|Timer|\\w*ThreadPoolExecutor)\\.<init>|\\.Executors\\.new\\w+"
+                + "|\\.(completeOnTimeout|orTimeout|delayedExecutor))\\(.*");
+    }
 
     @ArchTest
     static final ArchRule oneWayOfLogging =

@@ -12,8 +12,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
@@ -29,7 +27,7 @@ public final class FileAccess {
     /** Leaves a busy file server time to respond. */
     public static final Duration LIMIT = Duration.ofSeconds(10);
 
-    private static final Executor THREADS = Executors.newCachedThreadPool(new DaemonThreads("file-access"));
+    private static final Executor THREADS = DaemonThreads.pool("file-access");
 
     /** The accesses that await a response, by name, the oldest first. */
     private static final Map<String, List<Attempt>> PENDING = new HashMap<>();
@@ -119,9 +117,7 @@ public final class FileAccess {
             forget(attempt);
             throw noThread;
         }
-        // Unlike a delayed task, the timer of completeOnTimeout is cancelled by the result.
-        var unused = result.handle((value, failure) -> false)
-                .completeOnTimeout(true, limit.toMillis(), TimeUnit.MILLISECONDS)
+        var unused = Timeouts.complete(result.handle((value, failure) -> false), true, limit)
                 .thenAccept(timedOut -> {
                     if (timedOut) {
                         attempt.mounts().set(mountTable());

@@ -2,8 +2,11 @@ package io.github.indexercoordinator.magento.install;
 
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.config.host.CallerLocale;
+import io.github.indexercoordinator.config.host.DaemonThreads;
 import io.github.indexercoordinator.config.host.LaunchMechanism;
 import io.github.indexercoordinator.config.host.NodeVariables;
+import io.github.indexercoordinator.config.host.ThreadLifetime;
+import io.github.indexercoordinator.config.host.Timeouts;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -53,6 +56,7 @@ public final class BoundedProcess {
         CallerLocale.restore(builder.environment());
         LaunchMechanism.check();
         Process process = builder.start();
+        ThreadLifetime.killAtLastStop(process, Duration.ZERO);
         try {
             return answer(process, command.get(0));
         } finally {
@@ -62,7 +66,8 @@ public final class BoundedProcess {
     }
 
     private String answer(Process process, String name) throws IOException {
-        CompletableFuture<byte[]> printed = CompletableFuture.supplyAsync(() -> read(process.getInputStream()));
+        CompletableFuture<byte[]> printed = CompletableFuture.supplyAsync(
+                () -> read(process.getInputStream()), task -> DaemonThreads.start("program-output", task));
         try {
             if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw new IOException(name + " did not finish within " + limit.toSeconds() + " s");
@@ -76,7 +81,7 @@ public final class BoundedProcess {
         }
         // A child may have kept the pipe; what it prints later is not awaited.
         byte[] bytes =
-                printed.completeOnTimeout(new byte[0], 1, TimeUnit.SECONDS).join();
+                Timeouts.complete(printed, new byte[0], Duration.ofSeconds(1)).join();
         if (bytes.length == 0 || bytes.length > Limits.FILE_BYTES) {
             throw new IOException(name + (bytes.length == 0 ? " printed nothing" : " printed more than 4 MiB"));
         }

@@ -5,6 +5,7 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.host.FileAccess;
 import io.github.indexercoordinator.config.host.ThisUser;
+import io.github.indexercoordinator.config.host.Timeouts;
 import io.github.indexercoordinator.monitor.history.disk.DiskHistory;
 import io.github.indexercoordinator.monitor.history.disk.FreeSpace;
 import io.vertx.core.Future;
@@ -19,8 +20,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -172,11 +173,9 @@ public final class FileCaches {
         if (!knowsLeftovers) {
             return Future.succeededFuture();
         }
-        return Future.fromCompletionStage(discardAll()
-                .map(true)
-                .toCompletionStage()
-                .toCompletableFuture()
-                .completeOnTimeout(false, STOP_PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+        CompletableFuture<Boolean> deleted =
+                discardAll().map(true).toCompletionStage().toCompletableFuture();
+        return Future.fromCompletionStage(Timeouts.complete(deleted, false, STOP_PATIENCE)
                 .thenAccept(isDeleted -> {
                     if (!isDeleted) {
                         LOG.info(

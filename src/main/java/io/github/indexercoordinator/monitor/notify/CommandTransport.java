@@ -7,15 +7,17 @@ import io.github.indexercoordinator.config.host.DaemonThreads;
 import io.github.indexercoordinator.config.host.FileAccess;
 import io.github.indexercoordinator.config.host.LaunchMechanism;
 import io.github.indexercoordinator.config.host.NodeVariables;
+import io.github.indexercoordinator.config.host.ThreadLifetime;
+import io.github.indexercoordinator.config.host.Timeouts;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.Reader;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
 /**
@@ -27,7 +29,7 @@ record CommandTransport(Vertx vertx, List<String> command, UnaryOperator<String>
     private static final int MAX_ERROR_LENGTH = 8_192;
 
     /** A child of the program may keep its standard error open. */
-    private static final long ERROR_WAIT_MS = 500;
+    private static final Duration ERROR_WAIT = Duration.ofMillis(500);
 
     Future<Void> send(JsonObject message) {
         CompletableFuture<Void> result = new CompletableFuture<>();
@@ -48,6 +50,7 @@ record CommandTransport(Vertx vertx, List<String> command, UnaryOperator<String>
         CallerLocale.restore(builder.environment());
         LaunchMechanism.check();
         Process process = FileAccess.to(command.get(0)).call(builder::start, Process::destroyForcibly);
+        ThreadLifetime.killAtLastStop(process, Channel.TIMEOUT);
         CompletableFuture<String> error = lastLineOf(process.errorReader(UTF_8));
         long timer = vertx.setTimer(Channel.TIMEOUT.toMillis(), expired -> {
             result.completeExceptionally(new IOException("killed after " + Channel.TIMEOUT.toSeconds() + " s"));
@@ -62,8 +65,7 @@ record CommandTransport(Vertx vertx, List<String> command, UnaryOperator<String>
         int exitCode = process.waitFor();
         vertx.cancelTimer(timer);
         if (exitCode != 0) {
-            String line = error.completeOnTimeout("", ERROR_WAIT_MS, TimeUnit.MILLISECONDS)
-                    .join();
+            String line = Timeouts.complete(error, "", ERROR_WAIT).join();
             throw new IOException("exit code " + exitCode + (line.isEmpty() ? "" : ": " + line));
         }
         result.complete(null);

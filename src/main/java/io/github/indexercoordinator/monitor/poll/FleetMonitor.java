@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.config.LiveConfiguration;
+import io.github.indexercoordinator.config.host.Timeouts;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.EventPublisher;
 import io.github.indexercoordinator.event.SkipReason;
@@ -138,8 +139,7 @@ public final class FleetMonitor extends VerticleBase implements HealthFeed, Even
         CompletableFuture<Evaluation> result = requestRound();
         wake();
         return Future.fromCompletionStage(
-                latest.map(last ->
-                                result.completeOnTimeout(last, MAX_WAIT_FOR_REFRESH.toMillis(), TimeUnit.MILLISECONDS))
+                latest.map(last -> Timeouts.complete(result, last, MAX_WAIT_FOR_REFRESH))
                         .orElse(result),
                 caller);
     }

@@ -19,8 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,9 +42,7 @@ public final class EarlyTakeover {
                 peer -> database.filter(mysql -> mysql.isDatabase(peer)).isPresent()
                         || stores.redis().all().stream()
                                 .anyMatch(redis -> redis.hostAndPort().endsWith(":" + peer.getPort()));
-        var thread = new ScheduledThreadPoolExecutor(
-                1, new DaemonThreads("active-runs"), new ThreadPoolExecutor.DiscardPolicy());
-        active = new ActiveRuns(files, PROC, database, isLockStore, clock, thread);
+        active = new ActiveRuns(files, PROC, database, isLockStore, clock, DaemonThreads.scheduler("active-runs"));
         services = new OrphanedRun.Services(
                 stores.operations(),
                 database,

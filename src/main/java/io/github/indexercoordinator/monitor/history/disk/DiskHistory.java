@@ -5,6 +5,7 @@ import io.github.indexercoordinator.config.Configuration.OutputSettings;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.config.Sizes;
 import io.github.indexercoordinator.config.host.DaemonThreads;
+import io.github.indexercoordinator.config.host.Timeouts;
 import io.github.indexercoordinator.event.EventEntry;
 import io.github.indexercoordinator.event.EventId;
 import io.github.indexercoordinator.event.TimeText;
@@ -28,13 +29,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
@@ -54,14 +52,7 @@ public final class DiskHistory implements History {
     private final OutputSettings settings;
     private final InstantSource clock;
     private final Optional<RunRecorder> recorder;
-    private final Executor reader = new ThreadPoolExecutor(
-            0,
-            1,
-            1,
-            TimeUnit.MINUTES,
-            new ArrayBlockingQueue<>(Limits.HISTORY_WAITING),
-            new DaemonThreads("run-reader"),
-            new ThreadPoolExecutor.DiscardPolicy());
+    private final Executor reader = DaemonThreads.queue("run-reader", 1, Limits.HISTORY_WAITING);
 
     /** @param recorder empty in a command, which reads the files of another process */
     public DiskHistory(
@@ -195,9 +186,8 @@ public final class DiskHistory implements History {
         if (run.isNotOn(node)) {
             return Future.failedFuture(MissingOutput.notHere());
         }
-        Future<?> flushed = recorder.map(writing -> onContext(writing.flush()
-                        .copy()
-                        .completeOnTimeout(null, FLUSH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)))
+        Future<?> flushed = recorder.map(
+                        writing -> onContext(Timeouts.complete(writing.flush().copy(), null, FLUSH_TIMEOUT)))
                 .orElseGet(Future::succeededFuture);
         return flushed.compose(written -> inBackground(() -> {
                     List<Omission> known =
@@ -285,7 +275,7 @@ public final class DiskHistory implements History {
     }
 
     private <T> Future<T> inBackground(Callable<T> work) {
-        CompletableFuture<T> result = new CompletableFuture<T>().orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        CompletableFuture<T> result = Timeouts.fail(new CompletableFuture<>(), TIMEOUT);
         reader.execute(() -> {
             try {
                 if (!result.isDone()) {

@@ -2,6 +2,7 @@ package io.github.indexercoordinator.monitor.history.disk;
 
 import io.github.indexercoordinator.config.Configuration.OutputSettings;
 import io.github.indexercoordinator.config.host.DaemonThreads;
+import io.github.indexercoordinator.config.host.Timeouts;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.CoordinatorEvent.LockLost;
 import io.github.indexercoordinator.event.CoordinatorEvent.LockWon;
@@ -34,7 +35,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -67,8 +67,7 @@ public final class RunRecorder implements EventPublisher, RunOutputs.Archive {
     private final EventJson json;
     private final InstantSource clock;
     private final RunFiles files;
-    private final ScheduledThreadPoolExecutor writer =
-            new ScheduledThreadPoolExecutor(1, new DaemonThreads("run-writer"));
+    private final ScheduledThreadPoolExecutor writer = DaemonThreads.scheduler("run-writer");
     private final AtomicLong buffered = new AtomicLong();
     private final AtomicInteger backlog = new AtomicInteger();
     private final AtomicLong sequence = new AtomicLong();
@@ -94,8 +93,6 @@ public final class RunRecorder implements EventPublisher, RunOutputs.Archive {
         this.json = json;
         this.clock = clock;
         files = new RunFiles(root, settings, clock, freeSpace);
-        writer.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
-        writer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
     /** Applies the retention limits in the background, now and then periodically. */
@@ -114,9 +111,7 @@ public final class RunRecorder implements EventPublisher, RunOutputs.Archive {
 
     /** Writes what is buffered, and stops. Completes after a short time even if the disk hangs. */
     public CompletionStage<Void> close() {
-        return flush().copy()
-                .completeOnTimeout(null, CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                .thenRun(writer::shutdown);
+        return Timeouts.complete(flush().copy(), null, CLOSE_TIMEOUT).thenRun(writer::shutdown);
     }
 
     @Override

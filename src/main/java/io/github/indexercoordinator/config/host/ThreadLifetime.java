@@ -1,0 +1,125 @@
+package io.github.indexercoordinator.config.host;
+
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Ends the threads of {@link DaemonThreads} when a node stops, so that they do not keep an application's class loader
+ * in memory. Thread-safe.
+ *
+ * <p>The nodes of a JVM share some executors, so none is shut down and no thread is interrupted. Instead, threads exit
+ * as soon as they are idle. Each accepted task still runs, and a later task gets a new thread.
+ */
+public final class ThreadLifetime {
+    /** A thread that takes longer is stuck, for example in a handler or on a hung mount. It exits when it returns. */
+    private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+    private static final long POLL_INTERVAL_MS = 10;
+
+    /** Not zero, because the last thread of a scheduler polls at this interval while a task is pending. */
+    private static final long IDLE_TIME_WHILE_ENDING_MS = 5;
+
+    private static final Set<Thread> THREADS = Collections.newSetFromMap(new WeakHashMap<>());
+    private static final Map<ThreadPoolExecutor, Duration> IDLE_TIMES = new WeakHashMap<>();
+
+    /** The values are times of {@link System#nanoTime}. */
+    private static final Map<Process, Long> KILL_TIMES = new WeakHashMap<>();
+
+    private static int users;
+
+    private ThreadLifetime() {}
+
+    static synchronized void track(Thread thread) {
+        THREADS.add(thread);
+    }
+
+    /** @param idleTime how long the executor keeps an idle thread while a node runs */
+    static synchronized void manage(ThreadPoolExecutor executor, Duration idleTime) {
+        executor.setKeepAliveTime(idleTime.toMillis(), TimeUnit.MILLISECONDS);
+        executor.allowCoreThreadTimeOut(true);
+        IDLE_TIMES.put(executor, idleTime);
+    }
+
+    /**
+     * Registers a process that a thread waits for.
+     *
+     * @param runTime the last node to stop lets the process run until this long from now, and then kills it
+     */
+    public static synchronized void killAtLastStop(Process process, Duration runTime) {
+        KILL_TIMES.put(process, System.nanoTime() + runTime.toNanos());
+    }
+
+    /** Declares that a starting or running node uses the threads. Each call needs one of {@link #release}. */
+    public static synchronized void retain() {
+        users++;
+        restoreIdleTimes();
+    }
+
+    /** Takes back one call of {@link #retain}. */
+    public static synchronized void release() {
+        users--;
+    }
+
+    /**
+     * Ends the idle threads. If no node uses the threads any more, this also waits for the busy ones.
+     *
+     * @param vertx supplies the timer, because a waiting thread of our own would outlast the result
+     * @return never fails
+     */
+    public static Future<Void> endUnused(Vertx vertx) {
+        return poll(vertx, System.nanoTime() + PATIENCE.toNanos()).otherwiseEmpty();
+    }
+
+    private static synchronized Future<Void> poll(Vertx vertx, long giveUpAt) {
+        long now = System.nanoTime();
+        IDLE_TIMES.keySet().forEach(pool -> pool.setKeepAliveTime(IDLE_TIME_WHILE_ENDING_MS, TimeUnit.MILLISECONDS));
+        boolean timedOut = now - giveUpAt >= 0;
+        if (users > 0) {
+            if (!timedOut && IDLE_TIMES.keySet().stream().anyMatch(ThreadLifetime::hasIdleThread)) {
+                return pollLater(vertx, giveUpAt);
+            }
+            restoreIdleTimes();
+            return Future.succeededFuture();
+        }
+        KILL_TIMES.keySet().removeIf(process -> !process.isAlive());
+        if (!KILL_TIMES.isEmpty()) {
+            killOverdueProcesses(now);
+            return pollLater(vertx, now + PATIENCE.toNanos());
+        }
+        if (!timedOut && THREADS.stream().anyMatch(Thread::isAlive)) {
+            return pollLater(vertx, giveUpAt);
+        }
+        THREADS.clear(); // A stuck thread must not delay the stop of each later node.
+        return Future.succeededFuture();
+    }
+
+    private static Future<Void> pollLater(Vertx vertx, long giveUpAt) {
+        return vertx.timer(POLL_INTERVAL_MS).compose(due -> poll(vertx, giveUpAt));
+    }
+
+    private static boolean hasIdleThread(ThreadPoolExecutor executor) {
+        return executor.getQueue().isEmpty() && executor.getPoolSize() > executor.getActiveCount();
+    }
+
+    private static void restoreIdleTimes() {
+        IDLE_TIMES.forEach((executor, time) -> executor.setKeepAliveTime(time.toMillis(), TimeUnit.MILLISECONDS));
+    }
+
+    private static void killOverdueProcesses(long now) {
+        for (Process process : Set.copyOf(KILL_TIMES.keySet())) {
+            if (now - KILL_TIMES.getOrDefault(process, now) >= 0) {
+                process.descendants().forEach(ProcessHandle::destroyForcibly);
+                // Process.destroyForcibly would also close the streams, which can block.
+                process.toHandle().destroyForcibly();
+                KILL_TIMES.remove(process);
+            }
+        }
+    }
+}
