@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.config.CodeSettings;
 import io.github.indexercoordinator.config.ConfigurationException;
+import io.github.indexercoordinator.config.host.ThreadLifetime;
 import io.github.indexercoordinator.node.ListenerQueue;
 import io.github.indexercoordinator.node.NettyMixture;
 import io.github.indexercoordinator.node.NodeExposure;
@@ -118,7 +119,8 @@ public final class EmbeddedNode {
         boolean ownsVertx = provided == null;
         Future<EmbeddedNode> started = vertx.executeBlocking(() -> setup.prepare(vertx))
                 .compose(verticle -> Deployer.deploy(vertx, verticle)
-                        .map(deployment -> new EmbeddedNode(vertx, ownsVertx, verticle, deployment)));
+                        .map(deployment -> new EmbeddedNode(vertx, ownsVertx, verticle, deployment)))
+                .recover(failure -> ThreadLifetime.endUnused(vertx).transform(done -> Future.failedFuture(failure)));
         return ownsVertx
                 ? detached(started).recover(failure -> vertx.close().transform(done -> Future.failedFuture(failure)))
                 : started;
