@@ -51,8 +51,9 @@ record ConfigurationFile(Path path, String text, Optional<GroupPrincipal> operat
         return withinLimit(path, () -> Files.isRegularFile(path)) ? withinLimit(path, () -> read(path)) : read(path);
     }
 
-    /** Fails the whole load if the path does not respond. */
-    static <T> T withinLimit(Path path, FileAccess.Work<T, ConfigurationException> work) throws ConfigurationException {
+    /** Fails the whole load if the path, or the glob, does not respond. */
+    static <T> T withinLimit(Object path, FileAccess.Work<T, ConfigurationException> work)
+            throws ConfigurationException {
         try {
             return FileAccess.to(path).call(work);
         } catch (FileAccess.NoResponseException hung) {
@@ -139,6 +140,8 @@ record ConfigurationFile(Path path, String text, Optional<GroupPrincipal> operat
             return group.equals(OperatorGroup.NAME)
                     ? "; add this user to the group " + group + ", and log in again"
                     : "; run this command as a member of the group " + group;
+        } catch (UnsupportedOperationException notPosix) {
+            return "";
         } catch (IOException hidden) {
             Path parent = path.getParent();
             return parent == null ? "" : whoCan(parent);

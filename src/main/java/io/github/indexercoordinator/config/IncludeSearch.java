@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.config;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -83,15 +84,20 @@ record IncludeSearch(Values values) {
     }
 
     private List<Path> expandWithinLimit(Path folder, String glob) throws ConfigurationException {
-        return ConfigurationFile.withinLimit(folder.resolve(glob), () -> expand(folder, glob));
+        // On Windows, a Path cannot contain a wildcard.
+        String beforeWildcard = WILDCARD.split(glob, 2)[0];
+        int end = beforeWildcard.replace(File.separatorChar, '/').lastIndexOf('/') + 1;
+        Path start = folder.resolve(glob.substring(0, end));
+        String rest = glob.substring(end).replace(File.separatorChar, '/');
+        return ConfigurationFile.withinLimit(start + File.separator + rest, () -> expand(start, rest));
     }
 
-    private List<Path> expand(Path folder, String glob) {
-        List<Path> paths = List.of(glob.startsWith("/") ? Path.of("/") : folder);
+    private List<Path> expand(Path start, String glob) {
+        List<Path> paths = List.of(start);
         boolean afterWildcard = false;
-        for (Path part : Path.of(glob)) {
+        for (String part : glob.split("/+")) {
             List<Path> next = new ArrayList<>();
-            boolean wildcard = WILDCARD.matcher(part.toString()).find();
+            boolean wildcard = WILDCARD.matcher(part).find();
             for (Path parent : paths) {
                 if (afterWildcard && Files.isRegularFile(parent)) {
                     continue;
@@ -100,7 +106,7 @@ record IncludeSearch(Values values) {
                     values.noteMissingInclude(parent);
                 }
                 if (wildcard) {
-                    next.addAll(list(parent, part.toString()));
+                    next.addAll(list(parent, part));
                 } else if (!afterWildcard || !Files.notExists(parent.resolve(part), LinkOption.NOFOLLOW_LINKS)) {
                     next.add(parent.resolve(part));
                 }
