@@ -6,6 +6,7 @@ import io.github.indexercoordinator.cli.log.LoginWarning;
 import io.github.indexercoordinator.cli.log.StandardStream;
 import io.github.indexercoordinator.config.ConfigurationException;
 import io.github.indexercoordinator.config.ConfigurationSource;
+import io.github.indexercoordinator.config.host.Platform;
 import io.github.indexercoordinator.guard.CommandStartException;
 import io.github.indexercoordinator.guard.NativeText;
 import io.github.indexercoordinator.monitor.status.CheckResult;
@@ -14,6 +15,8 @@ import java.io.PrintWriter;
 import java.nio.file.InvalidPathException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
 import picocli.CommandLine.IParameterExceptionHandler;
@@ -25,6 +28,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
 public final class CommandLines {
     // Otherwise picocli takes -- for itself, and exec could not tell indexers from the command.
     private static final String NO_DELIMITER = "\0";
+
+    private static final Set<String> NEED_LINUX =
+            Set.of("run", "exec", "config import", "magento install", "magento uninstall");
 
     private CommandLines() {}
 
@@ -55,11 +61,28 @@ public final class CommandLines {
                 .addSubcommand(new CompletionCommand(root))
                 .addSubcommand(new CommandLine.HelpCommand())
                 .setExpandAtFiles(false)
+                .setExecutionStrategy(CommandLines::execute)
                 .setParameterExceptionHandler(new UsageReport())
                 .setExecutionExceptionHandler(new FailureReport(root));
         exec.setEndOfOptionsDelimiter(NO_DELIMITER);
         HelpText.addTo(all);
         return all;
+    }
+
+    private static int execute(ParseResult parsed) {
+        Integer helpExitCode = CommandLine.executeHelpRequest(parsed);
+        if (helpExitCode != null) {
+            return helpExitCode;
+        }
+        List<CommandLine> path = parsed.asCommandLineList();
+        CommandLine command = path.get(path.size() - 1);
+        String name = path.stream().skip(1).map(CommandLine::getCommandName).collect(Collectors.joining(" "));
+        if (Platform.isWindows() && NEED_LINUX.contains(name)) {
+            command.getErr()
+                    .println(Platform.needsLinux(command.getCommandSpec().qualifiedName()));
+            return ExitCode.CONFIGURATION.value();
+        }
+        return new CommandLine.RunLast().execute(parsed);
     }
 
     /** Says in two lines what was wrong with the arguments, and what was probably meant. */

@@ -11,6 +11,7 @@ import io.github.indexercoordinator.config.DefaultRedis;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.config.host.FileAccess;
+import io.github.indexercoordinator.config.host.Platform;
 import io.github.indexercoordinator.config.host.ThisUser;
 import io.github.indexercoordinator.guard.CommandLauncher;
 import io.github.indexercoordinator.guard.CommandStartException;
@@ -67,6 +68,17 @@ final class DoctorCommand extends Subcommand implements Callable<Integer> {
         List<Finding> findings = new ArrayList<>(configuration(configuration));
         DoctorReading.Result stores = stores(configuration);
         findings.addAll(withMovedStores(stores.findings(), configuration));
+        if (Platform.isWindows()) {
+            findings.addAll(windowsHost(configuration));
+        } else {
+            findings.addAll(host(configuration, stores));
+        }
+        print(json ? List.of(json(findings).encode()) : text(findings));
+        return exitCode(findings).value();
+    }
+
+    private List<Finding> host(Configuration configuration, DoctorReading.Result stores) {
+        List<Finding> findings = new ArrayList<>();
         findings.add(guard());
         findings.addAll(ZoneChecks.ofHost(root.host().environment()).of(configuration, Instant.now()));
         findings.addAll(commands(configuration));
@@ -77,8 +89,18 @@ final class DoctorCommand extends Subcommand implements Callable<Integer> {
         });
         findings.addAll(CrontabChecks.ofHost(configuration, root.host().environment()));
         findings.addAll(crontab(configuration));
-        print(json ? List.of(json(findings).encode()) : text(findings));
-        return exitCode(findings).value();
+        return findings;
+    }
+
+    /** No error, because an application with Java jobs works here, and so do the clients of a fleet. */
+    private static List<Finding> windowsHost(Configuration configuration) {
+        List<Finding> findings = new ArrayList<>();
+        findings.add(Finding.warning(
+                "host",
+                "only Java jobs can run on this host, so commands, crontabs and permissions were not checked",
+                Platform.needsLinux("running a command")));
+        findings.addAll(JobChecks.ofAlerts(configuration));
+        return findings;
     }
 
     /** After a move, the nodes only seem to be down, and starting one would run jobs twice. */

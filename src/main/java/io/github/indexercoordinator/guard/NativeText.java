@@ -2,6 +2,7 @@ package io.github.indexercoordinator.guard;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.github.indexercoordinator.config.host.Platform;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -30,6 +31,9 @@ public final class NativeText {
 
     /** Whether this JVM can pass the text on unchanged. */
     public static boolean survives(String text) {
+        if (Platform.isWindows()) {
+            return true; // Java names files there in UTF-16, whatever the locale, and starts no commands.
+        }
         return JVM_USES_UTF_8 || text.chars().allMatch(character -> character < 0x80);
     }
 

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Asks a program something, without a shell and not for longer than a given time. */
 public final class BoundedProcess {
-    private static final File NOTHING = new File("/dev/null");
+    private static final File NOTHING = ProcessBuilder.Redirect.DISCARD.file();
 
     private final Map<String, String> environment;
     private final Duration limit;

@@ -17,24 +17,34 @@ public final class JobChecks {
 
     /** With {@code asNodeUser}, this process has the node's access to files. */
     public static List<Finding> of(Configuration configuration, boolean asNodeUser) {
-        List<IndexerSettings> jobs = configuration.indexers().values().stream()
-                .filter(job -> job.policy().enabled())
-                .toList();
         List<Finding> findings = new ArrayList<>();
-        jobs.stream()
+        enabledJobs(configuration).stream()
                 .filter(NodeProfile.unknown(configuration.node())::mayRun)
                 .flatMap(job -> Stream.concat(ofEnvFiles(job), ofMaskFiles(job, asNodeUser)))
                 .distinct()
                 .forEach(findings::add);
+        findings.addAll(ofAlerts(configuration));
+        return findings;
+    }
+
+    /** The part of {@link #of} that does not depend on this host. */
+    public static List<Finding> ofAlerts(Configuration configuration) {
+        List<IndexerSettings> jobs = enabledJobs(configuration);
         if (configuration.notifications().targets().isEmpty()
                 && jobs.stream().anyMatch(job -> job.schedule().isPresent())
                 && jobs.stream().noneMatch(job -> job.policy().ping().present())) {
-            findings.add(Finding.warning(
+            return List.of(Finding.warning(
                     "alerts",
                     "jobs have schedules, but no failure is reported, because there is no notification target and no ping",
                     "add notify.targets (docs/alerts.md)"));
         }
-        return findings;
+        return List.of();
+    }
+
+    private static List<IndexerSettings> enabledJobs(Configuration configuration) {
+        return configuration.indexers().values().stream()
+                .filter(job -> job.policy().enabled())
+                .toList();
     }
 
     private static Stream<Finding> ofEnvFiles(IndexerSettings job) {

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.node.doctor;
 
+import io.github.indexercoordinator.config.host.Platform;
 import io.github.indexercoordinator.config.host.ServiceAdvice;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
@@ -28,7 +29,7 @@ public final class NodeChecks {
                     : "restore this host's access to the lock stores first";
             findings.add(Finding.warning(NODES, "the list of nodes could not be read", advice));
         }
-        if (lacksLocalNode(fleet)) {
+        if (!Platform.isWindows() && lacksLocalNode(fleet)) {
             findings.add(Finding.warning(
                     NODES,
                     "this server's node, " + fleet.configuration().node() + ", is not running",
