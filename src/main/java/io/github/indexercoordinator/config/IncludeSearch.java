@@ -21,6 +21,7 @@ import java.util.regex.PatternSyntaxException;
  */
 record IncludeSearch(Values values) {
     private static final Pattern WILDCARD = Pattern.compile("[*?\\[{]");
+    private static final Pattern SLASHES = Pattern.compile("/+");
     private static final List<String> EXTENSIONS = List.of(".yaml", ".yml", ".YAML", ".YML", ".Yaml", ".Yml");
     private static final String KEY = Schema.INCLUDE.path();
 
@@ -95,7 +96,7 @@ record IncludeSearch(Values values) {
     private List<Path> expand(Path start, String glob) {
         List<Path> paths = List.of(start);
         boolean afterWildcard = false;
-        for (String part : glob.split("/+")) {
+        for (String part : SLASHES.splitAsStream(glob).toList()) {
             List<Path> next = new ArrayList<>();
             boolean wildcard = WILDCARD.matcher(part).find();
             for (Path parent : paths) {

@@ -26,8 +26,7 @@ public final class Timeouts {
 
     /** Completes the future with this value at the limit, unless it is complete by then. Returns the same future. */
     @CanIgnoreReturnValue
-    public static <T extends @Nullable Object> CompletableFuture<T> complete(
-            CompletableFuture<T> future, T value, Duration limit) {
+    public static <T> CompletableFuture<T> complete(CompletableFuture<T> future, @Nullable T value, Duration limit) {
         return unlessComplete(future, () -> future.complete(value), limit);
     }
 
@@ -36,7 +35,7 @@ public final class Timeouts {
         return unlessComplete(future, () -> future.completeExceptionally(new TimeoutException()), limit);
     }
 
-    private static <T extends @Nullable Object> CompletableFuture<T> unlessComplete(
+    private static <T> CompletableFuture<T> unlessComplete(
             CompletableFuture<T> future, Runnable action, Duration limit) {
         if (!future.isDone()) {
             ScheduledFuture<?> timer = TIMER.schedule(action, limit.toMillis(), TimeUnit.MILLISECONDS);
