@@ -81,6 +81,16 @@ final class HandlerLauncher implements HandlerHost {
             return commands.launch(command, first, output);
         }
         String job = requireNonNull(command.environment().get(CommandEnvironment.JOB));
+        try {
+            return startHandler(job, command, first, output);
+        } catch (Error beforeTheCall) { // Such as a lack of threads. Nothing runs, so the lock can be released.
+            running.remove(job);
+            throw CommandStartException.mishap("run " + command.runId() + " was not started: " + beforeTheCall);
+        }
+    }
+
+    private HandlerRun startHandler(String job, GuardedCommand command, GuardTerm first, Consumer<String> output)
+            throws CommandStartException {
         JobHandler handler = requireNonNull(handlers.get(job));
 
         ContextInternal callbacks = handler instanceof InterruptingHandler blocking
@@ -95,15 +105,10 @@ final class HandlerLauncher implements HandlerHost {
                 ? task -> blockingThreads.execute(() -> callbacks.dispatch(task))
                 : run::onNewThread;
         running.put(job, run);
-        try {
-            thread.execute(() -> call(handler, run).onComplete(result -> {
-                running.remove(job);
-                run.completed(result);
-            }));
-        } catch (OutOfMemoryError noThread) {
+        thread.execute(() -> call(handler, run).onComplete(result -> {
             running.remove(job);
-            throw noThread;
-        }
+            run.completed(result);
+        }));
         return run;
     }
 
