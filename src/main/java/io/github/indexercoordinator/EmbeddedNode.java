@@ -215,7 +215,8 @@ public final class EmbeddedNode {
      * SmartLifecycle}: a destroy method runs only after clients such as Spring Data Redis have stopped.
      *
      * <p>It takes at most {@code stop.wait} and {@code killGrace}, plus the time to release the locks and five seconds
-     * for event listeners. An interrupt does not end the wait.
+     * for event listeners. The JVM's last node also waits up to two seconds for its threads, or 15 seconds for a
+     * notification command. An interrupt does not end the wait.
      *
      * @throws IllegalStateException on a Vert.x event loop, without stopping the node
      */
