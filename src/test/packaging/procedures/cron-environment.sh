@@ -66,7 +66,7 @@ explain() {
       mentions " $(value PATH as-job)\n" cat summary
       prints "$(value PATH under-cron):.*" value PATH as-job
       ;;
-    umask) mentions "is $(value umask as-job) under .* umask $(value umask under-cron);" cat summary ;;
+    umask) mentions "umask, $(value umask as-job) under .* cron's is $(value umask under-cron)\\." cat summary ;;
     APP_ENV | API_TOKEN) mentions "$1.* /etc/environment" cat summary ;;
     FROM_PAM_ENV_CONF) manual_says pam_env.conf ;;
     LANG | LC_PAPER) manual_says /etc/default/locale ;;
@@ -97,7 +97,6 @@ cp imported.yaml "$WORK/web1/etc/indexer-coordinator"
 echo 'include: imported.yaml' >>"$WORK/web1$CONFIGURATION"
 unit web1 start
 coordinator web1 trigger -q --wait probe
-unit web1 stop
 mv probed as-job
 
 comm -3 <(sort under-cron) <(sort as-job) | tr -d '\t' | cut -d= -f1 | sort -u >differences
@@ -105,5 +104,14 @@ mentions 'API_TOKEN\nAPP_ENV\nFROM_PAM_ENV_CONF(?s:.*)umask' env LC_ALL=C sort d
 while read -r name; do
   explain "$name"
 done <differences
+
+# The import's advice restores the variables, and keeps the PATH.
+mentions 'add envFile: /etc/environment to defaults' cat summary
+sed -i 's|^defaults:$|&\n  envFile: /etc/environment|' "$WORK/web1/etc/indexer-coordinator/imported.yaml"
+unit web1 restart
+coordinator web1 trigger -q --wait probe
+prints hunter2 value API_TOKEN probed
+prints "$(value PATH as-job)" value PATH probed
+unit web1 stop
 
 restore_server

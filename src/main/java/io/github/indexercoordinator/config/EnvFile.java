@@ -107,6 +107,17 @@ public final class EnvFile {
         }
     }
 
+    /** The variables that a job would get from this file; empty if the file would fail its runs. Blocks. */
+    public static Optional<Map<String, String>> preview(Path file) {
+        Map<String, String> variables = new LinkedHashMap<>();
+        try {
+            open(file).addTo(variables);
+            return Optional.of(variables);
+        } catch (IOException refused) {
+            return Optional.empty();
+        }
+    }
+
     /** Why {@code env} would not accept a variable, without its name or value; empty if it would. */
     public static Optional<String> refusal(String name, String value) {
         try {

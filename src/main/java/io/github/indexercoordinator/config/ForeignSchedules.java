@@ -13,6 +13,10 @@ final class ForeignSchedules {
     private static final Pattern INTERVAL =
             Pattern.compile("(?i)(?:every |(?=\\d))(\\d{1,6})? ?(s|m|h|d|(?:sec(?:ond)?|min(?:ute)?|hour|day)s?)");
 
+    /** An offset, an abbreviation such as {@code CEST}, or a name that may be misspelled. */
+    private static final Pattern LIKE_A_ZONE = Pattern.compile(
+            "(UTC|GMT)[+-].+|[+-]\\d\\d:?\\d\\d|[A-Z]{1,2}[SD]T|(Africa|America|Asia|Australia|Europe|Pacific)/.+");
+
     private ForeignSchedules() {}
 
     /** What to write instead of an invalid schedule; empty if it has neither form. */
@@ -35,7 +39,7 @@ final class ForeignSchedules {
 
     private static boolean isZone(String word) {
         return word.contains("TZ=")
-                || word.matches("(UTC|GMT)[+-].+|[+-]\\d\\d:?\\d\\d")
+                || LIKE_A_ZONE.matcher(word).matches()
                 || ZoneId.SHORT_IDS.containsKey(word)
                 || ZoneId.getAvailableZoneIds().stream().anyMatch(word::equalsIgnoreCase);
     }

@@ -1,6 +1,6 @@
 package io.github.indexercoordinator.config;
 
-import java.time.Instant;
+import io.github.indexercoordinator.config.host.HostZone;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.Collection;
@@ -9,15 +9,14 @@ import java.util.stream.Stream;
 
 /** Warns about schedules that run at other times than their author probably expects. */
 record ScheduleWarnings(Values values, ZoneId hostZone) {
-    private static final List<Instant> WINTER_AND_SUMMER =
-            List.of(Instant.parse("2027-01-15T00:00:00Z"), Instant.parse("2027-07-15T00:00:00Z"));
-
     void check(Collection<IndexerSettings> jobs) {
         for (IndexerSettings job : jobs) {
             job.schedules().forEach(schedule -> checkExpression(job, Schema.SCHEDULE, schedule));
             job.policy().expectSchedules().forEach(schedule -> checkExpression(job, Schema.EXPECT_SCHEDULE, schedule));
         }
-        if (!WINTER_AND_SUMMER.stream().map(hostZone.getRules()::getOffset).allMatch(ZoneOffset.UTC::equals)) {
+        if (!HostZone.WINTER_AND_SUMMER.stream()
+                .map(hostZone.getRules()::getOffset)
+                .allMatch(ZoneOffset.UTC::equals)) {
             checkZone(jobs);
         }
     }

@@ -45,6 +45,8 @@ final class ScheduleAdviceTest {
         16 14 * * * America/Detroit     | set scheduleZone
         0 16 14 * * * Europe/Berlin     | set scheduleZone
         0 6 * * * utc                   | set scheduleZone
+        0 6 * * * CEST                  | set scheduleZone
+        0 6 * * * America/Detriot       | set scheduleZone
         0 6 * * * PST                   | set scheduleZone
         0 6 * * * +02:00                | set scheduleZone
         @daily Asia/Tokyo               | set scheduleZone

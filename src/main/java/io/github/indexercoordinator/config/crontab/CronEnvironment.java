@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.config.crontab;
 
+import io.github.indexercoordinator.config.EnvFile;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
@@ -14,13 +15,15 @@ import java.util.stream.Stream;
  *
  * @param path applies if the crontab sets no {@code PATH}
  * @param systemVariables the names in {@code /etc/environment}; empty if this user cannot read that file
+ * @param worksAsEnvFile whether a job would get the same values from that file, although the syntax differs
  */
-public record CronEnvironment(String path, Optional<List<String>> systemVariables, PamUmask umask) {
+public record CronEnvironment(
+        String path, Optional<List<String>> systemVariables, boolean worksAsEnvFile, PamUmask umask) {
     private static final String CLASSIC_PATH = "/usr/bin:/bin";
 
     /** Debian 12 as installed. */
     public static final CronEnvironment PLAIN =
-            new CronEnvironment(CLASSIC_PATH, Optional.of(List.of()), PamUmask.UNUSED);
+            new CronEnvironment(CLASSIC_PATH, Optional.of(List.of()), /* worksAsEnvFile= */ false, PamUmask.UNUSED);
 
     private static final String SERVICE_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
@@ -45,6 +48,7 @@ public record CronEnvironment(String path, Optional<List<String>> systemVariable
         return new CronEnvironment(
                 path,
                 variables.map(all -> List.copyOf(all.keySet())),
+                variables.equals(EnvFile.preview(files.root().resolve("etc/environment"))),
                 PamUmask.of(cronieService.orElse("cron"), files));
     }
 

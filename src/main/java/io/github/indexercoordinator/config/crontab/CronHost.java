@@ -11,7 +11,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * What an import assumes about the server, because a crontab does not say it.
@@ -41,12 +40,22 @@ public record CronHost(
         String user = ThisUser.nameOrUid();
         homes.put(user, environment.getOrDefault("HOME", System.getProperty("user.home")));
         homes.remove(user, ThisUser.UNKNOWN);
-        // Red Hat and Debian give cronie's PAM service different names.
-        Optional<String> cronie = Stream.of("crond", "cronie")
-                .filter(service -> files.exists("etc/pam.d/" + service))
-                .findFirst();
+        Optional<String> cronie = cronieService(files);
         return new CronHost(
                 user, homes, HostZone.of(environment, root), cronie.isPresent(), CronEnvironment.of(files, cronie));
+    }
+
+    /** The name of cronie's PAM service, which differs between Red Hat and Debian. */
+    private static Optional<String> cronieService(SystemFiles files) {
+        if (files.exists("etc/pam.d/crond")) {
+            return Optional.of("crond");
+        }
+        // Debian keeps the settings of a removed package until it is purged.
+        boolean removed = files.exists("var/lib/dpkg/info/cronie.list") && !files.exists("usr/sbin/crond");
+        if (files.exists("etc/pam.d/cronie") && !removed) {
+            return Optional.of("cronie");
+        }
+        return Optional.empty();
     }
 
     /** The same server, for the crontab of a different user. */

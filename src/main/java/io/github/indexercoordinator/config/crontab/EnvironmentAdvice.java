@@ -11,19 +11,28 @@ record EnvironmentAdvice(List<Crontab.Entry> jobs, CronHost host) {
     List<String> lines() {
         List<String> lines = new ArrayList<>();
         if (jobs.stream().anyMatch(job -> !job.variables().containsKey("PATH"))) {
-            lines.add("Assumed: cron's PATH is " + host.environment().path() + " where the crontab sets none."
-                    + " Jobs also search the other standard directories: "
-                    + host.environment().pathOfJobs());
+            lines.add(aboutPath());
         }
         if (!jobs.isEmpty()) {
             aboutSystemVariables().ifPresent(lines::add);
         }
         jobs.stream()
-                .map(job -> host.environment().umask().of(host.userOf(job)))
+                .map(host::userOf)
                 .distinct()
-                .filter(umask -> umask != PamUmask.OF_SERVICES)
-                .forEach(umask -> lines.add(aboutUmask(umask)));
+                .map(host.environment().umask()::of)
+                .distinct()
+                .filter(candidates -> !candidates.equals(List.of(PamUmask.OF_SERVICES)))
+                .forEach(candidates -> lines.add(aboutUmask(candidates)));
         return lines;
+    }
+
+    private String aboutPath() {
+        CronEnvironment cron = host.environment();
+        String assumed = "Assumed: cron's PATH is " + cron.path() + " where the crontab sets none.";
+        if (cron.pathOfJobs().equals(cron.path())) {
+            return assumed;
+        }
+        return assumed + " Jobs also search the other standard directories: " + cron.pathOfJobs();
     }
 
     private Optional<String> aboutSystemVariables() {
@@ -39,14 +48,21 @@ record EnvironmentAdvice(List<Crontab.Entry> jobs, CronHost host) {
         if (lost.isEmpty()) {
             return Optional.empty();
         }
+        String remedy = "copy them to env, or to an envFile of your own";
+        if (host.environment().worksAsEnvFile()) {
+            remedy = "add envFile: /etc/environment to defaults";
+        }
         return Optional.of("Assumed: the jobs do not need " + String.join(", ", lost) + ", which cron reads from"
-                + " /etc/environment. If they do, add envFile: /etc/environment to defaults.");
+                + " /etc/environment. If they do, " + remedy + ".");
     }
 
-    private static String aboutUmask(int umask) {
-        return String.format(
-                "Assumed: the node's umask suits the jobs. It is %04o under the packaged unit, but pam_umask probably"
-                        + " gives cron's commands %2$04o. To keep that, start each command with: umask %2$04o;",
-                PamUmask.OF_SERVICES, umask);
+    private static String aboutUmask(List<Integer> candidates) {
+        String underCron = "%04o".formatted(candidates.get(0));
+        if (candidates.size() > 1) {
+            underCron += " on Debian 13 and Ubuntu, and %04o elsewhere".formatted(candidates.get(1));
+        }
+        return ("Assumed: the node's umask, %04o under the packaged unit, suits the jobs. Through pam_umask, cron's is %s."
+                        + " To keep that, start each command with umask (see docs/reference/job-environment.md).")
+                .formatted(PamUmask.OF_SERVICES, underCron);
     }
 }

@@ -13,13 +13,17 @@ final class PamEnvironment {
     private static final Pattern ASSIGNMENT = Pattern.compile("(?s)[ \\t]*+(?:export )?+(\\w++)(?:=(.*))?");
     private static final Pattern QUOTED = Pattern.compile("(?s)['\"](.*?)['\"]?");
 
+    /** PAM reads each line of such a value as an assignment, whose name could then reveal part of a key. */
+    private static final Pattern SEVERAL_LINES =
+            Pattern.compile("(?m)^([^#=\\n]++=(['\"])[^'\"\\n]*+)(?<!\\\\)\\n[^'\"]*+\\2\\h*+$");
+
     private PamEnvironment() {}
 
     /** The last assignment of a variable applies, and a name without one removes the variable. */
     static Map<String, String> parse(String content) {
         Map<String, String> variables = new LinkedHashMap<>();
         StringBuilder line = new StringBuilder();
-        for (String part : content.split("\n", -1)) {
+        for (String part : SEVERAL_LINES.matcher(content).replaceAll("$1").split("\n", -1)) {
             String beforeComment = part.split("#", 2)[0];
             if (beforeComment.isBlank()) {
                 continue;

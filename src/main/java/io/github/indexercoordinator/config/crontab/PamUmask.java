@@ -1,54 +1,65 @@
 package io.github.indexercoordinator.config.crontab;
 
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Estimates the umask of cron's commands. Without {@code pam_umask}, they have the same as a node. The estimate assumes
- * that the module's option {@code usergroups} is on by default, as in Debian 13 and Ubuntu; no file shows that default.
+ * Finds the umask of cron's commands. Without {@code pam_umask}, they have the same as a node.
  *
- * @param configured the umask before that option applies
- * @param usersWithOwnGroup those whose group gets the same access as they have
+ * @param rule the words of the line that loads that module; empty if cron does not use it
  */
-record PamUmask(int configured, Set<String> usersWithOwnGroup) {
+record PamUmask(List<String> rule, SystemFiles files) {
     /** What systemd gives to a service, and so to a packaged node. */
     static final int OF_SERVICES = 0b000_010_010;
 
-    static final PamUmask UNUSED = new PamUmask(OF_SERVICES, Set.of());
+    static final PamUmask UNUSED = new PamUmask(List.of(), new SystemFiles(Path.of("/")));
 
     private static final int GROUP_BITS = 0b000_111_000;
 
     /** Reads the settings of a service, which is the name of a file in {@code /etc/pam.d}. */
     static PamUmask of(String service, SystemFiles files) {
-        Optional<List<String>> rule = findRule(service, files, new HashSet<>());
-        if (rule.isEmpty()) {
-            return UNUSED;
-        }
-        int configured = Stream.concat(rule.get().stream(), files.settings("etc/login.defs").stream())
-                .filter(setting -> setting.matches("(?i)umask(=|\\h+)0*[0-7]{1,3}"))
-                .map(setting -> Integer.parseInt(setting.replaceAll("\\D", ""), 8))
-                .findFirst()
-                .orElse(OF_SERVICES);
-        if (rule.get().contains("nousergroups")) {
-            return new PamUmask(configured, Set.of());
-        }
-        return new PamUmask(
-                configured,
-                files.settings("etc/group").stream()
-                        .map(line -> line.split(":", 2)[0])
-                        .filter(name -> !name.equals("root"))
-                        .collect(Collectors.toSet()));
+        return new PamUmask(findRule(service, files, new HashSet<>()).orElse(List.of()), files);
     }
 
-    int of(String user) {
-        if (usersWithOwnGroup.contains(user)) {
-            return (configured & ~GROUP_BITS) | ((configured >> 3) & GROUP_BITS);
+    /**
+     * The user's umask, or two candidates: with the option {@code usergroups}, and without it. That option gives a
+     * user's own group the same access as the user, and no file shows whether it is on by default.
+     */
+    List<Integer> of(String user) {
+        if (rule.isEmpty()) {
+            return List.of(OF_SERVICES);
         }
-        return configured;
+        Optional<Integer> personal =
+                firstUmask(entries("etc/passwd", user).flatMap(line -> Stream.of(line.split("[:,]", -1))));
+        if (personal.isPresent()) {
+            return List.of(personal.get());
+        }
+        int configured = firstUmask(Stream.concat(rule.stream(), files.settings("etc/login.defs").stream()))
+                .orElse(OF_SERVICES);
+        boolean hasOwnGroup =
+                !user.equals("root") && entries("etc/group", user).findAny().isPresent();
+        if (!hasOwnGroup || rule.contains("nousergroups")) {
+            return List.of(configured);
+        }
+        int forOwnGroup = (configured & ~GROUP_BITS) | ((configured >> 3) & GROUP_BITS);
+        if (rule.contains("usergroups") || forOwnGroup == configured) {
+            return List.of(forOwnGroup);
+        }
+        return List.of(forOwnGroup, configured);
+    }
+
+    private Stream<String> entries(String file, String name) {
+        return files.settings(file).stream().filter(line -> line.startsWith(name + ":"));
+    }
+
+    private static Optional<Integer> firstUmask(Stream<String> settings) {
+        return settings.filter(setting -> setting.matches("(?i)umask(=|\\h+)0*[0-7]{1,3}"))
+                .map(setting -> Integer.parseInt(setting.replaceAll("\\D", ""), 8))
+                .findFirst();
     }
 
     /** The words of the line that loads the module, in this file or in one that it includes. */

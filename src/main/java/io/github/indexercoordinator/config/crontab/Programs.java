@@ -15,8 +15,7 @@ final class Programs {
     private static final Pattern HARMLESS =
             Pattern.compile("date|cat|logger|mailx?|sendmail|mutt|shuf|expr|yes|wait|trap|ulimit");
 
-    /** Includes the brace that closes a group of such steps. */
-    private static final Pattern PRINTS = Pattern.compile("((/usr)?/bin/)?(echo|printf|date|logger|tee)|}");
+    private static final Pattern PRINTS = Pattern.compile("((/usr)?/bin/)?(echo|printf|date|cat|head|tail|logger|tee)");
 
     private static final Pattern ALERT = Pattern.compile("(?i)alert|notif|mail|slack|pager");
     private static final Pattern LOCK_TOOL =

@@ -252,7 +252,7 @@ final class Translation {
         });
         if (endsWithFailureMessage(Step.of(command.line()))) {
             noteHiddenFailure(
-                    "the message after || makes a failed run succeed; remove it, or write || { echo …; exit 1; }");
+                    "the message after || turns a failure into a success; to report the failure, write || { echo …; exit 1; }");
         }
     }
 
@@ -263,8 +263,15 @@ final class Translation {
 
     /** As in {@code work || echo failed}, where cron's mail was the alert. */
     private static boolean endsWithFailureMessage(List<Step> steps) {
-        for (int at = steps.size() - 1; at > 0 && Programs.onlyPrints(steps.get(at)); at--) {
-            if (steps.get(at - 1).next().equals("||")) {
+        boolean prints = false;
+        for (int at = steps.size() - 1; at > 0; at--) {
+            Step step = steps.get(at);
+            if (Programs.onlyPrints(step)) {
+                prints = true;
+            } else if (!String.join(" ", step.words()).matches("}|exit 0|true")) {
+                return false;
+            }
+            if (prints && steps.get(at - 1).next().equals("||")) {
                 return true;
             }
         }

@@ -358,6 +358,9 @@ final class ImportAdviceTest {
         bin/work || (echo failed)                      ¦ true
         bin/work || echo failed | logger -t work       ¦ true
         bash -c 'bin/work || echo failed'              ¦ true
+        bin/work >out 2>&1 || cat out                  ¦ true
+        bin/work || { echo failed; exit 0; }           ¦ true
+        bin/work || exit 0                             ¦ false
         bin/work || true                               ¦ false
         bin/work || :                                  ¦ false
         bin/work || bin/alert                          ¦ false

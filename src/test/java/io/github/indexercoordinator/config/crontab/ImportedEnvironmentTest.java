@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Imports a line on systems whose cron has different settings. In the tables, ⏎ is a line break. */
 @Tag("gate")
@@ -112,7 +113,7 @@ final class ImportedEnvironmentTest {
 
     @Test
     void lostVariablesAreNamedWithoutTheirValues() throws Exception {
-        write("etc/environment", "PATH=/bin⏎APP_ENV=production⏎export DB_PASSWORD='hunter2'⏎OWN=1⏎not a variable");
+        write("etc/environment", "PATH=/bin⏎APP_ENV=production⏎export DB_PASSWORD='hunter2'⏎OWN=1");
         CrontabImport result = imported("OWN=2\n" + LINE);
 
         assertThat(List.of(result.yaml().toString(), result.summary().toString()))
@@ -120,6 +121,21 @@ final class ImportedEnvironmentTest {
                         .contains("do not need APP_ENV, DB_PASSWORD, which", "envFile: /etc/environment")
                         .doesNotContain("production", "hunter2"));
         assertThat(job(LINE).environment()).doesNotContainKey("APP_ENV");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"PATH=\"$PATH:/opt/bin\"", "source /etc/profile", "PASSWORD=ab#cd", "PRICE=\"\\$5\""})
+    void fileThatAJobWouldReadDifferentlyIsNotSuggested(String line) throws Exception {
+        write("etc/environment", "APP_ENV=production⏎" + line);
+
+        assertThat(summary(LINE)).contains("APP_ENV", "copy them").doesNotContain("envFile: /etc/environment");
+    }
+
+    @Test
+    void noPartOfAKeyWithSeveralLinesIsTakenForAName() throws Exception {
+        write("etc/environment", "KEY=\"-----BEGIN KEY-----⏎aHVudGVyMg==⏎-----END KEY-----\"⏎OPEN='a⏎NEXT='b'");
+
+        assertThat(summary(LINE)).contains("do not need KEY, OPEN, NEXT, which");
     }
 
     @Test
@@ -136,8 +152,8 @@ final class ImportedEnvironmentTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '¦', textBlock = """
-        session optional pam_umask.so                         ¦ #UMASK 077 ¦ 0002
-        session optional pam_umask.so                         ¦ UMASK 077  ¦ 0007
+        session optional pam_umask.so                         ¦ #UMASK 077 ¦ 0002 on Debian 13 and Ubuntu, and 0022 elsewhere
+        session optional pam_umask.so usergroups              ¦ UMASK 077  ¦ 0007
         session optional pam_umask.so nousergroups            ¦ UMASK 077  ¦ 0077
         session optional pam_umask.so umask=0027 nousergroups ¦ UMASK 077  ¦ 0027
         session optional pam_umask.so nousergroups            ¦ UMASK 022  ¦
@@ -154,8 +170,46 @@ final class ImportedEnvironmentTest {
         if (umask == null) {
             assertThat(advice).isEmpty();
         } else {
-            assertThat(advice).singleElement().asString().endsWith("umask " + umask + ";");
+            assertThat(advice).singleElement().asString().contains("cron's is " + umask + ".");
         }
+    }
+
+    @Test
+    void usersOwnUmaskOverridesTheSystems() throws Exception {
+        write("etc/pam.d/common-session-noninteractive", "session optional pam_umask.so usergroups");
+        write("etc/passwd", "www-data:x:33:33:Shop,umask=077:/var/www:/bin/sh");
+
+        assertThat(imported("0 4 * * * www-data bin/backup", /* hasUserColumn= */ true)
+                        .summary())
+                .anyMatch(line -> line.contains("cron's is 0077."));
+    }
+
+    @Test
+    void settingsOfARemovedCronieAreIgnored() throws Exception {
+        write("etc/pam.d/cronie", "session required pam_env.so");
+        write("var/lib/dpkg/info/cronie.list", "/etc/pam.d/cronie");
+
+        assertThat(zoneOf("CRON_TZ=Asia/Tokyo\n" + LINE)).isEqualTo(ZoneId.systemDefault());
+
+        write("usr/sbin/crond", "");
+
+        assertThat(zoneOf("CRON_TZ=Asia/Tokyo\n" + LINE)).isEqualTo(ZoneId.of("Asia/Tokyo"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '¦', textBlock = """
+        Europe/Berlin    ¦ CET-1CEST,M3.5.0,M10.5.0/3   ¦ true
+        Europe/Dublin    ¦ IST-1GMT0,M10.5.0,M3.5.0/1   ¦ true
+        America/St_Johns ¦ NST3:30NDT,M3.2.0,M11.1.0    ¦ true
+        Asia/Kathmandu   ¦ <+0545>-5:45                 ¦ true
+        Asia/Tokyo       ¦ <+10>-10                     ¦ false
+        Etc/GMT          ¦ GMT0BST,M3.5.0/1,M10.5.0     ¦ false
+        """)
+    void linkCountsOnlyIfItsTargetStillHasThatZone(String zone, String rule, boolean counts) throws Exception {
+        write("usr/share/zoneinfo/" + zone, "TZif2⏎" + rule);
+        Files.createSymbolicLink(root.resolve("etc/localtime"), Path.of("../usr/share/zoneinfo/" + zone));
+
+        assertThat(zoneOf(LINE)).isEqualTo(counts ? ZoneId.of(zone) : ZoneId.systemDefault());
     }
 
     @ParameterizedTest
