@@ -85,7 +85,8 @@ record IncludeSearch(Values values) {
     }
 
     private List<Path> expandWithinLimit(Path folder, String glob) throws ConfigurationException {
-        // On Windows, a Path cannot contain a wildcard.
+        // On Windows, a Path cannot contain a wildcard. The rest must be one, or the glob would match nothing.
+        var unused = Path.of(glob.replaceAll("[*?]", ""));
         String beforeWildcard = WILDCARD.split(glob, 2)[0];
         int end = beforeWildcard.replace(File.separatorChar, '/').lastIndexOf('/') + 1;
         Path start = folder.resolve(glob.substring(0, end));

@@ -40,7 +40,8 @@ final class BackgroundStart implements GuardedProcess {
     }
 
     void started(GuardedRun process) {
-        processIds.complete(process.processIds());
+        // They only speed up a takeover, so a failure to read them must not end the run.
+        processIds.handle(Future.succeededFuture(process).map(GuardedRun::processIds));
         process.aboutToKillChildren().onComplete(aboutToKillChildren);
         process.ended().onComplete(ended);
     }

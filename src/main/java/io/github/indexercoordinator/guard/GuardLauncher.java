@@ -87,10 +87,15 @@ public final class GuardLauncher implements CommandLauncher {
     @Override
     public GuardedProcess launchInBackground(GuardedCommand command, GuardTerm first, Consumer<String> output) {
         BackgroundStart start = new BackgroundStart(command, first);
-        threads.execute(() -> reportFailure(start, () -> {
-            check(command);
-            inTurn(start, () -> start.started(startGuard(command, start, output)));
-        }));
+        try {
+            Step checkAndStart = () -> {
+                check(command);
+                inTurn(start, () -> start.started(startGuard(command, start, output)));
+            };
+            threads.execute(() -> reportFailure(start, checkAndStart));
+        } catch (Error beforeAnyProcess) {
+            start.failed(CommandStartException.mishap("cannot start the command: " + beforeAnyProcess));
+        }
         return start;
     }
 

@@ -266,6 +266,18 @@ final class GuardedRun implements GuardedProcess {
     }
 
     private void readOutput(Consumer<String> output) {
+        try {
+            deliverLines(output);
+        } catch (RuntimeException | Error unexpected) {
+            stop(); // Without a reader, the command would block on its output.
+            log.error("cannot read the output of run {}, so it is stopped", command.runId(), unexpected);
+        } finally {
+            outputRead.complete(null);
+            look();
+        }
+    }
+
+    private void deliverLines(Consumer<String> output) {
         OutputLines.Receiver receiver = OutputLines.Receiver.of(output);
         new OutputLines(new OutputLines.Receiver() {
                     @Override
@@ -289,8 +301,6 @@ final class GuardedRun implements GuardedProcess {
                     }
                 })
                 .drain(guard.getErrorStream());
-        outputRead.complete(null);
-        look();
     }
 
     /** A shell may lose a line that it was slow to read. */

@@ -358,22 +358,32 @@ public final class JobWorker {
     }
 
     private void startRun(RaceOutcome.Granted granted) {
-        Grant grant = granted.grant();
-        Run started = new Run(
-                new RunStart(id, grant.run(), grant.previousRun(), PartialRuns.rebuildsOnlyInvalid(grant)),
-                grant,
-                setup.terms(),
-                memory,
-                setup.job(),
-                resources,
-                events(),
-                timers,
-                context,
-                this::draining);
+        Run started = createRun(granted.grant());
         run = started;
         started.execute(() -> announce(granted, started))
                 .andThen(over -> onRunReleased())
                 .onFailure(this::onError);
+    }
+
+    private Run createRun(Grant grant) {
+        try {
+            return new Run(
+                    new RunStart(id, grant.run(), grant.previousRun(), PartialRuns.rebuildsOnlyInvalid(grant)),
+                    grant,
+                    setup.terms(),
+                    memory,
+                    setup.job(),
+                    resources,
+                    events(),
+                    timers,
+                    context,
+                    this::draining);
+        } catch (RuntimeException | Error unexpected) {
+            Future.succeededFuture()
+                    .compose(now -> new UnstartedRun(grant, setup.terms(), events()).release(memory, resources, timers))
+                    .onFailure(this::report);
+            throw unexpected;
+        }
     }
 
     private void announce(RaceOutcome.Granted granted, Run started) {

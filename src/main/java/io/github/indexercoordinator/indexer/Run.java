@@ -86,6 +86,9 @@ final class Run implements Lease.Listener {
     /** The outcome of a run that is stopped before its plan is done. */
     private @Nullable RunOutcome stopOutcome;
 
+    /** Of the last command, if that has exited by itself. */
+    private Optional<Integer> ownExitCode = Optional.empty();
+
     private Map<String, String> fileVariables = Map.of();
     private Optional<RunResult> result = Optional.empty();
     private IndexChanges indexes = IndexChanges.NONE;
@@ -341,6 +344,7 @@ final class Run implements Lease.Listener {
 
     private Future<Optional<RunPlan.Next>> exited(GuardedProcess.Ending ending) {
         commandRan = true;
+        ownExitCode = Optional.of(ending.exitCode()).filter(code -> ending.byItself());
         worked = age();
         result = Optional.of(RunResult.of(ending.exitCode()));
         if (awaitsReport && ending.exitCode() <= RunResult.SIGNALS) {
@@ -386,7 +390,13 @@ final class Run implements Lease.Listener {
 
     @Override
     public Runnable renewing(String store) {
-        return resources.heartbeats().apply(store);
+        Promise<Void> answered = Promise.promise();
+        // The meter may be the application's, and must not be able to end the renewals.
+        Future.succeededFuture(store)
+                .map(resources.heartbeats())
+                .compose(measurement -> answered.future().andThen(reply -> measurement.run()))
+                .onFailure(cause -> output.log(Level.WARN).setCause(cause).log("cannot measure a heartbeat"));
+        return answered::complete;
     }
 
     @Override
@@ -463,11 +473,16 @@ final class Run implements Lease.Listener {
 
     /** An {@code Error}, such as a missing class, is a fault of this JVM that says nothing about the job. */
     private void interruptUnlessDecided() {
-        if (stopOutcome == null && !planIsDone) {
-            stopOutcome = RunOutcome.INTERRUPTED;
-            countsAsCrash = true;
-            result = Optional.of(RunResult.internalError(result));
+        if (stopOutcome != null || planIsDone) {
+            return;
         }
+        if (plan instanceof OneCommandPlan only && ownExitCode.isPresent()) {
+            result = ownExitCode.map(only::resultOf);
+            return;
+        }
+        stopOutcome = RunOutcome.INTERRUPTED;
+        countsAsCrash = true;
+        result = Optional.of(RunResult.internalError(result));
     }
 
     /** For steps that only describe the run, so that an {@code Error} in one keeps no result from being stored. */

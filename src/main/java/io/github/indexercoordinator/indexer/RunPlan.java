@@ -90,22 +90,7 @@ public interface RunPlan {
 
     /** One command, which succeeds if it exits with one of these codes. */
     static RunPlan of(List<String> words, List<Integer> successCodes) {
-        return new RunPlan() {
-            @Override
-            public Future<Next> begin() {
-                return Future.succeededFuture(new Next.Command(words, Duration.ZERO));
-            }
-
-            @Override
-            public void onOutput(String line) {
-                // Only the exit code determines the result.
-            }
-
-            @Override
-            public Future<Next> ended(int exitCode) {
-                return Future.succeededFuture(new Next.Done(RunResult.of(exitCode, successCodes)));
-            }
-        };
+        return new OneCommandPlan(words, successCodes);
     }
 
     /** A plan that is chosen in the background. */

@@ -74,6 +74,43 @@ final class GuardStartIT {
                 .hasMessageContaining("unable to create native thread");
     }
 
+    @Test
+    void commandIsRepeatedIfItsStartGetsNoThread() {
+        threads = task -> {
+            throw new OutOfMemoryError("unable to create native thread");
+        };
+
+        assertThat(launch().ended().cause())
+                .isInstanceOfSatisfying(
+                        CommandStartException.class,
+                        notStarted -> assertThat(notStarted.worthRepeating()).isTrue());
+    }
+
+    @Test
+    void commandIsStoppedIfAnErrorEndsTheReaderOfItsOutput() throws Exception {
+        OutputLines.Receiver broken = new OutputLines.Receiver() {
+            @Override
+            public void accept(String line) {}
+
+            @Override
+            public void unfinished(String line) {
+                throw new NoClassDefFoundError("thrown by the test");
+            }
+        };
+        GuardedCommand command = new GuardedCommand(
+                "reader",
+                List.of("sh", "-c", "printf started; sleep 600"),
+                Optional.empty(),
+                Map.of(),
+                Duration.ofSeconds(1),
+                GuardedCommand.Streams.CAPTURED);
+
+        GuardedProcess process = GuardedShell.launcher()
+                .launch(command, GuardedShell.in(Duration.ofMinutes(5), Duration.ofMinutes(5)), broken);
+
+        assertThat(process.ended().await(30, SECONDS).byItself()).isFalse();
+    }
+
     /** The starting thread may have just timed out, and then nothing else would end the run. */
     @Test
     void refusalByTheGuardEndsTheRun() throws Exception {

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
+import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.guard.CommandLauncher;
 import io.github.indexercoordinator.guard.GuardedProcess;
+import io.github.indexercoordinator.guard.GuardedProcess.Ending;
 import io.github.indexercoordinator.lock.LedgerMemory;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.LockStore;
@@ -20,6 +22,7 @@ import io.github.indexercoordinator.testing.BrokenLog;
 import io.github.indexercoordinator.testing.ScriptedLauncher;
 import io.github.indexercoordinator.testing.SilenceableStore;
 import io.github.indexercoordinator.testing.VirtualTime;
+import io.github.indexercoordinator.time.BootClock;
 import io.github.indexercoordinator.trigger.Trigger;
 import io.vertx.core.Future;
 import java.lang.reflect.Proxy;
@@ -159,6 +162,46 @@ final class InternalErrorTest {
         assertThat(store.owner("price")).isEmpty();
         time.advance(TTL.multipliedBy(2));
         assertThat(releases).containsExactly(outcome);
+        assertIsFree(worker);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"heartbeat sent", "heartbeat answered"})
+    void failingMeterDoesNotEndTheRenewals(String step) {
+        faultsLeft = Integer.MAX_VALUE;
+        launcher.working(command -> time.after(TTL.multipliedBy(2), () -> command.exit(0)));
+        JobWorker worker = trigger(step);
+
+        time.advance(TTL.multipliedBy(3));
+
+        assertThat(releases).containsExactly("succeeded");
+        assertIsFree(worker);
+    }
+
+    @Test
+    void lockIsReleasedIfTheRunCannotBeCreated() {
+        throwsError = true;
+        JobWorker worker = trigger("output clock");
+
+        assertThat(faultsLeft).isZero();
+        assertThat(store.owner("price")).isEmpty();
+        assertThat(outcome()).isEqualTo("interrupted");
+        time.advance(WORK.multipliedBy(2));
+        assertThat(releases).containsExactly("succeeded");
+        assertIsFree(worker);
+    }
+
+    @Test
+    void exitCodeOfTheOnlyCommandStandsAfterAnError() {
+        throwsError = true;
+        Ending withCutOutput = new Ending(0, /* byItself= */ true, /* killedChildren= */ false, /* outputCut= */ true);
+        launcher.working(command -> time.after(WORK, () -> command.end(withCutOutput)));
+        JobWorker worker = trigger("Archive.markPartial");
+
+        time.advance(WORK.multipliedBy(3));
+
+        assertThat(faultsLeft).isZero();
+        assertThat(releases).containsExactly("succeeded");
         assertIsFree(worker);
     }
 
@@ -334,6 +377,10 @@ final class InternalErrorTest {
     }
 
     private RunResources resources() {
+        BootClock outputClock = () -> {
+            reach("output clock");
+            return time.now();
+        };
         JobPeers peers = new JobPeers(
                 slots,
                 job -> {
@@ -359,20 +406,30 @@ final class InternalErrorTest {
                 wallClock,
                 this::publish,
                 new EventJson("web1"),
-                name -> () -> {},
+                store -> {
+                    reach("heartbeat sent");
+                    return () -> reach("heartbeat answered");
+                },
                 this::newToken,
                 random,
                 lock -> lock,
                 Duration.ofHours(1),
                 /* hears= */ false,
                 0,
-                new RunOutputs(time, faulty(RunOutputs.Archive.class, RunOutputs.Archive.NONE), configuration.output()),
+                new RunOutputs(
+                        outputClock, faulty(RunOutputs.Archive.class, RunOutputs.Archive.NONE), configuration.output()),
                 new Redactor(),
                 Optional.empty(),
-                faulty(RunPlans.class, (run, job) -> faulty(RunPlan.class, RunPlans.ONE_COMMAND.of(run, job))),
+                faulty(RunPlans.class, this::plan),
                 RunTracker.NONE,
                 peers,
                 /* hostIsClosing= */ () -> false);
+    }
+
+    /** A run cannot tell that a faulty plan has only one command. */
+    private RunPlan plan(RunStart run, IndexerSettings job) {
+        RunPlan plan = RunPlans.ONE_COMMAND.of(run, job);
+        return faultyStep.startsWith("RunPlan.") ? faulty(RunPlan.class, plan) : plan;
     }
 
     private void publish(CoordinatorEvent event, boolean publishedByStore) {

@@ -143,6 +143,10 @@ public final class ScriptedLauncher implements CommandLauncher {
             end.tryComplete(new Ending(code, true));
         }
 
+        public void end(Ending ending) {
+            end.tryComplete(ending);
+        }
+
         /** Ends it by its guard. */
         public void ended(int code) {
             end.tryComplete(new Ending(code, false));

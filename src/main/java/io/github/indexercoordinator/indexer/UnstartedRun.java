@@ -1,0 +1,33 @@
+package io.github.indexercoordinator.indexer;
+
+import io.github.indexercoordinator.event.RunOutcome;
+import io.github.indexercoordinator.lock.Grant;
+import io.github.indexercoordinator.lock.LastRun;
+import io.github.indexercoordinator.lock.Lease;
+import io.github.indexercoordinator.lock.LedgerMemory;
+import io.github.indexercoordinator.lock.LockTerms;
+import io.github.indexercoordinator.time.Timers;
+import io.vertx.core.Future;
+import java.time.Duration;
+
+/** A grant for which no {@link Run} could be created. It uses none of that class's parts, which may be the cause. */
+record UnstartedRun(Grant grant, LockTerms terms, RunEvents events) implements Lease.Listener {
+
+    /** Leaves the run to any node. It counts toward the attempt limit. */
+    Future<?> release(LedgerMemory memory, RunResources resources, Timers timers) {
+        LastRun ended = grant.run()
+                .execEnded(RunOutcome.INTERRUPTED, resources.wallClock().millis());
+        return new Lease(terms, grant, resources.stores(), memory, timers, resources.clock(), resources.random(), this)
+                .release(Settlement.ofHandoff(ended).change(), events.neverStarted(grant.run()));
+    }
+
+    @Override
+    public void renewed(Duration until) {
+        // The lease is never started.
+    }
+
+    @Override
+    public void lost(Lease.Loss reason) {
+        // The lease is never started.
+    }
+}
