@@ -50,7 +50,9 @@ final class Application
             create: $shop->make(...),
             configure: fn ($configuration) => $shop->preferences += $configuration['preferences'] ?? [],
         );
-        $objects->_sharedInstances = [$shop->search, $shop->indexing->categories, $shop->indexing->categoryTree];
+        $objects->_sharedInstances = array_filter(
+            [$shop->search, $shop->indexing->categories, $shop->indexing->categoryTree, $shop->indexing->assignments]
+        );
         return new Stub(getObjectManager: $objects);
     }
 

@@ -10,6 +10,7 @@ use Magento\CatalogRule\Model\Indexer\IndexBuilder;
 use Magento\Elasticsearch\Model\Adapter\Elasticsearch;
 use Magento\Elasticsearch\Model\ResourceModel\Index;
 use Magento\Indexer\Model\ProcessManager;
+use Magento\Inventory\Model\IsProductAssignedToStock\CacheStorage;
 
 /** The indexers and their views. The price index is in a dimension table. */
 final class Indexing
@@ -38,6 +39,7 @@ final class Indexing
     private array $states = [];
     public readonly ProductCategoryList $categories;
     public readonly CategoryRepository $categoryTree;
+    public readonly ?CacheStorage $assignments;
     public readonly Index $searchIndex;
     public readonly Stub $ruleGroups;
     public readonly IndexBuilder $rules;
@@ -56,6 +58,7 @@ final class Indexing
         $this->categories = new class () extends ProductCategoryList {
         };
         $this->categoryTree = new CategoryRepository();
+        $this->assignments = class_exists(CacheStorage::class) ? new CacheStorage() : null;
         $this->searchIndex = Storage::setting('search-index') === ''
             ? new Index($this->categoryTree)
             : new class ($this->categoryTree) extends Index {
@@ -281,6 +284,9 @@ final class Indexing
         }
         if ($view === 'catalogrule_product' && $this->categories->of($entity) !== '') {
             Storage::trace("rules of {$this->categories->of($entity)}");
+        }
+        if ($this->assignments !== null) {
+            Storage::trace("assignment in $view: {$this->assignments->of($entity)}");
         }
         if ($view === 'catalogrule_product') {
             $this->rules->reindexById();

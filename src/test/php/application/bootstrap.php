@@ -16,6 +16,9 @@ spl_autoload_register(static function (string $class): void {
     if (!KnownTypes::has($class)) {
         return;
     }
+    if ($name === 'CacheStorage' && Storage::setting('stock-assignment') === '') {
+        return; // Inventory modules before 1.2.9 lack it.
+    }
     if (is_file("var/$name.php")) {
         require "var/$name.php"; // The test has patched this class.
         return;

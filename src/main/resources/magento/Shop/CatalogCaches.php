@@ -19,6 +19,8 @@ final class CatalogCaches
 {
     private const RULE_PLUGINS = 'Magento\CatalogRuleConfigurable\Plugin\CatalogRule\Model';
     private const SINCE_2_4_7 = 'Magento\Inventory\Model\GetStockItemData\IsProductAssignedToStockCacheStorage';
+    /** Replaces the class above. */
+    private const SINCE_2_4_9 = 'Magento\Inventory\Model\IsProductAssignedToStock\CacheStorage';
 
     /** By class, the properties that hold such data. */
     private const CACHES = [
@@ -29,6 +31,7 @@ final class CatalogCaches
         self::RULE_PLUGINS . '\ConfigurableProductsProvider' => ['productIds'],
         self::RULE_PLUGINS . '\Rule\ConfigurableProductHandler' => ['childrenProducts'],
         self::SINCE_2_4_7 => ['cachedItemData'],
+        self::SINCE_2_4_9 => ['cache'],
         'Magento\InventoryCatalog\Model\Cache\LegacyStockStatusStorage' => ['storage'],
         'Magento\InventoryCatalog\Model\Cache\ProductIdsBySkusStorage' => ['storage'],
         'Magento\InventoryCatalog\Model\Cache\ProductSkusByIdsStorage' => ['storage'],
@@ -58,7 +61,7 @@ final class CatalogCaches
         $unclearable = [];
         foreach (self::CACHES as $class => $properties) {
             $isExpected = $objects->get(Modules::class)->isEnabled('Magento_' . explode('\\', $class)[1])
-                && ($class !== self::SINCE_2_4_7 || class_exists(IdsContext::class));
+                && self::belongsToVersion($class);
             foreach ($isExpected ? $properties : [] as $name) {
                 if (!property_exists($class, $name)) {
                     $unclearable[] = "$class::\$$name";
@@ -66,5 +69,14 @@ final class CatalogCaches
             }
         }
         return $unclearable;
+    }
+
+    private static function belongsToVersion(string $class): bool
+    {
+        return match ($class) {
+            self::SINCE_2_4_7 => class_exists(IdsContext::class) && !class_exists(self::SINCE_2_4_9),
+            self::SINCE_2_4_9 => class_exists($class),
+            default => true,
+        };
     }
 }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.indexercoordinator.magento.plan.PhpScript;
 import io.github.indexercoordinator.testing.PhpRun;
 import io.vertx.core.json.JsonObject;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -273,5 +275,38 @@ final class StorefrontIT extends PhpScriptFixture {
                 .containsExactly(
                         "Magento\\Catalog\\Model\\ProductRepository::$instances",
                         "Magento\\Catalog\\Model\\ProductRepository::$instancesById");
+    }
+
+    @Test
+    void stockAssignmentsThatAnEarlierViewHasCachedAreReadAgain() throws Exception {
+        shop.set("stock-assignment", "old");
+        shop.change(PRICE, 7);
+        PhpRun php = holdAt(PRICE, PhpScript.UPDATE_VIEWS, "--views-only");
+
+        shop.set("stock-assignment", "new");
+        release(php);
+
+        assertThat(shop.trace()).contains("assignment in " + PRICE + ": old", "assignment in " + SEARCH + ": new");
+    }
+
+    @Test
+    void cacheOfStockAssignmentsIsReportedOnlyIfNoKnownClassHasIt() throws Exception {
+        shop.set("walker", "standard");
+        shop.set("module", "Magento_Inventory");
+        scheduledRun();
+        assertThat(report().getJsonArray("unclearableCaches"))
+                .singleElement()
+                .asString()
+                .endsWith("\\IsProductAssignedToStockCacheStorage::$cachedItemData");
+
+        shop.set("stock-assignment", "cached");
+        scheduledRun();
+        assertThat(report().getJsonArray("unclearableCaches")).isEmpty();
+
+        String cache = Files.readString(Path.of("src/test/php/application/named/CacheStorage.php"));
+        shop.set("CacheStorage.php", cache.replace("$cache", "$renamed"));
+        scheduledRun();
+        assertThat(report().getJsonArray("unclearableCaches"))
+                .containsExactly("Magento\\Inventory\\Model\\IsProductAssignedToStock\\CacheStorage::$cache");
     }
 }
