@@ -7,6 +7,7 @@ namespace IndexerCoordinator\Fake;
 /**
  * Indexes that follow the stock, active with the setting "availability". As in Magento, an update includes the parents,
  * and leaves out what is not salable. Website 1 sells from the default stock, and website 2 from stock 2.
+ * The rule view gives each salable product a discount, and leaves its parents alone.
  */
 final class Availability
 {
@@ -29,6 +30,7 @@ final class Availability
         match ($view) {
             'cataloginventory_stock' => $this->indexParents(1, $entity),
             'inventory' => $this->indexParents(2, $entity - 500),
+            'catalogrule_product' => $this->write('m2_discount', [$entity]),
             'catalog_product_price' => $this->replace('m2_price_ws1', $entity),
             'catalogsearch_fulltext' => $this->replace('m2_document', $entity),
             default => null,
@@ -49,11 +51,17 @@ final class Availability
 
     private function replace(string $table, int $product): void
     {
-        $family = implode(',', [$product, ...$this->parents($product)]);
-        $this->storage->query("DELETE FROM $table WHERE entity_id IN ($family)");
+        $this->write($table, [$product, ...$this->parents($product)]);
+    }
+
+    /** @param list<int> $products */
+    private function write(string $table, array $products): void
+    {
+        $ids = implode(',', $products);
+        $this->storage->query("DELETE FROM $table WHERE entity_id IN ($ids)");
         foreach (self::STOCKS as $website => [$index, $column]) {
             $this->storage->query("INSERT INTO $table SELECT entity_id, $website FROM m2_catalog_product_entity e
-                JOIN $index WHERE entity_id IN ($family) AND $column AND is_enabled");
+                JOIN $index WHERE entity_id IN ($ids) AND $column AND is_enabled");
         }
     }
 

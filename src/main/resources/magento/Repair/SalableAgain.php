@@ -8,6 +8,7 @@ use Closure;
 use IndexerCoordinator\Cron\Catalog\Ids;
 use IndexerCoordinator\Cron\Catalog\IdSet;
 use IndexerCoordinator\Cron\Catalog\Products;
+use IndexerCoordinator\Cron\Catalog\RuleConditions;
 use IndexerCoordinator\Cron\Catalog\Salability;
 use IndexerCoordinator\Cron\Catalog\StockIndex;
 use IndexerCoordinator\Cron\Changelog\RebuildCheckpoint;
@@ -16,8 +17,8 @@ use IndexerCoordinator\Cron\Shop\Shop;
 
 /**
  * Brings back products that become salable without a trigger, with multi-source inventory. Any update of an unsalable
- * product removes its price or search document. After a cancellation, a queue consumer only marks it as salable again,
- * and enabling a source only rebuilds the stock index.
+ * product removes its price, its search document, or a discount that depends on its stock status. After a cancellation,
+ * a queue consumer only marks it as salable again, and enabling a source only rebuilds the stock index.
  *
  * The repair remembers which products were not salable, and queues each once when that changes. It does not read the
  * reservations, because they appear before the consumer acts, commit in any order, and are deleted every night.
@@ -25,6 +26,8 @@ use IndexerCoordinator\Cron\Shop\Shop;
 final class SalableAgain
 {
     public const NAME = 'products that are salable again';
+    /** The views whose updates watch() precedes and follows. */
+    public const WATCHED_VIEWS = [Views::RULES, Views::PRICE, Views::SEARCH];
 
     private Products $products;
     private Salability $salability;
@@ -65,7 +68,9 @@ final class SalableAgain
             if ($isRebuilt) {
                 $rebuilt = [...$rebuilt, ...$this->findRebuilt($record, $stock, $index)];
             }
-            $this->checkBundles($record, $stock, $index, $bundles);
+            $unsalable = $index->unsalableAmong($bundles);
+            $released = [...$released, ...$this->findReleasedBundles($record, $stock, $bundles, $unsalable)];
+            $this->checkBundles($record, $stock, $index, $unsalable);
         }
         if ($isReassigned) {
             // The record knows nothing about a website's new stock, nor about the time before the first scan.
@@ -83,13 +88,17 @@ final class SalableAgain
      *
      * @param list<int> $products
      */
-    public function watch(array $products): void
+    public function watch(string $view, array $products): void
     {
-        if ($products && $this->shop->hasMultiSourceInventory()) {
-            $record = new UnsalableRecord($this->shop->database);
-            $this->addUnsalable($record, $this->products->withParents($products));
-            $record->save();
+        if (!$products || !$this->shop->hasMultiSourceInventory()) {
+            return;
         }
+        if ($view === Views::RULES && !$this->rulesReadStock()) {
+            return;
+        }
+        $record = new UnsalableRecord($this->shop->database);
+        $this->addUnsalable($record, $this->products->withParents($products));
+        $record->save();
     }
 
     /**
@@ -113,6 +122,9 @@ final class SalableAgain
         $restocked = $this->existing($restocked);
         $dependent = $this->views->queues[$this->firstDependent()] ?? null;
         if ($restocked && $dependent?->log->exists()) {
+            if ($this->rulesReadStock()) {
+                $this->views->queues[Views::RULES]->requeue($restocked);
+            }
             $dependent->requeue($restocked);
             ($this->purge)($restocked);
         }
@@ -171,14 +183,25 @@ final class SalableAgain
     }
 
     /**
-     * The queue consumer marks a bundle as unsalable with its child, but never as salable again. The child's
-     * reservation may be over already, so the stock view decides once about each bundle that has become unsalable.
+     * Since 2.4.9, the queue consumer compares a bundle's quantities with the free units of its children, so a bundle
+     * can return without any of them. It is not watched, because it has no quantity in the default stock.
      *
      * @param list<int> $bundles
+     * @return list<int> those of them that are no longer unsalable
      */
-    private function checkBundles(UnsalableRecord $record, int $stock, StockIndex $index, array $bundles): void
+    private function findReleasedBundles(UnsalableRecord $record, int $stock, array $bundles, IdSet $unsalable): array
     {
-        $unsalable = $index->unsalableAmong($bundles);
+        $released = IdSet::of($bundles)->common($record->unsalable($stock))->without($unsalable);
+        $record->forget($stock, $released);
+        return $released->ids();
+    }
+
+    /**
+     * Before 2.4.9, the queue consumer marks a bundle as unsalable with its child, but never as salable again. The
+     * child's reservation may be over already, so the stock view decides once about each newly unsalable bundle.
+     */
+    private function checkBundles(UnsalableRecord $record, int $stock, StockIndex $index, IdSet $unsalable): void
+    {
         $unchecked = $unsalable->without($record->checkedBundles($stock));
         $this->views->changed($index->oneSalableChildOfEach($unchecked->ids()), [self::viewOf($stock)]);
         $record->setCheckedBundles($stock, $unsalable);
@@ -194,9 +217,19 @@ final class SalableAgain
         if ($products) {
             // Only the stock views return bundles and grouped products to stock, when they update a child.
             $this->views->changed(Ids::without($released, $this->products->composite($released)), Views::STOCKS);
+            if ($this->rulesReadStock()) {
+                $this->views->changed($products, [Views::RULES]);
+            }
             $this->views->changed($products, [$this->firstDependent()]);
             ($this->purge)($products);
         }
+    }
+
+    /** False if the rule view cannot be queued. Without its module, the table of rules is missing too. */
+    private function rulesReadStock(): bool
+    {
+        $rules = $this->views->queues[Views::RULES] ?? null;
+        return $rules?->log->exists() && (new RuleConditions($this->shop->database))->readStockStatus();
     }
 
     private static function viewOf(int $stock): string

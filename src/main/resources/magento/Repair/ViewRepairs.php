@@ -40,21 +40,23 @@ final class ViewRepairs
                 ...$bundles,
                 $salable,
             ],
+            Views::RULES => [$this->watchUnsalable($queue->id)],
             // Editing a product saves its stock too. If that is unchanged, the inventory view's trigger does not fire.
-            Views::SEARCH => [...$bundles, $this->watchUnsalable()],
+            Views::SEARCH => [...$bundles, $this->watchUnsalable($queue->id)],
             // A deletion fires only the triggers of the product table, which the price view has.
             Views::PRICE => [
                 new Repair('deleted products', Views::PRODUCT_VIEWS, $this->repairDeleted(...)),
-                $this->watchUnsalable(),
+                $this->watchUnsalable($queue->id),
             ],
             default => [],
         };
     }
 
     /** Precedes and follows the views that remove unsalable products, because an order can come during the update. */
-    public function watchUnsalable(): Repair
+    public function watchUnsalable(string $view): Repair
     {
-        return new Repair(SalableAgain::NAME, Repair::OF_STOCK, $this->salable->watch(...));
+        $watch = fn (array $products) => $this->salable->watch($view, $products);
+        return new Repair(SalableAgain::NAME, Repair::OF_STOCK, $watch);
     }
 
     /** @param list<int> $products */

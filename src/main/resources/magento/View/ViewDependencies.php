@@ -7,6 +7,7 @@ namespace IndexerCoordinator\Cron\View;
 use Closure;
 use IndexerCoordinator\Cron\Catalog\Ids;
 use IndexerCoordinator\Cron\Catalog\Products;
+use IndexerCoordinator\Cron\Catalog\RuleConditions;
 use IndexerCoordinator\Cron\Catalog\Salability;
 use IndexerCoordinator\Cron\Changelog\RebuildCheckpoint;
 use IndexerCoordinator\Cron\Changelog\ViewQueue;
@@ -14,6 +15,7 @@ use IndexerCoordinator\Cron\Changelog\Views;
 use IndexerCoordinator\Cron\Repair\CategoryMoves;
 use IndexerCoordinator\Cron\Repair\Repair;
 use IndexerCoordinator\Cron\Repair\RulePrices;
+use IndexerCoordinator\Cron\Repair\SalableAgain;
 use IndexerCoordinator\Cron\Repair\ViewRepairs;
 use IndexerCoordinator\Cron\Search\SearchDocuments;
 use IndexerCoordinator\Cron\Shop\Shop;
@@ -112,10 +114,10 @@ final class ViewDependencies
         if (!$products || !in_array($dependent, self::UNSUBSCRIBED[$source] ?? [], true)) {
             return [];
         }
-        $categoryRules = "SELECT 1 FROM {catalogrule} WHERE is_active AND conditions_serialized LIKE '%category_ids%'";
+        $rules = new RuleConditions($this->shop->database);
         return match ([$dependent, $source]) {
             // Without such a rule, the pages of a whole branch would be purged for nothing.
-            [Views::RULES, Products::CATEGORY_TREE] => $this->shop->database->ids($categoryRules) ? $products : [],
+            [Views::RULES, Products::CATEGORY_TREE] => $rules->readCategories() ? $products : [],
             // The attribute index reads the websites of children only.
             [Views::ATTRIBUTES, Views::CATEGORIES] => [
                 ...$this->products->linked($products),
@@ -167,8 +169,8 @@ final class ViewDependencies
             $this->keepRulePrices(RulePrices::ofView($this->shop)->remember(...));
         } elseif ($queue->id === Products::CATEGORY_TREE) {
             $this->moves->remember($this->products->of($queue->id, $queue->log->entities($from)));
-        } elseif (in_array($queue->id, Repair::OF_PRICES, true) && $this->shop->hasMultiSourceInventory()) {
-            $repair = $this->viewRepairs->watchUnsalable();
+        } elseif (in_array($queue->id, SalableAgain::WATCHED_VIEWS, true) && $this->shop->hasMultiSourceInventory()) {
+            $repair = $this->viewRepairs->watchUnsalable($queue->id);
             $this->repairs->attempt($queue->id, $repair, $slice ?? $queue->log->entities($from));
         }
     }

@@ -23,6 +23,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class SalableAgainIT extends PhpScriptFixture {
     private static final String INVENTORY = "inventory";
     private static final String TREE = "catalog_category_product";
+    private static final String PRODUCT_RULES = "catalogrule_product";
+    private static final String STOCK_CONDITION = "quantity_and_stock_status";
     private static final List<String> LISTED = List.of("document", "price");
 
     @BeforeEach
@@ -281,6 +283,161 @@ final class SalableAgainIT extends PhpScriptFixture {
         assertNextRunIsIdle();
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, true", "2, true", "1, false", "2, false"})
+    void multipackThatTheConsumerMarksAsSalableReturns(int stock, boolean isScanned) throws Exception {
+        makeMultipack(stock);
+        shop.setSalable(stock, 100, false);
+        shop.change(PRICE, 100);
+        watchRun();
+        if (isScanned) {
+            scheduledRun();
+            assertNextRunIsIdle();
+        }
+        assertThat(shop.indexRows(stock, 100)).isEmpty();
+
+        shop.setSalable(stock, 100, true);
+        shop.set("trace", "");
+        scheduledRun();
+
+        assertThat(shop.indexRows(stock, 100)).isEqualTo(LISTED);
+        assertThat(indexed(PRICE)).containsExactly(100);
+        assertThat(purged()).contains("cat_p_100", "cat_c_3");
+        assertNextRunIsIdle();
+    }
+
+    @Test
+    void multipackThatIsReservedAgainBeforeItsUpdateReturnsWithTheNextRelease() throws Exception {
+        makeMultipack(1);
+        shop.setSalable(1, 100, false);
+        scheduledRun();
+        shop.setSalable(1, 100, true);
+        PhpRun php = holdAt("before-" + PRICE, PhpScript.UPDATE_VIEWS);
+        shop.setSalable(1, 100, false);
+        release(php);
+        assertThat(shop.indexRows(1, 100)).isEmpty();
+
+        shop.setSalable(1, 100, true);
+        scheduledRun();
+
+        assertThat(shop.indexRows(1, 100)).isEqualTo(LISTED);
+        assertNextRunIsIdle();
+    }
+
+    @Test
+    void multipackThatARebuildHasRemovedReturnsAlthoughTheFirstAttemptIsKilled() throws Exception {
+        makeMultipack(1);
+        shop.setSalable(1, 100, false);
+        scheduledRun();
+        sql("DELETE FROM m2_price_ws1 WHERE entity_id = 100");
+        shop.setSalable(1, 100, true);
+        shop.set("faulty-caller", "SalableAgain::queue");
+        shop.set("fault-caller", "kill");
+        run(KILLED, PhpScript.UPDATE_VIEWS);
+
+        scheduledRun();
+
+        assertThat(shop.indexRows(1, 100)).isEqualTo(LISTED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, true", "2, true", "1, false", "2, false"})
+    void releasedProductRegainsADiscountThatDependsOnItsStock(int stock, boolean isScanned) throws Exception {
+        addRule(true, STOCK_CONDITION);
+        shop.setSalable(stock, 7, false);
+        shop.change(PRODUCT_RULES, 7);
+        watchRun();
+        if (isScanned) {
+            scheduledRun();
+        }
+        assertThat(discounted(stock)).doesNotContain(7);
+
+        shop.setSalable(stock, 7, true);
+        shop.set("trace", "");
+        scheduledRun();
+
+        assertThat(discounted(stock)).contains(7);
+        assertThat(shop.trace()).containsSubsequence("index " + PRODUCT_RULES + " 7", "index " + PRICE + " 7");
+        assertNextRunIsIdle();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void bundleThatTheStockViewReturnsRegainsItsDiscount(int stock) throws Exception {
+        addRule(true, STOCK_CONDITION);
+        makeBundle(100);
+        shop.setSalable(stock, 1, false);
+        saveStock(stock, 1);
+        shop.change(PRODUCT_RULES, 100);
+        scheduledRun();
+        sql("""
+                UPDATE m2_inventory_stock_2 SET quantity = 0 WHERE sku = 'sku-100';
+                UPDATE m2_cataloginventory_stock_status SET qty = 0 WHERE product_id = 100""");
+        scheduledRun();
+        assertThat(discounted(stock)).doesNotContain(100);
+        restorePrices();
+
+        shop.setSalable(stock, 1, true);
+        scheduledRun();
+
+        assertThat(discounted(stock)).contains(100);
+        assertNextRunIsIdle();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void discountReturnsIfTheReservationStartsOrEndsDuringTheRuleUpdate(boolean startsBefore) throws Exception {
+        addRule(true, STOCK_CONDITION);
+        shop.setSalable(1, 7, !startsBefore);
+        shop.change(PRODUCT_RULES, 7);
+        String point = startsBefore ? PRODUCT_RULES : "before-" + PRODUCT_RULES;
+        PhpRun php = holdAt(point, PhpScript.UPDATE_VIEWS, "--views-only");
+        shop.setSalable(1, 7, startsBefore);
+        release(php);
+        assertThat(discounted(1)).doesNotContain(7);
+
+        shop.setSalable(1, 7, true);
+        scheduledRun();
+
+        assertThat(discounted(1)).contains(7);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, " + STOCK_CONDITION, "true, category_ids"})
+    void shopWithoutAnActiveRuleOnTheStockIndexesNoRules(boolean isActive, String condition) throws Exception {
+        addRule(isActive, condition);
+        shop.setSalable(1, 1, false);
+        saveStock(1, 1);
+        shop.setSalable(1, 7, false);
+        scheduledRun();
+        shop.setSalable(1, 8, false);
+        shop.change(PRODUCT_RULES, 8);
+        watchRun();
+        restorePrices();
+        shop.set("trace", "");
+
+        for (int product : List.of(1, 7, 8)) {
+            shop.setSalable(1, product, true);
+        }
+        scheduledRun();
+
+        assertThat(indexed(PRICE)).contains(1, 7, 100).doesNotContain(8);
+        assertThat(indexed(PRODUCT_RULES)).isEmpty();
+    }
+
+    @Test
+    void shopWithoutTheRuleModuleReturnsItsProducts() throws Exception {
+        sql("DROP TABLE m2_catalogrule; UPDATE m2_mview_state SET mode = 'disabled' WHERE view_id LIKE 'catalogrule%'");
+        shop.setSalable(1, 7, false);
+        shop.change(PRICE, 7);
+        scheduledRun();
+
+        shop.setSalable(1, 7, true);
+        scheduledRun();
+
+        assertThat(shop.indexRows(1, 7)).isEqualTo(LISTED);
+    }
+
     @Test
     void firstRunReturnsWhatAnEarlierReleaseHasHidden() throws Exception {
         sql("""
@@ -475,7 +632,6 @@ final class SalableAgainIT extends PhpScriptFixture {
         scheduledRun();
     }
 
-    /** As the queue consumer does after an order or a cancellation. The quantity stays, and no trigger fires. */
     /** As a shipment or a stock feed does. */
     private void saveStock(int stock, int product) throws Exception {
         if (stock == 1) {
@@ -489,6 +645,32 @@ final class SalableAgainIT extends PhpScriptFixture {
         sql("""
                 UPDATE m2_catalog_product_entity SET type_id = 'bundle' WHERE entity_id = %1$d;
                 CREATE TABLE m2_catalog_product_bundle_option SELECT %1$d AS parent_id""".formatted(product));
+    }
+
+    /** Product 100 gets no quantity of its own, and the stock views leave its status to the consumer. */
+    private void makeMultipack(int stock) throws Exception {
+        makeBundle(100);
+        sql("DELETE FROM m2_catalog_product_relation");
+        if (stock == 1) {
+            sql("UPDATE m2_cataloginventory_stock_status SET qty = 0 WHERE product_id = 100");
+        } else {
+            sql("UPDATE m2_inventory_stock_2 SET quantity = 0 WHERE sku = 'sku-100'");
+        }
+    }
+
+    /** A shop that shows sold-out products keeps them. A missing price would queue the rule view by itself. */
+    private void restorePrices() throws Exception {
+        sql("DELETE FROM m2_price_ws1; INSERT INTO m2_price_ws1 SELECT * FROM m2_catalog_product_website");
+    }
+
+    private void addRule(boolean isActive, String attribute) throws Exception {
+        sql("INSERT INTO m2_catalogrule VALUES (%b, '{\"attribute\":\"%s\"}')".formatted(isActive, attribute));
+    }
+
+    private List<Integer> discounted(int website) throws Exception {
+        return shop.database().ask("SELECT entity_id FROM m2_discount WHERE website_id = " + website).stream()
+                .map(Integer::valueOf)
+                .toList();
     }
 
     private void markRebuilt(String time) throws Exception {

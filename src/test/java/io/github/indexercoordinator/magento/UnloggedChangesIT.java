@@ -351,7 +351,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
                 CREATE TABLE m2_catalog_category_product_index_store1
                   SELECT *, 0 AS position, 1 AS is_parent FROM m2_catalog_category_product;
                 CREATE TABLE m2_catalog_category_product_index_store2 LIKE m2_catalog_category_product_index_store1;
-                CREATE TABLE m2_catalogrule SELECT 1 AS is_active, 'category_ids' AS conditions_serialized""");
+                INSERT INTO m2_catalogrule VALUES (1, 'category_ids')""");
         shop.change(tree, 4);
         PhpRun php = holdAt(tree, PhpScript.UPDATE_VIEWS, "--views-only");
         sql("INSERT INTO m2_catalog_category_product_index_store1 VALUES (9, 7, 0, 0)");
@@ -485,7 +485,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
         sql("""
                 INSERT INTO m2_catalog_category_entity VALUES (2, '1/2'), (3, '1/2/3'), (4, '1/2/4'), (5, '1/2/4/5');
                 INSERT INTO m2_catalog_category_product VALUES (5, 7);
-                CREATE TABLE m2_catalogrule SELECT 1 AS rule_id, 1 AS is_active, '%s' AS conditions_serialized
+                INSERT INTO m2_catalogrule VALUES (1, '%s')
                 """.formatted(condition));
         shop.change("catalog_category_product", 2);
         shop.change("catalog_category_product", 4);
@@ -560,7 +560,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
     void childGetsBackTheRuleThatSavingItsStockHasRemoved() throws Exception {
         addConfigurableProduct();
         sql("""
-                INSERT INTO m2_catalogrule VALUES (1);
+                INSERT INTO m2_catalogrule (is_active) VALUES (1);
                 CREATE TABLE m2_catalogrule_product SELECT 4 AS rule_id, 1 AS product_id, 1 AS website_id""");
         shop.change("inventory", 501);
         watchRun();
@@ -586,7 +586,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
         sql("""
                 CREATE TABLE m2_catalog_product_bundle_selection
                   SELECT 100 AS parent_product_id, 1 AS product_id, 1 AS selection_id;
-                INSERT INTO m2_catalogrule VALUES (1);
+                INSERT INTO m2_catalogrule (is_active) VALUES (1);
                 CREATE TABLE m2_catalogrule_product (rule_id INT, product_id INT, website_id INT)""");
 
         shop.change(SEARCH, 1);
@@ -735,8 +735,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
                   ADD source_code TEXT DEFAULT ('default'), ADD status BOOL DEFAULT 0, ADD quantity INT DEFAULT 0;
                 INSERT INTO m2_cataloginventory_stock_item (product_id) VALUES (1);
                 CREATE TABLE m2_eav_attribute SELECT 9 AS attribute_id, 'status' AS attribute_code;
-                CREATE TABLE m2_catalog_product_entity_int SELECT 1 AS entity_id, 9 AS attribute_id, 1 AS value;
-                CREATE TABLE m2_catalogrule (is_active BOOL)""");
+                CREATE TABLE m2_catalog_product_entity_int SELECT 1 AS entity_id, 9 AS attribute_id, 1 AS value""");
     }
 
     /** The products whose price a scheduled run indexes, this many seconds after the start. */

@@ -1,0 +1,31 @@
+<?php
+
+declare(strict_types=1);
+
+namespace IndexerCoordinator\Cron\Catalog;
+
+use IndexerCoordinator\Cron\Shop\Database;
+
+/** What the active catalog rules depend on. Indexing rules is slow, so other changes must not cause it. */
+final class RuleConditions
+{
+    public function __construct(private Database $database)
+    {
+    }
+
+    public function readCategories(): bool
+    {
+        return $this->read('category_ids');
+    }
+
+    public function readStockStatus(): bool
+    {
+        return $this->read('quantity_and_stock_status');
+    }
+
+    private function read(string $attribute): bool
+    {
+        $sql = "SELECT 1 FROM {catalogrule} WHERE is_active AND conditions_serialized LIKE '%$attribute%' LIMIT 1";
+        return $this->database->ids($sql) !== [];
+    }
+}
