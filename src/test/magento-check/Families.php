@@ -59,24 +59,31 @@ final class Families
                 'categories' => "$this->root/Probe parts",
             ];
         }
-        return array_map(fn (array $row): array => $row + [
-            'attribute_set_code' => $this->options[0]['attribute_set_name'],
-            'product_websites' => $this->websites,
-            'categories' => "$this->root/$category",
-            'name' => $row['sku'],
-            'url_key' => $row['sku'],
-            'product_online' => 1,
-            'visibility' => 'Catalog, Search',
-            'tax_class_name' => 'Taxable Goods',
-            'qty' => 50,
-            'is_in_stock' => 1,
-        ] + ($row['product_type'] !== 'bundle' ? [] : [
-            'bundle_price_type' => 'dynamic',
-            'bundle_sku_type' => 'dynamic',
-            'bundle_weight_type' => 'dynamic',
-            'bundle_price_view' => 'Price range',
-            'bundle_shipment_type' => 'separately',
-        ]), [...$rows, ...$this->links($family, 1, 2)]);
+        $complete = fn (array $row): array => $this->complete($row, $category);
+        return array_map($complete, [...$rows, ...$this->links($family, 1, 2)]);
+    }
+
+    /** @return array<string, mixed> a product without a family */
+    public function simple(string $sku, string $category): array
+    {
+        return $this->complete(['sku' => $sku, 'product_type' => 'simple', 'price' => 20], $category);
+    }
+
+    /**
+     * A bundle of a fixed number of units. Its price is fixed too, so catalog rules apply to the bundle itself.
+     *
+     * @return array<string, mixed>
+     */
+    public function multipack(string $sku, string $child, int $units, string $category): array
+    {
+        return $this->complete([
+            'sku' => $sku,
+            'product_type' => 'bundle',
+            'price' => 50,
+            'bundle_price_type' => 'fixed',
+            'bundle_values' => "name=part,type=select,required=1,sku=$child,price=0,default=1,default_qty=$units"
+                . ',price_type=fixed,can_change_qty=0',
+        ], $category);
     }
 
     /** @return list<array<string, mixed>> rows that change no attribute */
@@ -115,5 +122,35 @@ final class Families
     {
         $condition = ['attribute' => 'category_ids', 'operator' => '()', 'value' => "{$this->categoryId($category)}"];
         $this->shop->replaceRule('Probe', $condition);
+    }
+
+    /**
+     * @param array<string, mixed> $row
+     * @return array<string, mixed>
+     */
+    private function complete(array $row, string $category): array
+    {
+        $row += [
+            'attribute_set_code' => $this->options[0]['attribute_set_name'],
+            'product_websites' => $this->websites,
+            'categories' => "$this->root/$category",
+            'name' => $row['sku'],
+            'url_key' => $row['sku'],
+            'product_online' => 1,
+            'visibility' => 'Catalog, Search',
+            'tax_class_name' => 'Taxable Goods',
+            'qty' => 50,
+            'is_in_stock' => 1,
+        ];
+        if ($row['product_type'] !== 'bundle') {
+            return $row;
+        }
+        return $row + [
+            'bundle_price_type' => 'dynamic',
+            'bundle_sku_type' => 'dynamic',
+            'bundle_weight_type' => 'dynamic',
+            'bundle_price_view' => 'Price range',
+            'bundle_shipment_type' => 'separately',
+        ];
     }
 }

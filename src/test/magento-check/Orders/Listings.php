@@ -14,47 +14,46 @@ final class Listings
     {
     }
 
-    /** @return array<string, string|null> by product and store, its lowest price; null if that may be outdated */
+    /** @return array<string, Listing> by product and store */
     public function read(bool $showsSoldOut): array
     {
-        $listed = [];
+        $listings = [];
         $stores = $this->shop->sql("SELECT store_id, website_id, stock_id FROM {store} JOIN {store_website} w
             USING (website_id) JOIN {inventory_stock_sales_channel} c ON c.code = w.code WHERE store_id");
         foreach ($stores as ['store_id' => $store, 'website_id' => $website, 'stock_id' => $stock]) {
             $documents = array_flip($this->search->products($store));
-            foreach ($this->priced($website, $stock) as $row) {
-                if (isset($documents[$row['entity_id']]) && ($showsSoldOut || $row['is_salable'])) {
-                    $listed["{$row['sku']} in store $store"] = $row['has_reserved_child'] ? null : $row['min_price'];
-                }
+            foreach ($this->products($website, $stock) as $row) {
+                $listings["{$row['sku']} in store $store"] = new Listing(
+                    isHiddenByStock: !$showsSoldOut && !$row['is_salable'],
+                    hasDocument: isset($documents[$row['entity_id']]),
+                    price: $row['min_price'],
+                    // As the manual says, a reservation of the last units changes no rule price, nor a parent's price.
+                    isPriceCurrent: $row['is_salable'] && !$row['has_reserved_child']
+                );
             }
         }
-        return $listed;
+        return $listings;
     }
 
     /**
-     * @param array<string, string|null> $actual
-     * @param array<string, string|null> $expected
+     * @param array<string, Listing> $actual
+     * @param array<string, Listing> $expected
      * @return list<string>
      */
     public function faults(array $actual, array $expected): array
     {
         $faults = [];
-        foreach ($expected as $product => $price) {
-            if (!array_key_exists($product, $actual)) {
-                $faults[] = "$product is not listed";
-            } elseif (isset($price, $actual[$product]) && $price !== $actual[$product]) {
-                $faults[] = "$product costs $actual[$product] instead of $price";
+        foreach ($expected as $product => $listing) {
+            $fault = $actual[$product]->fault($listing);
+            if ($fault !== null) {
+                $faults[] = "$product $fault";
             }
         }
         return $faults;
     }
 
-    /**
-     * As the manual says, a parent keeps its price when orders reserve the last units of a child.
-     *
-     * @return list<array<string, mixed>>
-     */
-    private function priced(int $website, int $stock): array
+    /** @return list<array<string, mixed>> */
+    private function products(int $website, int $stock): array
     {
         // For the default stock, this is a view.
         $index = "{inventory_stock_$stock}";
@@ -62,9 +61,9 @@ final class Listings
                 SELECT 1 FROM {catalog_product_relation} JOIN {catalog_product_entity} c ON c.entity_id = child_id
                 JOIN $index cs ON cs.sku = c.sku WHERE parent_id = e.entity_id AND NOT cs.is_salable AND cs.quantity > 0
             ) AS has_reserved_child
-            FROM {catalog_product_entity} e JOIN {catalog_product_index_price} USING (entity_id)
+            FROM {catalog_product_entity} e LEFT JOIN {catalog_product_index_price} p
+                ON p.entity_id = e.entity_id AND customer_group_id = 0 AND p.website_id = $website
             LEFT JOIN $index s ON s.sku = e.sku
-            WHERE e.sku LIKE '" . OrderMix::SKUS . "' AND customer_group_id = 0
-                AND {catalog_product_index_price}.website_id = $website");
+            WHERE e.sku LIKE '" . OrderMix::SKUS . "'");
     }
 }

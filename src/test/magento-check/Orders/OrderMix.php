@@ -20,6 +20,8 @@ final class OrderMix
     private const FAMILIES_PER_CATEGORY = 2;
     /** This category has all products, and is disabled at times. */
     private const SALE = 'Probe sale';
+    /** This category has the multipacks, and the products of reserveLastUnits(). */
+    private const PACKS = 'Probe packs';
     private const SOURCES = ['default', SecondStock::SOURCE, SecondStock::SPARE_SOURCE];
     private const ALL_UNITS = 100;
     private const ATTEMPTS = 3;
@@ -44,15 +46,14 @@ final class OrderMix
         }
     }
 
-    /** Creates or restores the products. Each has three units in each stock, and no reservation. */
+    /** Creates or restores the products. A family's children have three units in each stock. */
     public function reset(): void
     {
-        $this->lastEarlierOrder = (int) $this->shop->sql('SELECT MAX(entity_id) AS id FROM {sales_order}')[0]['id'];
         $this->shop->sql("DELETE FROM {inventory_reservation} WHERE sku LIKE '" . self::SKUS . "'");
         $this->families->makeAttributesOptional();
         $this->shop->call(['assignSecondStock', $this->websites[1]]);
         $rows = array_merge(...array_map($this->rows(...), range(0, self::FAMILIES - 1)));
-        $this->shop->importUnnoticed($rows, self::SKUS);
+        $this->shop->importUnnoticed([...$rows, ...$this->packRows()], self::SKUS);
         [$first, $second] = array_chunk($this->children, intdiv(count($this->children), 2));
         $this->shop->call(
             ['setStock', $this->children, 'default', 3],
@@ -60,17 +61,58 @@ final class OrderMix
             ['setStock', $first, SecondStock::SPARE_SOURCE, 0],
             ['setStock', $second, SecondStock::SOURCE, 0],
             ['setStock', $second, SecondStock::SPARE_SOURCE, 3],
+            ['setStock', ['orders-part-0', 'orders-part-1'], 'default', 7],
+            ['setStock', ['orders-part-0', 'orders-part-1'], SecondStock::SOURCE, 7],
+            // Stock on the other website would keep these from being indexed when their last units are reserved.
+            ['setStock', ['orders-single-0'], 'default', 2],
+            ['setStock', ['orders-single-0'], SecondStock::SOURCE, 0],
+            ['setStock', ['orders-single-1'], 'default', 0],
+            ['setStock', ['orders-single-1'], SecondStock::SOURCE, 2],
             ['setCategoryActive', $this->families->categoryId(self::SALE), true],
         );
         $this->reopen();
+    }
+
+    /**
+     * In each stock, two orders leave a part salable but too scarce for its multipack, and two take all units of a
+     * single product. Random steps rarely do that without a later change that repairs the product by chance.
+     *
+     * @return array{list<int>, list<int>} the first orders and the second ones. Cancelling either makes all salable.
+     */
+    public function reserveLastUnits(): array
+    {
+        $first = $second = [];
+        foreach ($this->websites as $position => $website) {
+            $first[] = $this->place("orders-part-$position", $website, 3);
+            $second[] = $this->place("orders-part-$position", $website, 2);
+            $first[] = $this->place("orders-single-$position", $website, 1);
+            $second[] = $this->place("orders-single-$position", $website, 1);
+        }
+        return [$first, $second];
+    }
+
+    public function ship(int $order): void
+    {
+        $this->call('ship', $order, self::ALL_UNITS);
+    }
+
+    public function cancel(int $order): void
+    {
+        $this->call('cancel', $order);
+    }
+
+    /** Leaves the existing orders out of later steps and totals. */
+    public function forgetOrders(): void
+    {
+        $this->lastEarlierOrder = $this->lastOrder();
     }
 
     /** @return array<string, Page> the listings of the default website, by name */
     public function listings(): array
     {
         $pages = [];
-        foreach (range(0, self::FAMILIES - 1, self::FAMILIES_PER_CATEGORY) as $family) {
-            $name = self::categoryOf($family);
+        $categories = array_map(self::categoryOf(...), range(0, self::FAMILIES - 1, self::FAMILIES_PER_CATEGORY));
+        foreach ([...$categories, self::PACKS] as $name) {
             $pages[$name] = Page::ofCategory($this->families->categoryId($name), 'product_list_order=name');
         }
         return $pages;
@@ -129,8 +171,23 @@ final class OrderMix
             $this->call('invoice', $order);
             $this->call('refund', $order, $returnsToStock);
         } else {
-            $this->call('cancel', $order);
+            $this->cancel($order);
         }
+    }
+
+    private function place(string $sku, int $website, int $units): int
+    {
+        $earlier = $this->lastOrder();
+        $this->call('order', $sku, $website, $units);
+        if ($this->lastOrder() === $earlier) {
+            throw new RuntimeException("$sku is not salable on the website $website.");
+        }
+        return $this->lastOrder();
+    }
+
+    private function lastOrder(): int
+    {
+        return (int) $this->shop->sql('SELECT MAX(entity_id) AS id FROM {sales_order}')[0]['id'];
     }
 
     /** @return list<int> those that are neither cancelled nor refunded */
@@ -164,6 +221,21 @@ final class OrderMix
         $category = end($rows)['categories'];
         $categories = $category . ',' . dirname($category) . '/' . self::SALE;
         return array_map(fn (array $row): array => ['categories' => $categories] + $row, $rows);
+    }
+
+    /** @return list<array<string, mixed>> */
+    private function packRows(): array
+    {
+        $rows = [];
+        foreach (range(0, self::FAMILIES - 1) as $family) {
+            $rows[] = $this->families->multipack("orders-$family-pack", "orders-$family-0", 2, self::PACKS);
+        }
+        foreach (array_keys($this->websites) as $position) {
+            $rows[] = $this->families->simple("orders-single-$position", self::PACKS);
+            $rows[] = $this->families->simple("orders-part-$position", self::PACKS);
+            $rows[] = $this->families->multipack("orders-pack-$position", "orders-part-$position", 3, self::PACKS);
+        }
+        return $rows;
     }
 
     private static function categoryOf(int $family): string

@@ -21,6 +21,7 @@ final class Orders
     /** The statuses of Magento's MySQL queue for a message that is new, in progress, or to be retried. */
     private const PENDING = '2, 3, 5';
     private const SECONDS_TO_RETURN = 120;
+    private const RULE = 'Probe stock';
 
     private OrderMix $mix;
     private Listings $listings;
@@ -42,6 +43,7 @@ final class Orders
                 $passed = $this->trial("$settings, sold-out products $soldOut", $soldOut === 'shown') && $passed;
             }
         }
+        $this->shop->sql("DELETE FROM {catalogrule} WHERE name = '" . self::RULE . "'");
         return $passed;
     }
 
@@ -51,6 +53,8 @@ final class Orders
         $this->reset($showsSoldOut);
         $consumers = array_map($this->startConsumer(...), self::CONSUMERS);
         $this->nodes->start();
+        $faults = $this->cancelLastUnits($showsSoldOut);
+        $this->mix->forgetOrders();
         for ($step = Options::number('STEPS', 80); $step > 0; $step--) {
             $this->mix->step();
         }
@@ -60,7 +64,7 @@ final class Orders
         // Nothing is triggered by hand from here on.
         sleep(self::SECONDS_TO_RETURN);
         $actual = $this->listings->read($showsSoldOut);
-        $faults = $this->staleListings();
+        $faults = [...$faults, ...$this->staleListings()];
         if (!$this->nodes->areHealthy()) {
             $faults[] = 'open problems: ' . json_encode($this->nodes->problems());
         }
@@ -71,9 +75,33 @@ final class Orders
         $expected = $this->listings->read($showsSoldOut);
         $faults = [...$this->listings->faults($actual, $expected), ...$faults];
         printf("%s: %s\n", $name, json_encode($this->mix->totals()));
-        printf("  a clean rebuild lists %d products in all stores; faults: %d\n", count($expected), count($faults));
+        $listed = count(array_filter($expected, fn (Listing $listing): bool => $listing->isListed()));
+        printf("  a clean rebuild lists %d products in all stores; faults: %d\n", $listed, count($faults));
         array_map(fn (string $fault) => print("  $fault\n"), $faults);
-        return $expected && !$faults;
+        return $listed > 0 && !$faults;
+    }
+
+    /** @return list<string> the differences from the listings before the orders */
+    private function cancelLastUnits(bool $showsSoldOut): array
+    {
+        $expected = $this->listings->read($showsSoldOut);
+        $this->settle();
+        // The consumer acts before the views, as is usual while watchSpacing delays a run.
+        $this->nodes->command('pause', 'index_cron');
+        [$shipped, $cancelled] = $this->mix->reserveLastUnits();
+        array_map($this->mix->ship(...), $shipped);
+        $this->awaitConsumers();
+        $this->nodes->command('resume', 'index_cron');
+        $this->settle();
+
+        array_map($this->mix->cancel(...), $cancelled);
+        $this->awaitConsumers();
+        $deadline = time() + self::SECONDS_TO_RETURN;
+        do {
+            sleep(1);
+            $faults = $this->listings->faults($this->listings->read($showsSoldOut), $expected);
+        } while ($faults && time() < $deadline);
+        return preg_filter('/^/', 'after the last units were cancelled, ', $faults);
     }
 
     private function reset(bool $showsSoldOut): void
@@ -86,6 +114,8 @@ final class Orders
             TestShop::SHOW_SOLD_OUT => $showsSoldOut ? '1' : '0',
         ]);
         $this->mix->reset();
+        $isInStock = ['attribute' => 'quantity_and_stock_status', 'operator' => '==', 'value' => '1'];
+        $this->shop->replaceRule(self::RULE, $isInStock);
         $this->rebuild();
     }
 
@@ -108,14 +138,19 @@ final class Orders
         Process::await('the queue consumers', fn (): bool => !$this->shop->sql($sql));
     }
 
-    /** A run precedes this, because the nodes cannot purge a listing for a reservation that they have never seen. */
-    private function cacheListings(): void
+    private function settle(): void
     {
         $this->awaitConsumers();
         Process::await('the nodes', function (): bool {
             $this->nodes->trigger('index_cron', '--wait');
             return $this->shop->isSettled();
         });
+    }
+
+    /** A run precedes this, because the nodes cannot purge a listing for a reservation that they have never seen. */
+    private function cacheListings(): void
+    {
+        $this->settle();
         $this->cache->reset(PageCache::VARNISH);
         array_map($this->cache->warm(...), $this->mix->listings());
     }
