@@ -117,6 +117,7 @@ final class Application
                 JOIN m2_catalog_product_entity parent_product_entity
                 ON parent_product_entity.entity_id = parent_product_id
                 WHERE " . str_replace('?', implode(',', $ids), $condition) . ' GROUP BY 1')),
+            'AreProductsSalableInterface' => new Stub(execute: (new Availability($this->storage))->areSalable(...)),
             'CacheContext' => $this->cache->context(),
             'DeferredCacheContext', 'DeferredCacheCleaner' => $this->cache->cleaner(),
             'ChangeLogBatchWalker' => new Walker($this->storage),

@@ -4,10 +4,11 @@ declare(strict_types=1);
 
 namespace IndexerCoordinator\Fake;
 
+use Magento\Framework\Exception\LocalizedException;
+
 /**
  * Indexes that follow the stock, active with the setting "availability". As in Magento, an update includes the parents,
  * and leaves out what is not salable. Website 1 sells from the default stock, and website 2 from stock 2.
- * The rule view gives each salable product a discount, and leaves its parents alone.
  */
 final class Availability
 {
@@ -30,11 +31,41 @@ final class Availability
         match ($view) {
             'cataloginventory_stock' => $this->indexParents(1, $entity),
             'inventory' => $this->indexParents(2, $entity - 500),
-            'catalogrule_product' => $this->write('m2_discount', [$entity]),
+            'catalogrule_product' => $this->indexDiscount($entity),
             'catalog_product_price' => $this->replace('m2_price_ws1', $entity),
             'catalogsearch_fulltext' => $this->replace('m2_document', $entity),
             default => null,
         };
+    }
+
+    /**
+     * Magento does not wait for the stock index. The table m2_unavailable has what that index does not show yet.
+     *
+     * @param list<string> $skus
+     * @return list<Stub>
+     */
+    public function areSalable(array $skus, int $stock): array
+    {
+        [$index, $column] = self::STOCKS[$stock];
+        $results = [];
+        foreach ($skus as $sku) {
+            Storage::trace("salability of $sku in $stock");
+            if ($sku === Storage::setting('faulty-sku')) {
+                throw new LocalizedException('injected');
+            }
+            $rows = $this->storage->query("SELECT 1 FROM m2_catalog_product_entity e JOIN $index WHERE e.sku = '$sku'
+                AND $column AND entity_id NOT IN (SELECT product_id FROM m2_unavailable WHERE stock_id = $stock)");
+            $results[] = new Stub(isSalable: $rows !== []);
+        }
+        return $results;
+    }
+
+    /** Each salable product has a discount. Its parents are left alone. */
+    private function indexDiscount(int $product): void
+    {
+        $this->write('m2_discount', [$product]);
+        $this->storage->query("DELETE d FROM m2_discount d
+            JOIN m2_unavailable ON product_id = entity_id AND stock_id = website_id WHERE entity_id = $product");
     }
 
     /** A parent is salable if any of its children is. */

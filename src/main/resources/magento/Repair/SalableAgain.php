@@ -8,7 +8,6 @@ use Closure;
 use IndexerCoordinator\Cron\Catalog\Ids;
 use IndexerCoordinator\Cron\Catalog\IdSet;
 use IndexerCoordinator\Cron\Catalog\Products;
-use IndexerCoordinator\Cron\Catalog\RuleConditions;
 use IndexerCoordinator\Cron\Catalog\Salability;
 use IndexerCoordinator\Cron\Catalog\StockIndex;
 use IndexerCoordinator\Cron\Changelog\RebuildCheckpoint;
@@ -20,17 +19,18 @@ use IndexerCoordinator\Cron\Shop\Shop;
  * product removes its price, its search document, or a discount that depends on its stock status. After a cancellation,
  * a queue consumer only marks it as salable again, and enabling a source only rebuilds the stock index.
  *
- * The repair remembers which products were not salable, and queues each once when that changes. It does not read the
+ * The repair remembers which products were not salable, and queues each once when that changes. It does not follow the
  * reservations, because they appear before the consumer acts, commit in any order, and are deleted every night.
  */
 final class SalableAgain
 {
     public const NAME = 'products that are salable again';
-    /** The views whose updates watch() precedes and follows. */
+    /** The views whose updates watch() precedes. */
     public const WATCHED_VIEWS = [Views::RULES, Views::PRICE, Views::SEARCH];
 
     private Products $products;
     private Salability $salability;
+    private StockRules $stockRules;
 
     /**
      * @param Closure(list<int>): void $purge purges the listings of products. One that was rendered while a product
@@ -40,6 +40,7 @@ final class SalableAgain
     {
         $this->products = new Products($shop->database);
         $this->salability = new Salability($shop);
+        $this->stockRules = new StockRules($shop, $views);
     }
 
     /** Each scheduled run scans for withheld products. It reads the whole catalog only after a rebuild. */
@@ -63,6 +64,7 @@ final class SalableAgain
         $bundles = $this->products->bundles();
         $released = $rebuilt = [];
         foreach ($indexes as $stock => $index) {
+            $released = [...$released, ...$this->stockRules->findReleased($record, $stock, $index)];
             $withheld = $index->withheld($negative);
             $released = [...$released, ...$this->findReleased($record, $stock, $index, $withheld)];
             if ($isRebuilt) {
@@ -90,14 +92,29 @@ final class SalableAgain
      */
     public function watch(string $view, array $products): void
     {
-        if (!$products || !$this->shop->hasMultiSourceInventory()) {
-            return;
+        if ($this->canRemove($view, $products)) {
+            $record = new UnsalableRecord($this->shop->database);
+            $this->addUnsalable($record, $this->products->withParents($products));
+            $record->save();
         }
-        if ($view === Views::RULES && !$this->rulesReadStock()) {
+    }
+
+    /**
+     * Like watch(), and also remembers the products that a stock index does not mark as unsalable yet.
+     *
+     * @param list<int> $products those that the rule view has indexed
+     */
+    public function afterRuleUpdate(array $products): void
+    {
+        if (!$this->canRemove(Views::RULES, $products)) {
             return;
         }
         $record = new UnsalableRecord($this->shop->database);
-        $this->addUnsalable($record, $this->products->withParents($products));
+        // Magento updates the rules of a configurable product's children with it.
+        $updated = IdSet::of([...$products, ...$this->products->children($products)]);
+        foreach ($this->addUnsalable($record, $this->products->withParents($products)) as $stock => $unsalable) {
+            $this->stockRules->addUnconfirmed($record, $stock, $updated->without($unsalable));
+        }
         $record->save();
     }
 
@@ -122,13 +139,22 @@ final class SalableAgain
         $restocked = $this->existing($restocked);
         $dependent = $this->views->queues[$this->firstDependent()] ?? null;
         if ($restocked && $dependent?->log->exists()) {
-            if ($this->rulesReadStock()) {
+            if ($this->stockRules->exist()) {
                 $this->views->queues[Views::RULES]->requeue($restocked);
             }
             $dependent->requeue($restocked);
             ($this->purge)($restocked);
         }
         $record->save();
+    }
+
+    /** @param list<int> $products those of the view's update */
+    private function canRemove(string $view, array $products): bool
+    {
+        if (!$products || !$this->shop->hasMultiSourceInventory()) {
+            return false;
+        }
+        return $view !== Views::RULES || $this->stockRules->exist();
     }
 
     /**
@@ -217,19 +243,12 @@ final class SalableAgain
         if ($products) {
             // Only the stock views return bundles and grouped products to stock, when they update a child.
             $this->views->changed(Ids::without($released, $this->products->composite($released)), Views::STOCKS);
-            if ($this->rulesReadStock()) {
+            if ($this->stockRules->exist()) {
                 $this->views->changed($products, [Views::RULES]);
             }
             $this->views->changed($products, [$this->firstDependent()]);
             ($this->purge)($products);
         }
-    }
-
-    /** False if the rule view cannot be queued. Without its module, the table of rules is missing too. */
-    private function rulesReadStock(): bool
-    {
-        $rules = $this->views->queues[Views::RULES] ?? null;
-        return $rules?->log->exists() && (new RuleConditions($this->shop->database))->readStockStatus();
     }
 
     private static function viewOf(int $stock): string

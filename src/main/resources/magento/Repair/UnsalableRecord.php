@@ -15,7 +15,8 @@ final class UnsalableRecord
     private const UNSALABLE = 'unsalable';
     private const WATCHED = 'watched';
     private const BUNDLES = 'bundles';
-    private const KINDS = [self::UNSALABLE, self::WATCHED, self::BUNDLES];
+    private const UNCONFIRMED = 'unconfirmed';
+    private const KINDS = [self::UNSALABLE, self::WATCHED, self::BUNDLES, self::UNCONFIRMED];
 
     /** @var array<int, list<int>>|null by stock, its websites at the last scheduled run */
     public ?array $websites;
@@ -59,6 +60,17 @@ final class UnsalableRecord
     {
         $this->addUnwatched($stock, $bundles);
         $this->put(self::BUNDLES, $stock, $bundles);
+    }
+
+    /** The products that a rule update has found unsalable, while the stock index marked them as salable. */
+    public function unconfirmed(int $stock): IdSet
+    {
+        return $this->get(self::UNCONFIRMED, $stock);
+    }
+
+    public function setUnconfirmed(int $stock, IdSet $products): void
+    {
+        $this->put(self::UNCONFIRMED, $stock, $products);
     }
 
     /** Adds unsalable products, and watches them. */

@@ -40,7 +40,7 @@ final class ViewRepairs
                 ...$bundles,
                 $salable,
             ],
-            Views::RULES => [$this->watchUnsalable($queue->id)],
+            Views::RULES => [new Repair(SalableAgain::NAME, Repair::OF_STOCK, $this->salable->afterRuleUpdate(...))],
             // Editing a product saves its stock too. If that is unchanged, the inventory view's trigger does not fire.
             Views::SEARCH => [...$bundles, $this->watchUnsalable($queue->id)],
             // A deletion fires only the triggers of the product table, which the price view has.

@@ -403,6 +403,97 @@ final class SalableAgainIT extends PhpScriptFixture {
     }
 
     @ParameterizedTest
+    @CsvSource({"1, 7, 7", "2, 7, 7", "1, 1, 100"})
+    void discountReturnsAfterAReservationThatTheConsumerHasNotSeen(int stock, int reserved, int product)
+            throws Exception {
+        addRule(true, STOCK_CONDITION);
+        sql("INSERT INTO m2_inventory_reservation VALUES (%d, 'sku-%d', -5)".formatted(stock, reserved));
+        loseDiscountUnnoticed(stock, product);
+        assertNextRunIsIdle();
+
+        sql("DELETE FROM m2_unavailable; DELETE FROM m2_inventory_reservation");
+        scheduledRun();
+
+        assertThat(discounted(stock)).contains(product);
+        assertNextRunIsIdle();
+        assertThat(salabilityChecks()).isEmpty();
+    }
+
+    @Test
+    void discountReturnsAfterAChangeOfSourcesThatNoRebuildHasSeen() throws Exception {
+        addRule(true, STOCK_CONDITION);
+        shop.setStatus(INVENTORY, "invalid");
+        loseDiscountUnnoticed(2, 7);
+
+        sql("DELETE FROM m2_unavailable");
+        shop.setStatus(INVENTORY, "valid");
+        scheduledRun();
+
+        assertThat(discounted(2)).contains(7);
+        assertNextRunIsIdle();
+    }
+
+    @Test
+    void reservationThatTheConsumerSeesLateIsLeftToTheStockIndex() throws Exception {
+        addRule(true, STOCK_CONDITION);
+        sql("INSERT INTO m2_inventory_reservation VALUES (1, 'sku-7', -5)");
+        loseDiscountUnnoticed(1, 7);
+        shop.setSalable(1, 7, false);
+        assertNextRunIsIdle();
+        assertThat(salabilityChecks()).isEmpty();
+
+        sql("DELETE FROM m2_unavailable; DELETE FROM m2_inventory_reservation");
+        shop.setSalable(1, 7, true);
+        scheduledRun();
+
+        assertThat(discounted(1)).contains(7);
+    }
+
+    @Test
+    void magentoIsAskedOnlyAboutReservedProductsAndOnlyWhileARuleReadsTheStock() throws Exception {
+        addRule(true, STOCK_CONDITION);
+        sql("INSERT INTO m2_inventory_reservation VALUES (1, 'sku-7', -5), (1, 'sku-8', -5), (1, 'sku-8', 5)");
+        shop.change(PRODUCT_RULES, 8);
+        shop.change(PRODUCT_RULES, 9);
+        loseDiscountUnnoticed(1, 7);
+        assertThat(salabilityChecks()).containsExactly("salability of sku-7 in 1");
+
+        sql("UPDATE m2_catalogrule SET is_active = 0");
+        assertNextRunIsIdle();
+
+        assertThat(salabilityChecks()).isEmpty();
+    }
+
+    @Test
+    void productWhoseSalabilityMagentoCannotComputeFailsNoRun() throws Exception {
+        addRule(true, STOCK_CONDITION);
+        sql("INSERT INTO m2_inventory_reservation VALUES (1, 'sku-7', -5)");
+        loseDiscountUnnoticed(1, 7);
+        shop.set("faulty-sku", "sku-7");
+
+        assertThat(scheduledRun()).doesNotContain("error");
+        assertNextRunIsIdle();
+    }
+
+    @Test
+    void scanAsksAboutALimitedNumberOfProductsWhileTheConsumerIsStopped() throws Exception {
+        addRule(true, STOCK_CONDITION);
+        sql("""
+                INSERT INTO m2_catalog_product_entity (entity_id, sku, price) SELECT seq, seq, 1 FROM seq_5001_to_6100;
+                INSERT INTO m2_cataloginventory_stock_status (product_id, stock_status, source_status)
+                SELECT seq, 1, 1 FROM seq_5001_to_6100;
+                INSERT INTO m2_inventory_reservation SELECT 1, seq, -5 FROM seq_5001_to_6100;
+                INSERT INTO m2_unavailable SELECT 1, seq FROM seq_5001_to_6100;
+                INSERT INTO m2_catalogrule_product_cl (entity_id) SELECT seq FROM seq_5001_to_6100""");
+        shop.set("availability", "");
+        watchRun();
+
+        assertNextRunIsIdle();
+
+        assertThat(salabilityChecks()).hasSize(1000);
+    }
+
+    @ParameterizedTest
     @CsvSource({"false, " + STOCK_CONDITION, "true, category_ids"})
     void shopWithoutAnActiveRuleOnTheStockIndexesNoRules(boolean isActive, String condition) throws Exception {
         addRule(isActive, condition);
@@ -665,6 +756,20 @@ final class SalableAgainIT extends PhpScriptFixture {
 
     private void addRule(boolean isActive, String attribute) throws Exception {
         sql("INSERT INTO m2_catalogrule VALUES (%b, '{\"attribute\":\"%s\"}')".formatted(isActive, attribute));
+    }
+
+    /** The rule view finds that the product is not salable, while the stock index says that it is. */
+    private void loseDiscountUnnoticed(int stock, int product) throws Exception {
+        sql("INSERT INTO m2_unavailable VALUES (%d, %d)".formatted(stock, product));
+        shop.change(PRODUCT_RULES, product);
+        watchRun();
+        assertThat(discounted(stock)).doesNotContain(product);
+    }
+
+    private List<String> salabilityChecks() throws Exception {
+        return shop.trace().stream()
+                .filter(line -> line.startsWith("salability of"))
+                .toList();
     }
 
     private List<Integer> discounted(int website) throws Exception {

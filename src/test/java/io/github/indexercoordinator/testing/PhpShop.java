@@ -61,6 +61,8 @@ public record PhpShop(StandInShop database, Path root) {
                 ALTER TABLE m2_catalog_product_entity ADD is_enabled BOOL DEFAULT 1;
                 CREATE TABLE m2_document SELECT * FROM m2_price_ws1;
                 CREATE TABLE m2_discount SELECT * FROM m2_price_ws1;
+                CREATE TABLE m2_unavailable (stock_id INT, product_id INT);
+                CREATE TABLE m2_inventory_reservation (stock_id INT, sku VARCHAR(64), quantity INT);
                 INSERT INTO m2_catalog_category_entity VALUES (3, '1/2/3'), (4, '1/2/4');
                 INSERT INTO m2_catalog_category_product VALUES (4, 7)""");
         set("availability", "on");

@@ -1,0 +1,108 @@
+<?php
+
+declare(strict_types=1);
+
+namespace IndexerCoordinator\Cron\Repair;
+
+use IndexerCoordinator\Cron\Catalog\IdSet;
+use IndexerCoordinator\Cron\Catalog\Products;
+use IndexerCoordinator\Cron\Catalog\RuleConditions;
+use IndexerCoordinator\Cron\Catalog\StockIndex;
+use IndexerCoordinator\Cron\Changelog\RebuildCheckpoint;
+use IndexerCoordinator\Cron\Changelog\Views;
+use IndexerCoordinator\Cron\Shop\Shop;
+use Magento\Framework\Exception\LocalizedException;
+use Magento\InventorySalesApi\Api\AreProductsSalableInterface;
+
+/**
+ * The part of SalableAgain for catalog rules that depend on the stock status. These rules read reservations and sources
+ * directly, so a product can lose its discount before the stock index marks it as unsalable. Such a product is
+ * *unconfirmed*. If it is released before the consumer or a rebuild has acted, the index never shows a change.
+ */
+final class StockRules
+{
+    /** For each stock. Each scan asks Magento about all of them, which takes about a millisecond for each. */
+    private const MAX_UNCONFIRMED = 1000;
+
+    private Products $products;
+
+    public function __construct(private Shop $shop, private Views $views)
+    {
+        $this->products = new Products($shop->database);
+    }
+
+    /** False if the rule view cannot be queued. Without its module, the table of rules is missing too. */
+    public function exist(): bool
+    {
+        $view = $this->views->queues[Views::RULES] ?? null;
+        return $view?->log->exists() && (new RuleConditions($this->shop->database))->readStockStatus();
+    }
+
+    /** @param IdSet $updated products of a rule update that the stock's index marks as salable */
+    public function addUnconfirmed(UnsalableRecord $record, int $stock, IdSet $updated): void
+    {
+        $found = $this->unsalableNow($stock, $this->suspects($stock, $updated));
+        $unconfirmed = $record->unconfirmed($stock)->with($found)->ids();
+        $record->setUnconfirmed($stock, IdSet::of(array_slice($unconfirmed, 0, self::MAX_UNCONFIRMED)));
+    }
+
+    /**
+     * Also hands the products that the index has confirmed over to the scan of that index.
+     *
+     * @return list<int> the unconfirmed products that are salable again
+     */
+    public function findReleased(UnsalableRecord $record, int $stock, StockIndex $index): array
+    {
+        $unconfirmed = $record->unconfirmed($stock);
+        $record->setUnconfirmed($stock, new IdSet([]));
+        if (!$unconfirmed->blocks || !$this->exist()) {
+            return [];
+        }
+        $confirmed = $index->unsalableAmong($unconfirmed->ids());
+        $record->add($stock, $confirmed);
+        $open = $unconfirmed->without($confirmed);
+        $remaining = $this->unsalableNow($stock, $open);
+        $record->setUnconfirmed($stock, $remaining);
+        return $open->without($remaining)->ids();
+    }
+
+    /** Leaves out the products for which the index cannot be behind, because asking Magento is slow. */
+    private function suspects(int $stock, IdSet $products): IdSet
+    {
+        // A change of sources invalidates the index.
+        if (!str_starts_with(RebuildCheckpoint::indexerStamp($this->shop->database, Products::INVENTORY), 'valid/')) {
+            return $products;
+        }
+        $sql = 'SELECT entity_id FROM {catalog_product_entity} JOIN {inventory_reservation} USING (sku)'
+            . " WHERE stock_id = $stock AND entity_id IN (?) GROUP BY entity_id HAVING SUM(quantity) < 0";
+        $reserved = $this->products->select($sql, $products->ids());
+        return $products->common(IdSet::of($this->products->withParents($reserved)));
+    }
+
+    private function unsalableNow(int $stock, IdSet $products): IdSet
+    {
+        if (!$products->blocks) {
+            return $products;
+        }
+        $unsalable = [];
+        $sql = 'SELECT entity_id, sku FROM {catalog_product_entity} WHERE entity_id IN (?)';
+        foreach ($this->shop->database->rows($sql, $products->ids()) as ['entity_id' => $id, 'sku' => $sku]) {
+            if (!$this->isSalable((string) $sku, $stock)) {
+                $unsalable[] = (int) $id;
+            }
+        }
+        return IdSet::of($unsalable);
+    }
+
+    /** Asks the service that the rules use. */
+    private function isSalable(string $sku, int $stock): bool
+    {
+        try {
+            $results = $this->shop->objects->get(AreProductsSalableInterface::class)->execute([$sku], $stock);
+            return current($results)->isSalable();
+        } catch (LocalizedException) {
+            // A product that is faulty or has just been deleted must not fail the run, and needs no watching.
+            return true;
+        }
+    }
+}
