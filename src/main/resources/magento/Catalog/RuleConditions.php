@@ -13,17 +13,17 @@ final class RuleConditions
     {
     }
 
-    public function readCategories(): bool
+    public function dependOnCategories(): bool
     {
-        return $this->read('category_ids');
+        return $this->dependOn('category_ids');
     }
 
-    public function readStockStatus(): bool
+    public function dependOnStockStatus(): bool
     {
-        return $this->read('quantity_and_stock_status');
+        return $this->dependOn('quantity_and_stock_status');
     }
 
-    private function read(string $attribute): bool
+    private function dependOn(string $attribute): bool
     {
         $sql = "SELECT 1 FROM {catalogrule} WHERE is_active AND conditions_serialized LIKE '%$attribute%' LIMIT 1";
         return $this->database->ids($sql) !== [];

@@ -92,7 +92,7 @@ final class SalableAgain
      */
     public function watch(string $view, array $products): void
     {
-        if ($this->canRemove($view, $products)) {
+        if ($this->needsWatching($view, $products)) {
             $record = new UnsalableRecord($this->shop->database);
             $this->addUnsalable($record, $this->products->withParents($products));
             $record->save();
@@ -106,7 +106,7 @@ final class SalableAgain
      */
     public function afterRuleUpdate(array $products): void
     {
-        if (!$this->canRemove(Views::RULES, $products)) {
+        if (!$this->needsWatching(Views::RULES, $products)) {
             return;
         }
         $record = new UnsalableRecord($this->shop->database);
@@ -149,7 +149,7 @@ final class SalableAgain
     }
 
     /** @param list<int> $products those of the view's update */
-    private function canRemove(string $view, array $products): bool
+    private function needsWatching(string $view, array $products): bool
     {
         if (!$products || !$this->shop->hasMultiSourceInventory()) {
             return false;

@@ -35,7 +35,7 @@ final class StockRules
     public function exist(): bool
     {
         $view = $this->views->queues[Views::RULES] ?? null;
-        return $view?->log->exists() && (new RuleConditions($this->shop->database))->readStockStatus();
+        return $view?->log->exists() && (new RuleConditions($this->shop->database))->dependOnStockStatus();
     }
 
     /** @param IdSet $updated products of a rule update that the stock's index marks as salable */

@@ -117,7 +117,7 @@ final class ViewDependencies
         $rules = new RuleConditions($this->shop->database);
         return match ([$dependent, $source]) {
             // Without such a rule, the pages of a whole branch would be purged for nothing.
-            [Views::RULES, Products::CATEGORY_TREE] => $rules->readCategories() ? $products : [],
+            [Views::RULES, Products::CATEGORY_TREE] => $rules->dependOnCategories() ? $products : [],
             // The attribute index reads the websites of children only.
             [Views::ATTRIBUTES, Views::CATEGORIES] => [
                 ...$this->products->linked($products),
