@@ -40,8 +40,11 @@ final class BackgroundStart implements GuardedProcess {
     }
 
     void started(GuardedRun process) {
-        // They only speed up a takeover, so a failure to read them must not end the run.
-        processIds.handle(Future.succeededFuture(process).map(GuardedRun::processIds));
+        try {
+            processIds.complete(process.processIds());
+        } catch (RuntimeException | Error unexpected) {
+            processIds.tryFail(unexpected); // They only speed up a takeover, so the run continues without them.
+        }
         process.aboutToKillChildren().onComplete(aboutToKillChildren);
         process.ended().onComplete(ended);
     }

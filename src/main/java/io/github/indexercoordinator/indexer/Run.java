@@ -282,7 +282,9 @@ final class Run implements Lease.Listener {
         ignoringError(() -> {
             boolean repeat = run().tries() > 1 || Interruptions.of(memory.ledger()) > 0;
             RunProcessIds.of(process)
-                    .onSuccess(ids -> resources.tracker().started(settings, run().ownerToken(), repeat, ids));
+                    .onSuccess(ids -> resources.tracker().started(settings, run().ownerToken(), repeat, ids))
+                    .onFailure(
+                            cause -> output.log(Level.WARN).setCause(cause).log("cannot record the run's processes"));
         });
         return process;
     }
