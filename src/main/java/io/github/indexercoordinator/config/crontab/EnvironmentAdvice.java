@@ -61,7 +61,8 @@ record EnvironmentAdvice(List<Crontab.Entry> jobs, CronHost host) {
         if (candidates.size() > 1) {
             underCron += " on Debian 13 and Ubuntu, and %04o elsewhere".formatted(candidates.get(1));
         }
-        return ("Assumed: the node's umask, %04o under the packaged unit, suits the jobs. Through pam_umask, cron's is %s."
+        return ("Assumed: the node's umask, %04o under the packaged unit, suits the jobs."
+                        + " Through pam_umask, cron's is %s."
                         + " To keep that, start each command with umask (see docs/reference/job-environment.md).")
                 .formatted(PamUmask.OF_SERVICES, underCron);
     }

@@ -251,8 +251,8 @@ final class Translation {
                             : "only its last command decides the result; in the new line, use bash -eo pipefail -c and &&");
         });
         if (endsWithFailureMessage(Step.of(command.line()))) {
-            noteHiddenFailure(
-                    "the message after || turns a failure into a success; to report the failure, write || { echo …; exit 1; }");
+            noteHiddenFailure("the message after || turns a failure into a success;"
+                    + " to report the failure, write || { echo …; exit 1; }");
         }
     }
 
