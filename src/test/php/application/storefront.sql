@@ -8,7 +8,7 @@ CREATE TABLE m2_catalog_product_attribute_cl LIKE m2_catalog_product_price_cl;
 UPDATE m2_mview_state SET mode = 'enabled' WHERE view_id IN
   ('catalogsearch_fulltext', 'catalogrule_product', 'catalog_product_category', 'inventory',
    'catalog_category_product', 'catalog_product_attribute');
-CREATE TABLE m2_catalogrule (is_active BOOL, conditions_serialized TEXT);
+CREATE TABLE m2_catalogrule (is_active BOOL, conditions_serialized TEXT, to_date DATE);
 INSERT INTO m2_store_website VALUES (2, 'website2');
 INSERT INTO m2_catalog_product_website SELECT entity_id, 2 FROM m2_catalog_product_entity;
 INSERT INTO m2_price_ws1 SELECT entity_id, 2 FROM m2_catalog_product_entity;

@@ -25,7 +25,9 @@ final class RuleConditions
 
     private function dependOn(string $attribute): bool
     {
-        $sql = "SELECT 1 FROM {catalogrule} WHERE is_active AND conditions_serialized LIKE '%$attribute%' LIMIT 1";
+        // The margin covers the time zones of the stores and of the database.
+        $sql = "SELECT 1 FROM {catalogrule} WHERE is_active AND conditions_serialized LIKE '%$attribute%'"
+            . ' AND (to_date IS NULL OR to_date >= CURRENT_DATE - INTERVAL 2 DAY) LIMIT 1';
         return $this->database->ids($sql) !== [];
     }
 }

@@ -21,6 +21,8 @@ use Magento\InventorySalesApi\Api\AreProductsSalableInterface;
  */
 final class StockRules
 {
+    public const NAME = 'rules on the stock status';
+
     /** For each stock. Each scan asks Magento about all of them, which takes about a millisecond for each. */
     private const MAX_UNCONFIRMED = 1000;
 
@@ -69,14 +71,25 @@ final class StockRules
     /** Leaves out the products for which the index cannot be behind, because asking Magento is slow. */
     private function suspects(int $stock, IdSet $products): IdSet
     {
-        // A change of sources invalidates the index.
-        if (!str_starts_with(RebuildCheckpoint::indexerStamp($this->shop->database, Products::INVENTORY), 'valid/')) {
-            return $products;
-        }
         $sql = 'SELECT entity_id FROM {catalog_product_entity} JOIN {inventory_reservation} USING (sku)'
             . " WHERE stock_id = $stock AND entity_id IN (?) GROUP BY entity_id HAVING SUM(quantity) < 0";
-        $reserved = $this->products->select($sql, $products->ids());
-        return $products->common(IdSet::of($this->products->withParents($reserved)));
+        $suspects = $this->products->select($sql, $products->ids());
+        // A change of sources invalidates the index.
+        if (!str_starts_with(RebuildCheckpoint::indexerStamp($this->shop->database, Products::INVENTORY), 'valid/')) {
+            $suspects = [...$suspects, ...$this->withoutSupply($stock, $products)];
+        }
+        return $products->common(IdSet::of($this->products->withParents($suspects)));
+    }
+
+    /** @return list<int> those that have source items, but no units in an enabled source of the stock */
+    private function withoutSupply(int $stock, IdSet $products): array
+    {
+        $sql = "SELECT entity_id FROM {catalog_product_entity} JOIN {inventory_source_item} item USING (sku)
+            JOIN {inventory_source} place ON place.source_code = item.source_code
+            LEFT JOIN {inventory_source_stock_link} link ON link.source_code = item.source_code AND stock_id = $stock
+            WHERE entity_id IN (?) GROUP BY entity_id
+            HAVING NOT MAX(stock_id IS NOT NULL AND place.enabled AND item.status AND item.quantity > 0)";
+        return $this->products->select($sql, $products->ids());
     }
 
     private function unsalableNow(int $stock, IdSet $products): IdSet

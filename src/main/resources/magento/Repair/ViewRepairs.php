@@ -40,7 +40,7 @@ final class ViewRepairs
                 ...$bundles,
                 $salable,
             ],
-            Views::RULES => [new Repair(SalableAgain::NAME, Repair::OF_STOCK, $this->salable->afterRuleUpdate(...))],
+            Views::RULES => [new Repair(StockRules::NAME, Repair::OF_STOCK, $this->salable->afterRuleUpdate(...))],
             // Editing a product saves its stock too. If that is unchanged, the inventory view's trigger does not fire.
             Views::SEARCH => [...$bundles, $this->watchUnsalable($queue->id)],
             // A deletion fires only the triggers of the product table, which the price view has.
@@ -56,6 +56,9 @@ final class ViewRepairs
     public function watchUnsalable(string $view): Repair
     {
         $watch = fn (array $products) => $this->salable->watch($view, $products);
+        if ($view === Views::RULES) {
+            return new Repair(StockRules::NAME, Repair::OF_STOCK, $watch);
+        }
         return new Repair(SalableAgain::NAME, Repair::OF_STOCK, $watch);
     }
 

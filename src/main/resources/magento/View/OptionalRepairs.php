@@ -8,6 +8,7 @@ use IndexerCoordinator\Cron\Catalog\Ids;
 use IndexerCoordinator\Cron\Changelog\RebuildCheckpoint;
 use IndexerCoordinator\Cron\Repair\Repair;
 use IndexerCoordinator\Cron\Repair\SalableAgain;
+use IndexerCoordinator\Cron\Repair\StockRules;
 use IndexerCoordinator\Cron\Shop\Shop;
 use Throwable;
 
@@ -18,8 +19,11 @@ use Throwable;
 final class OptionalRepairs
 {
     private const FLAG = 'skipped_repairs';
-    /** By repair, its own row. Version 1.0 retries every entry of the common row, and fails on an unknown repair. */
-    private const OWN_FLAGS = [SalableAgain::NAME => 'skipped_salable_again'];
+    /** By repair, its own row. An older version retries every entry of its rows, and fails on an unknown repair. */
+    private const OWN_FLAGS = [
+        SalableAgain::NAME => 'skipped_salable_again',
+        StockRules::NAME => 'skipped_stock_rules',
+    ];
 
     /** Keeps the record small, because each slice may write it. More products need a rebuild. */
     private const MAX_PRODUCTS = 20000;

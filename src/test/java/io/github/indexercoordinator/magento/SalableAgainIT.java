@@ -422,8 +422,18 @@ final class SalableAgainIT extends PhpScriptFixture {
     @Test
     void discountReturnsAfterAChangeOfSourcesThatNoRebuildHasSeen() throws Exception {
         addRule(true, STOCK_CONDITION);
+        sql("""
+                ALTER TABLE m2_inventory_source_item
+                ADD source_code VARCHAR(9) DEFAULT 'main', ADD status BOOL DEFAULT 1, ADD quantity INT DEFAULT 5;
+                UPDATE m2_inventory_source_item SET source_code = 'closed' WHERE sku = 'sku-7';
+                CREATE TABLE m2_inventory_source (source_code VARCHAR(9), enabled BOOL);
+                INSERT INTO m2_inventory_source VALUES ('main', 1), ('closed', 0);
+                CREATE TABLE m2_inventory_source_stock_link
+                SELECT stock_id, source_code FROM m2_inventory_stock_sales_channel, m2_inventory_source""");
         shop.setStatus(INVENTORY, "invalid");
+        shop.change(PRODUCT_RULES, 8);
         loseDiscountUnnoticed(2, 7);
+        assertThat(salabilityChecks()).as("only the product without a source").allMatch(line -> line.contains("sku-7"));
 
         sql("DELETE FROM m2_unavailable");
         shop.setStatus(INVENTORY, "valid");
@@ -464,6 +474,19 @@ final class SalableAgainIT extends PhpScriptFixture {
         assertThat(salabilityChecks()).isEmpty();
     }
 
+    /** Version 1.1 retries each entry of the rows that it knows, and has no repair for the rule view. */
+    @Test
+    void skippedRepairOfTheRuleViewHasARowOfItsOwn() throws Exception {
+        addRule(true, STOCK_CONDITION);
+        shop.change(PRODUCT_RULES, 7);
+        sql("DROP TABLE m2_inventory_reservation");
+
+        run(1, PhpScript.UPDATE_VIEWS, "--views-only");
+
+        assertThat(shop.database().ask("SELECT flag_code FROM m2_flag WHERE flag_code LIKE '%skipped%'"))
+                .containsExactly("indexer_coordinator_skipped_stock_rules");
+    }
+
     @Test
     void productWhoseSalabilityMagentoCannotComputeFailsNoRun() throws Exception {
         addRule(true, STOCK_CONDITION);
@@ -494,9 +517,11 @@ final class SalableAgainIT extends PhpScriptFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"false, " + STOCK_CONDITION, "true, category_ids"})
-    void shopWithoutAnActiveRuleOnTheStockIndexesNoRules(boolean isActive, String condition) throws Exception {
+    @CsvSource({"false, NULL, " + STOCK_CONDITION, "true, 20200101, " + STOCK_CONDITION, "true, NULL, category_ids"})
+    void shopWithoutAnActiveRuleOnTheStockIndexesNoRules(boolean isActive, String lastDay, String condition)
+            throws Exception {
         addRule(isActive, condition);
+        sql("UPDATE m2_catalogrule SET to_date = " + lastDay);
         shop.setSalable(1, 1, false);
         saveStock(1, 1);
         shop.setSalable(1, 7, false);
@@ -755,7 +780,7 @@ final class SalableAgainIT extends PhpScriptFixture {
     }
 
     private void addRule(boolean isActive, String attribute) throws Exception {
-        sql("INSERT INTO m2_catalogrule VALUES (%b, '{\"attribute\":\"%s\"}')".formatted(isActive, attribute));
+        sql("INSERT INTO m2_catalogrule VALUES (%b, '{\"attribute\":\"%s\"}', NULL)".formatted(isActive, attribute));
     }
 
     /** The rule view finds that the product is not salable, while the stock index says that it is. */

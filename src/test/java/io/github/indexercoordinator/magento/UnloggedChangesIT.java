@@ -351,7 +351,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
                 CREATE TABLE m2_catalog_category_product_index_store1
                   SELECT *, 0 AS position, 1 AS is_parent FROM m2_catalog_category_product;
                 CREATE TABLE m2_catalog_category_product_index_store2 LIKE m2_catalog_category_product_index_store1;
-                INSERT INTO m2_catalogrule VALUES (1, 'category_ids')""");
+                INSERT INTO m2_catalogrule (is_active, conditions_serialized) VALUES (1, 'category_ids')""");
         shop.change(tree, 4);
         PhpRun php = holdAt(tree, PhpScript.UPDATE_VIEWS, "--views-only");
         sql("INSERT INTO m2_catalog_category_product_index_store1 VALUES (9, 7, 0, 0)");
@@ -485,7 +485,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
         sql("""
                 INSERT INTO m2_catalog_category_entity VALUES (2, '1/2'), (3, '1/2/3'), (4, '1/2/4'), (5, '1/2/4/5');
                 INSERT INTO m2_catalog_category_product VALUES (5, 7);
-                INSERT INTO m2_catalogrule VALUES (1, '%s')
+                INSERT INTO m2_catalogrule (is_active, conditions_serialized) VALUES (1, '%s')
                 """.formatted(condition));
         shop.change("catalog_category_product", 2);
         shop.change("catalog_category_product", 4);
