@@ -79,7 +79,11 @@ final class CrontabImportIT {
             });
             node.signal("TERM");
             assertThat(node.exitCode()).isZero();
-            assertThat(asJobs).allSatisfy((line, record) -> assertThat(record).isEqualTo(underCron.get(line)));
+            // Where the crontab sets no PATH, a job also searches the other standard directories.
+            String path = "\nPATH=" + CronHost.local(Map.of()).environment().pathOfJobs() + "\n";
+            assertThat(asJobs)
+                    .allSatisfy((line, record) ->
+                            assertThat(record).isEqualTo(underCron.get(line).replace("\nPATH=/usr/bin:/bin\n", path)));
         }
     }
 
