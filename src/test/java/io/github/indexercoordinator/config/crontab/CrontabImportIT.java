@@ -82,8 +82,8 @@ final class CrontabImportIT {
             // Where the crontab sets no PATH, a job also searches the other standard directories.
             String path = "\nPATH=" + CronHost.local(Map.of()).environment().pathOfJobs() + "\n";
             assertThat(asJobs)
-                    .allSatisfy((line, record) ->
-                            assertThat(record).isEqualTo(underCron.get(line).replace("\nPATH=/usr/bin:/bin\n", path)));
+                    .allSatisfy((line, record) -> assertThat(record)
+                            .isEqualTo(underCron.getOrDefault(line, "").replace("\nPATH=/usr/bin:/bin\n", path)));
         }
     }
 
