@@ -71,7 +71,7 @@ class GuardLossIT {
     void stoppedGuardIsReplacedAtTheLeasesEnd() throws Exception {
         GuardTerm term = GuardedShell.in(Duration.ofSeconds(1), Duration.ofMillis(1500));
         GuardedShell shell = new GuardedShell().term(term).sh("sleep 600 & setsid sleep 600");
-        Signal.send("STOP", HostProcesses.guardOf(shell.runId));
+        suspendGuard(shell);
         Waiting.until("the end", () -> GuardedShell.CLOCK.now().compareTo(term.killBy()) >= 0);
         assertEquals(List.of(), shell.alive());
         assertEquals(137, shell.exitCode());
@@ -83,7 +83,7 @@ class GuardLossIT {
                 .grace(Duration.ofMillis(300))
                 .sh("echo up; sleep 600")
                 .awaitLine("up");
-        Signal.send("STOP", HostProcesses.guardOf(shell.runId));
+        suspendGuard(shell);
         shell.process().stop();
         assertEquals(137, shell.exitCode());
     }
@@ -92,7 +92,7 @@ class GuardLossIT {
     void renewalResumesAStoppedGuard() throws Exception {
         GuardedShell shell = new GuardedShell().sh("trap 'exit 4' TERM; echo $$; while :; do sleep 0.05; done");
         Waiting.until("its process id", () -> !shell.lines.isEmpty());
-        Signal.send("STOP", HostProcesses.guardOf(shell.runId));
+        suspendGuard(shell);
         Signal.send("TERM", Long.parseLong(shell.lines.element()));
         Waiting.until("the exit is reported", () -> {
             shell.process().extend(GuardedShell.in(LONG, LONG));
@@ -107,7 +107,7 @@ class GuardLossIT {
                 .grace(Duration.ofMillis(300))
                 .sh("trap '' TERM; echo up; sleep 600")
                 .awaitLine("up");
-        Signal.send("STOP", HostProcesses.guardOf(shell.runId));
+        suspendGuard(shell);
         for (int i = 0; i < 20_000; i++) {
             shell.process().extend(GuardedShell.in(LONG, LONG));
             shell.process().signal("WINCH");
@@ -144,5 +144,11 @@ class GuardLossIT {
     private static void immortal(Path proc, String session) throws IOException {
         Path process = Files.createDirectory(proc.resolve("999999999"));
         Files.writeString(process.resolve("stat"), "999999999 (a) b) D 1 2 " + session + " 1".repeat(40));
+    }
+
+    private static void suspendGuard(GuardedShell shell) {
+        long guard = HostProcesses.guardOf(shell.runId);
+        Signal.send("STOP", guard);
+        Waiting.until("the guard is suspended", () -> HostProcesses.isSuspended(guard));
     }
 }

@@ -23,6 +23,10 @@ final class HostProcesses {
         return guards.isEmpty() ? 0 : guards.get(0);
     }
 
+    static boolean isSuspended(long process) {
+        return read(Path.of("/proc/" + process + "/stat")).matches("(?s).*\\) T .*");
+    }
+
     /** The living processes started with an argument. */
     static List<Long> withArgument(String argument) {
         return having("cmdline", "\0" + argument + "\0");
