@@ -25,7 +25,10 @@ import java.util.function.Supplier;
  * <p>Thread-safe. Futures complete on the caller's context and never fail.
  */
 public final class LedgerCache {
-    /** The most names in one request. It bounds the reply, and how long a trigger's read can wait behind it. */
+    /**
+     * The maximum number of names in one request. It limits the size of the reply, and how long a trigger's read can
+     * wait behind the request.
+     */
     static final int BATCH_SIZE = 200;
 
     private final LockOperations locks;
@@ -96,7 +99,7 @@ public final class LedgerCache {
     }
 
     /**
-     * Like {@link #read(Collection, Function)}, with other work between the requests.
+     * Like {@link #read(Collection, Function)}, but runs other work before each batch.
      *
      * @param beforeBatch work that must not wait until thousands of jobs are read from a slow store
      */

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
  * @param jobs supplies the configured jobs by name
  */
 public record LedgerInvalidator(LedgerCache cache, Supplier<Map<String, IndexerSettings>> jobs) {
-    /** Takes an event of any node. Call it before anything that reads the cache in response to the event. */
+    /** Handles an event from any node. Call this before anything that reads the cache in response to the event. */
     public void onEvent(CoordinatorEvent event) {
         if (event instanceof StoreDown || event instanceof StoreUp) {
             // Events may have been missed, and a restarted store may be empty.

@@ -80,7 +80,8 @@ public final class RedisConnections {
         ServerRun process = new ServerRun(
                 addresses.redlock() || settings.waitAfterStart(), eventNames().stream() + ":durable-since");
         if (separateReads.isPresent()) {
-            // Only nodes warn. Cron would mail the warning of a command after each call.
+            // Only nodes, which have a separate read connection, log this warning. For a CLI command, cron would mail
+            // it after each call.
             process.outdated()
                     .onSuccess(fault -> LOG.warn("{} ({}); {}", fault, forWrites.title(), RedisVersion.REMEDY));
         }
@@ -232,7 +233,9 @@ public final class RedisConnections {
                 || (addresses.redlock() && failure.code().equals("READONLY"));
     }
 
-    /** A server that is listed under two addresses would have two votes. */
+    /**
+     * Finds servers that are listed under two addresses. Such a server would have two votes in the Redlock majority.
+     */
     private List<String> duplicateServers() {
         List<String> faults = new ArrayList<>();
         Map<String, String> namesById = new HashMap<>();

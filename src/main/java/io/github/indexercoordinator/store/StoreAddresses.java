@@ -24,10 +24,16 @@ import java.util.stream.Stream;
  * connection, and becomes part of its client name.
  */
 public record StoreAddresses(Configuration configuration) {
-    /** Ends an address, as in {@code redis://host/5} and {@code unix:///run/redis.sock?db=5}. */
+    /**
+     * Captures the database number at the end of an address, as in {@code redis://host/5} and
+     * {@code unix:///run/redis.sock?db=5}.
+     */
     private static final Pattern REDIS_DATABASE = Pattern.compile("(?:rediss?://[^/]+/|unix://.*\\?db=)([0-9]+)");
 
-    /** The Redis database number. If Redlock servers differ in it, the lowest, so that their order does not matter. */
+    /**
+     * The Redis database number. If Redlock servers use different numbers, this is the lowest, so that the order of the
+     * servers does not matter.
+     */
     public int redisDatabase() {
         return configuration.redis().uris().stream()
                 .map(REDIS_DATABASE::matcher)
@@ -36,7 +42,7 @@ public record StoreAddresses(Configuration configuration) {
                 .orElse(0);
     }
 
-    /** Whether a majority of several independent Redis servers decides. */
+    /** Whether a lock needs a majority of several independent Redis servers. */
     boolean redlock() {
         return configuration.redis().topology() == Topology.REDLOCK;
     }
@@ -79,7 +85,7 @@ public record StoreAddresses(Configuration configuration) {
         Sentinel login = settings.sentinel();
         return settings.uris().stream()
                 .map(uri -> new RedisAddress(
-                        uri.replaceFirst("/[0-9]*$", ""), // the database is that of the servers
+                        uri.replaceFirst("/[0-9]*$", ""), // a sentinel has no databases
                         login.username(),
                         login.password()::readAgain,
                         login.tls(),

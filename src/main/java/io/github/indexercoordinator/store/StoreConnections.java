@@ -108,9 +108,9 @@ public final class StoreConnections {
         return new StoreConnections(vertx, configuration, clock, "cli", "cli", health);
     }
 
-    /** Connects a command like {@link #ofSocket}, except that a TLS error ends its MySQL logins. */
+    /** Connects a CLI command like {@link #ofSocket}, except that MySQL logins are not retried after a TLS error. */
     public static StoreConnections ofCommand(Vertx vertx, Configuration configuration, BootClock clock) {
-        // Before the first login, which starts at construction.
+        // This must precede the first login, which the constructor starts.
         Optional<Runnable> allowLogins = configuration
                 .mysql()
                 .map(settings -> new StoreAddresses(configuration).mysql(settings, "cli"))
@@ -150,7 +150,10 @@ public final class StoreConnections {
         return new LockStores(members);
     }
 
-    /** The migration must see a restored ledger as it is stored, or it would import the old columns again. */
+    /**
+     * Wraps the MySQL store for migration and database tagging. Tagging is the outer layer, because the migration must
+     * see a restored ledger as it is stored. Otherwise it would import the old columns again.
+     */
     private LockStores.Member mysqlMember(MysqlLockStore store) {
         MysqlSettings settings = configuration.mysql().orElseThrow();
         LockStore migrating = new MigratingStore(
@@ -221,9 +224,9 @@ public final class StoreConnections {
      * Creates a watch for the host name of each lock store. Sentinel and Cluster get none, because they announce their
      * primary themselves.
      *
-     * @param socket the further connections of the same node to the same stores
-     * @param subscriptions by the index of a Redis server, the node's subscription once it has started
-     * @return by the name of the lock store
+     * @param socket the connections that this node's local socket has to the same stores
+     * @param subscriptions maps the index of a Redis server to the node's subscription, once that has started
+     * @return the watches by lock store name
      */
     public Map<String, NameWatch> nameWatches(
             Optional<StoreConnections> socket,
@@ -307,7 +310,10 @@ public final class StoreConnections {
                 .collect(Collectors.joining("; "));
     }
 
-    /** A client that the caller created on a connection's context would be closed together with that connection. */
+    /**
+     * Returns a future that completes on the caller's context instead of a connection's. A client that the caller
+     * created on a connection's context would be closed together with that connection.
+     */
     static Future<Void> onCallersContext(Vertx vertx, Future<?> attempts) {
         return Future.fromCompletionStage(attempts.toCompletionStage(), vertx.getOrCreateContext())
                 .mapEmpty();

@@ -111,7 +111,7 @@ public final class StoreHealth {
                                 .filter(fault -> fault.kind() == LinkFailure.Kind.FAULT || fault.isLookupTimeout())
                                 .map(LinkAdvice.forStore(store)::on)));
         first(store).tryFail(cause);
-        // The link logs a linkage error, which is no outage of the store.
+        // A linkage error is not an outage of the store, and the connection logs it itself.
         if ((before == null || before.isUp()) && !cause.isLinkageError()) {
             listener.down(store, error);
         } else if (before != null
@@ -130,7 +130,7 @@ public final class StoreHealth {
         return first(store).future();
     }
 
-    /** Empty until the first attempt to connect has ended. */
+    /** A store's state. Empty until the first attempt to connect has ended. */
     public Optional<Status> status(String store) {
         return Optional.ofNullable(stores.get(store));
     }
@@ -167,7 +167,7 @@ public final class StoreHealth {
         return !whyUnavailable(stores, refusing::contains).isEmpty();
     }
 
-    /** Also true until the first attempt to connect has ended. */
+    /** Whether a store is down. Also true until the first attempt to connect has ended. */
     public boolean isDown(String store) {
         return !status(store).map(Status::isUp).orElse(false);
     }

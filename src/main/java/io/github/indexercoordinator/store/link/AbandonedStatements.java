@@ -17,7 +17,10 @@ import org.slf4j.LoggerFactory;
 final class AbandonedStatements {
     private static final Logger LOG = LoggerFactory.getLogger(AbandonedStatements.class);
 
-    /** One statement that cannot be killed must not keep a working server down. */
+    /**
+     * How many abandoned statements a new session accepts. A single statement that cannot be killed must not make a
+     * working server count as down.
+     */
     private static final int TOLERATED = 1;
 
     private final String tag;
@@ -32,12 +35,15 @@ final class AbandonedStatements {
         overdueSeconds = address.timeout().plusMillis(999).toSeconds();
     }
 
-    /** The comment to put in front of every statement of this link. */
+    /** The SQL comment to put in front of every statement of this connection. */
     String tag() {
         return tag;
     }
 
-    /** Kills them from a new session. Fails while there are too many to risk adding another. */
+    /**
+     * Kills the abandoned statements, using a new session. Fails if it has found more than {@link #TOLERATED}, because
+     * the new session could add another.
+     */
     Future<Void> kill(MysqlSession session) {
         return find(session).transform(found -> {
             if (found.failed()) {

@@ -6,17 +6,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** One of several servers that all say the same; the next one for each connection. */
+/** A list of interchangeable Redis servers. Each new connection goes to the next server in turn. */
 public final class AnyRedis implements RedisServer {
     private final String title;
     private final List<RedisAddress> servers;
     private final AtomicInteger next = new AtomicInteger();
 
     /**
-     * One of some.
+     * Creates a target that rotates through the servers.
      *
-     * @param title for people: {@code a sentinel of "shop"}
-     * @param servers at least one; they have one timeout and one name
+     * @param title the name in messages, such as {@code a sentinel of "shop"}
+     * @param servers at least one; all must have the same timeout and client name
      */
     public AnyRedis(String title, List<RedisAddress> servers) {
         this.title = title;

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * How long to wait before the next try: doubling up to a limit, each between half and the whole of that, so that a fleet does not
- * come back in one beat. Not for several threads.
+ * Exponential backoff with jitter. The base delay doubles up to a limit. Each actual delay is a random value between
+ * half the base and the full base, so that the nodes of a fleet do not all retry at the same moment. Not thread-safe.
  */
 public final class Backoff {
     private final Duration first;
@@ -20,14 +20,14 @@ public final class Backoff {
         this.next = first;
     }
 
-    /** The wait before the next try; the one after it will be longer. */
+    /** Returns the delay before the next attempt, and doubles the base delay up to the limit. */
     public Duration next() {
         long whole = next.toMillis();
         next = next.multipliedBy(2).compareTo(limit) < 0 ? next.multipliedBy(2) : limit;
         return Duration.ofMillis(whole - random.nextLong(whole / 2 + 1));
     }
 
-    /** Begins anew with the first wait. */
+    /** Returns to the initial delay. */
     public void reset() {
         next = first;
     }

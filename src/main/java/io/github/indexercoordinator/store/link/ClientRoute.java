@@ -31,14 +31,18 @@ record ClientRoute(String listed, Optional<InetSocketAddress> local, int port, i
      */
     boolean isDirect(Supplier<Set<TcpConnection>> open) {
         if (local.isEmpty()) {
-            // Jobs reach the server by TCP, so it must be the one that has this port on this host.
+            // Our session uses a Unix socket, but jobs use TCP. The route is direct only if this server runs on this
+            // host and listens on the configured port.
             return listed.equals(LOCALHOST) && serverPort == port && serverName.equals(HostName.current());
         }
         InetSocketAddress own = local.get();
         return hasPort(listed, own) && isOwnHost(own.getAddress()) && !isSharedWithProxy(own, open);
     }
 
-    /** NAT usually keeps the port, so the host must be ours too. */
+    /**
+     * Whether the process list shows this host as our session's client. A matching port is not enough, because NAT
+     * usually keeps the port.
+     */
     private boolean isOwnHost(InetAddress own) {
         String host = hostOf(listed);
         if (isAddress(host)) {
@@ -50,7 +54,10 @@ record ClientRoute(String listed, Optional<InetSocketAddress> local, int port, i
                         || (address.isLoopbackAddress() && (own.isLoopbackAddress() || !host.startsWith(LOCALHOST))));
     }
 
-    /** A proxy on this host can get our local port for its own connection, because that has another destination. */
+    /**
+     * Whether a local proxy may be using our session's address and port. The kernel can assign the same local port to
+     * the proxy's own connection, because that connection has a different destination.
+     */
     private boolean isSharedWithProxy(InetSocketAddress own, Supplier<Set<TcpConnection>> open) {
         return serverPort != port
                 && open.get().stream()
@@ -80,7 +87,7 @@ record ClientRoute(String listed, Optional<InetSocketAddress> local, int port, i
         return host.contains(":") || host.matches("[0-9.]+");
     }
 
-    /** Empty if the name is unknown. */
+    /** The addresses of a host. Empty if the name is unknown. */
     static Stream<InetAddress> resolve(String host) {
         try {
             return Stream.of(InetAddress.getAllByName(host));

@@ -11,12 +11,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The primary of a Redis Cluster that has the slot of our keys; all of them lie in one. For each connection the nodes of the cluster are
- * asked at once who that is, and the first answer is taken: if it is an old one, the server says {@code MOVED}, and that ends the
- * connection.
+ * The Redis Cluster primary that serves the hash slot of the coordinator's keys, which all share one slot. For each new
+ * connection, all configured cluster nodes are queried in parallel, and the first successful reply is used. If that
+ * reply is stale, the server responds with {@code MOVED}, which closes the connection.
  *
- * @param nodes some of the cluster, or its one address
- * @param key any of our keys
+ * @param nodes some of the cluster's nodes, or the cluster's single endpoint
+ * @param key any key in the slot
  */
 public record ClusterSlot(List<RedisAddress> nodes, String key) implements RedisServer {
     @Override

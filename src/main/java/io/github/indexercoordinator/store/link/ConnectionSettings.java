@@ -12,21 +12,24 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Supplier;
 
-/** What the clients of Redis and of MySQL read from their settings in the same way. */
+/** Helpers for the settings that the Redis and MySQL clients have in common. */
 final class ConnectionSettings {
     private ConnectionSettings() {}
 
-    /** @throws IllegalArgumentException if it is no address */
+    /** @throws IllegalArgumentException if the address is not a valid URI */
     static URI parse(String address) {
         try {
             return new URI(address);
         } catch (URISyntaxException e) {
-            // Neither the text nor the cause may be shown: a password can stand in both.
+            // The message omits the address and the cause, because both can contain a password.
             throw new IllegalArgumentException("invalid address at character " + e.getIndex() + ": " + e.getReason());
         }
     }
 
-    /** How long a connection may take to open: the first one of a JVM needs most of a second for its classes alone. */
+    /**
+     * The connect timeout: the command timeout, but at least two seconds. A JVM's first connection needs most of a
+     * second just to load classes.
+     */
     static Duration connectLimit(Duration timeout) {
         Duration least = Duration.ofSeconds(2);
         return timeout.compareTo(least) > 0 ? timeout : least;
@@ -37,7 +40,7 @@ final class ConnectionSettings {
         return Future.fromCompletionStage(FileAccess.inBackground(options::get), vertx.getOrCreateContext());
     }
 
-    /** What a PEM file holds now: files are read for each new connection, so that one that was exchanged is used. */
+    /** Reads a PEM file. It is read again for each new connection, so that a replaced file takes effect. */
     static Buffer pem(String file) {
         try {
             return Buffer.buffer(FileContent.read(Path.of(file)));

@@ -15,7 +15,7 @@ public interface DatabaseSessions {
     /** Explains an empty result of {@link #identify}. */
     String UNIDENTIFIABLE = "this node cannot identify a job's MySQL sessions, as happens behind a proxy or NAT";
 
-    /** Whether this node's user lacks a privilege, so that a retry cannot help. */
+    /** Whether a failure means that this node's database user lacks a privilege, so that a retry cannot help. */
     static boolean isRefusal(Throwable cause) {
         return cause instanceof LinkFailure failure && Set.of("1095", "1227").contains(failure.code());
     }
@@ -52,8 +52,8 @@ public interface DatabaseSessions {
     Future<Optional<Set<Session>>> identify(Set<InetSocketAddress> clients);
 
     /**
-     * As {@link #identify}, for the connections of processes that have exited. Ignores a connection that another process
-     * has opened again. Fails with a {@link #isRefusal refusal} if this node's user may not see all sessions.
+     * As {@link #identify}, for the connections of processes that have exited. Ignores a connection that another
+     * process has opened again. Fails with a {@link #isRefusal refusal} if this node's user may not see all sessions.
      */
     Future<Optional<Set<Session>>> identifyClosed(Set<TcpConnection> connections);
 
@@ -69,16 +69,19 @@ public interface DatabaseSessions {
     Future<Boolean> seesAllUsers();
 
     /**
-     * The sessions that the server still listed.
+     * The sessions that the server still listed when {@link #kill} was called.
      *
-     * @param inMaintenance one of them whose statement must run to its end, because a table would be damaged otherwise
-     * @param refused those that this node's user may not kill
+     * @param inMaintenance a session whose statement must finish, because an interruption would damage a table
+     * @param refused the sessions that this node's user may not kill
      */
     record Remaining(Set<Session> sessions, Optional<Session> inMaintenance, Set<Session> refused) {
         public static final Remaining NONE = new Remaining(Set.of(), Optional.empty(), Set.of());
     }
 
-    /** Kills these sessions as far as that damages no table. Repeat it until none remains: a rollback takes time. */
+    /**
+     * Kills these sessions, except where that would damage a table. A rollback takes time, so repeat the call until no
+     * session remains.
+     */
     Future<Remaining> kill(Set<Session> sessions);
 
     /**

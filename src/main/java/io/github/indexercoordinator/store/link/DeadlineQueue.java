@@ -8,8 +8,9 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Times the replies of a connection that answers in order. A request's time starts when the previous one is answered,
- * so waiting behind our own requests is not a timeout. One timer serves all. Used on the link's context only.
+ * Enforces the reply timeout on a connection that replies in order. A request's timeout starts when the previous
+ * request is answered, so time spent behind our own requests does not count. All requests share one timer. Used only on
+ * the connection's context.
  */
 final class DeadlineQueue {
     private static final long NO_TIMER = -1;
@@ -20,10 +21,10 @@ final class DeadlineQueue {
     private final Deque<Promise<?>> queue = new ArrayDeque<>();
     private long timer = NO_TIMER;
 
-    /** For the oldest unanswered request. */
+    /** The deadline of the oldest unanswered request, by {@link System#nanoTime}. */
     private long deadline;
 
-    /** @param overdue called when one has not been kept within the limit */
+    /** @param overdue called when a request has received no reply within the limit */
     DeadlineQueue(Vertx vertx, Duration limit, Runnable overdue) {
         this.vertx = vertx;
         this.limit = limit;
@@ -41,13 +42,16 @@ final class DeadlineQueue {
         }
     }
 
-    /** Whether everything was answered. */
+    /** Whether every request has been answered. */
     boolean isEmpty() {
         letGo();
         return queue.isEmpty();
     }
 
-    /** Answers may be large, and many may come before the first of them would have been late. */
+    /**
+     * Removes the answered requests. This runs after each reply to free memory, because replies can be large and many
+     * can arrive before the timer fires.
+     */
     private void letGo() {
         while (!queue.isEmpty() && queue.getFirst().future().isComplete()) {
             queue.removeFirst();
@@ -55,7 +59,7 @@ final class DeadlineQueue {
         }
     }
 
-    /** Fails all that is not answered. */
+    /** Fails all unanswered requests. */
     void fail(LinkFailure cause) {
         vertx.cancelTimer(timer);
         for (@Nullable Promise<?> next = queue.pollFirst(); next != null; next = queue.pollFirst()) {
@@ -71,7 +75,10 @@ final class DeadlineQueue {
         timer = vertx.setTimer(Math.max(1, nanos / 1_000_000 + 1), id -> look(this::lookOnceMore));
     }
 
-    /** If this process has stalled, the reply may be in the socket already. */
+    /**
+     * Checks again a millisecond later before reporting a timeout. If this process has stalled, the reply may already
+     * be waiting in the socket.
+     */
     private void lookOnceMore() {
         timer = vertx.setTimer(1, id -> look(overdue));
     }

@@ -6,11 +6,11 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Tests whether a server accepts the operations that a connection exists for. Any failure closes the connection,
- * whatever its error code, and the link stays down until a new connection passes.
+ * Tests whether a server accepts the operations that a connection is used for. Any failure closes the connection,
+ * whatever its error code, and the server counts as down until a new connection passes the test.
  *
  * @param routine runs on each new connection and every two seconds, so it must not change anything
- * @param thorough runs after a real operation has failed, to tell a failing server from one bad request
+ * @param thorough runs after a real operation has failed, to distinguish a failing server from one bad request
  * @param <S> the connection type
  */
 public record HealthCheck<S>(Function<S, Future<?>> routine, Function<S, Future<?>> thorough) {
@@ -19,14 +19,15 @@ public record HealthCheck<S>(Function<S, Future<?>> routine, Function<S, Future<
         return new HealthCheck<>(test, test);
     }
 
-    /** The same without the routine test, for a connection that may only ever read. */
+    /** Returns this check without the routine test, for a connection that might never write. */
     public HealthCheck<S> onlyAfterFailures() {
         return new HealthCheck<>(session -> Future.succeededFuture(), thorough);
     }
 
     /**
-     * Turns a write check into the check for the same store's read connection. Reads go on while no server accepts
-     * writes. They reconnect when only the write connection's server does, because that one has moved in a failover.
+     * Turns a write check into the check for the same store's read connection. That check fails only if the read
+     * connection's server rejects writes while the write connection's server accepts them, which indicates a failover.
+     * Reads therefore continue while no server accepts writes.
      *
      * @param checkWriter runs the routine test on the write connection
      */

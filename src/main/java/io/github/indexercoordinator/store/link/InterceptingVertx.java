@@ -10,7 +10,10 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.function.Function;
 
-/** Intercepts the calls to its TCP clients, which the Redis and MySQL libraries create but do not expose. */
+/**
+ * A Vert.x wrapper that intercepts calls to the TCP clients created through it. The Redis and MySQL libraries create
+ * such clients but do not expose them.
+ */
 final class InterceptingVertx extends VertxWrapper {
     private final Function<NetClient, InvocationHandler> interceptor;
 

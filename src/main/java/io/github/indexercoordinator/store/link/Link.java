@@ -67,9 +67,12 @@ final class Link<S extends Link.Session> {
     /** Whether an operation has failed and no thorough health check has passed since. */
     private boolean suspect;
 
-    /** One connection from its handshake to its loss. It is never reused. Use it only on the link's context. */
+    /**
+     * One connection from its handshake to its loss. A session is never reused. Use it only on the context of its
+     * {@link Link}.
+     */
     abstract static class Session {
-        /** Why it was closed; null while it is open. */
+        /** Why the session was closed; null while it is open. */
         @Nullable
         LinkFailure lost;
 
@@ -78,7 +81,7 @@ final class Link<S extends Link.Session> {
         /** The server's name in messages: {@code Redis at host:port}. */
         abstract String title();
 
-        /** The server's IP address; empty for a Unix socket. Any thread. */
+        /** The server's IP address; empty for a Unix socket. May be called from any thread. */
         abstract Optional<InetAddress> peer();
 
         /** The pause between routine health checks. */
@@ -141,8 +144,8 @@ final class Link<S extends Link.Session> {
     /** Opens the connection, and keeps it open until {@link #close()}. */
     Link(Vertx vertx, Server<S> server, RandomGenerator random, LinkListener listener) {
         this.vertx = vertx;
-        // Its own event loop, so that no connection waits for what another one has to read.
-        // Not tied to Vertx.close(), which would close the connection before the node has released its locks.
+        // Each connection has its own event loop, so that it never waits while another connection reads. The context is
+        // not tied to Vertx.close(), which would close the connection before the node has released its locks.
         this.context = ((VertxInternal) vertx)
                 .contextBuilder()
                 .withThreadingModel(ThreadingModel.EVENT_LOOP)
@@ -169,7 +172,7 @@ final class Link<S extends Link.Session> {
         return Optional.ofNullable(latestSession).flatMap(Session::peer);
     }
 
-    /** Runs an action on the link's context after a delay, unless the link is closed by then. */
+    /** Runs an action on this connection's context after a delay, unless {@link #close} is called first. */
     void after(Duration delay, Runnable action) {
         context.runOnContext(hop -> vertx.setTimer(delay.toMillis(), due -> {
             if (!closed) {
@@ -180,7 +183,7 @@ final class Link<S extends Link.Session> {
 
     /** Runs a command on the current session. */
     <T extends @Nullable Object> Future<T> use(Function<S, Future<T>> command) {
-        // A promise of the caller's context brings the answer back there, as Vert.x's own clients do it.
+        // The promise belongs to the caller's context, so the reply is delivered there, as with Vert.x's own clients.
         Promise<T> promise = ((ContextInternal) vertx.getOrCreateContext()).promise();
         if (Vertx.currentContext() == context) {
             route(command, promise);
@@ -317,7 +320,8 @@ final class Link<S extends Link.Session> {
         session = null;
         up = false;
         opening = Promise.promise();
-        // A server that takes connections only to drop them must not be asked in a tight loop.
+        // Only a connection that has lasted resets the backoff. A server that accepts connections and drops them at
+        // once would otherwise cause a tight loop.
         if (System.nanoTime() - connectedAtNanos > MAX_BACKOFF.toNanos()) {
             backoff.reset();
         }
@@ -331,7 +335,7 @@ final class Link<S extends Link.Session> {
         if (closed) {
             return;
         }
-        // First, so that a listener that throws cannot prevent the reconnect.
+        // Schedule the retry first, so that a listener that throws cannot prevent it.
         retry();
         fail(cause.beforeSending());
         listener.attemptFailed(cause);
@@ -391,7 +395,8 @@ final class Link<S extends Link.Session> {
                     server.name(),
                     server.advice().on(cause));
         } else {
-            // Not a warning, which each of a node's connections would repeat. The store's user reports the outage.
+            // Not a warning, because each of a node's connections would repeat it. The code that uses the store reports
+            // the outage.
             LOG.info("{} ({}); reconnecting", cause.getMessage(), server.name());
         }
     }

@@ -141,7 +141,10 @@ public final class LinkFailure extends Exception {
                 failures.stream().anyMatch(LinkFailure::isUnknownHost));
     }
 
-    /** The failure of a command that this one kept from being sent. A fault remains a fault. */
+    /**
+     * The failure to report for a command that was never sent because of this failure. Its kind is {@code NOT_SENT},
+     * unless this failure is a {@code FAULT}.
+     */
     LinkFailure beforeSending() {
         return kind == Kind.FAULT
                 ? this

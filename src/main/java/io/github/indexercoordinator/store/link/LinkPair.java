@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * read connection. The store is also down while the read connection cannot be reopened. Thread-safe.
  */
 public final class LinkPair {
-    /** The first failed attempt may have started during an outage that is already over. */
+    /** One failed attempt is not enough, because it may have started during an outage that is already over. */
     private static final int FAILED_ATTEMPTS_UNTIL_DOWN = 2;
 
     private final LinkListener store;
@@ -71,7 +71,10 @@ public final class LinkPair {
         store.down(cause);
     }
 
-    /** An outage often starts with a closed connection, and only a later attempt shows why the server is unusable. */
+    /**
+     * Reports a changed cause of the outage. An outage often starts with a closed connection, and only a later attempt
+     * shows why the server is unusable.
+     */
     private synchronized void writeAttemptFailed(LinkFailure cause) {
         if (outage != null && !Objects.equals(outage.getMessage(), cause.getMessage())) {
             writesDown(cause);

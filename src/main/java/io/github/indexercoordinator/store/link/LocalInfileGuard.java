@@ -17,7 +17,7 @@ import java.net.ProtocolException;
 final class LocalInfileGuard extends ChannelInboundHandlerAdapter {
     private static final int HEADER_BYTES = 4;
 
-    /** Starts a file request, but also a result row whose first column is NULL. */
+    /** The first byte of a file request, and also of a result row whose first column is NULL. */
     private static final byte REQUEST_OR_NULL = (byte) 0xFB;
 
     private final MySQLCodec codec;
@@ -27,7 +27,10 @@ final class LocalInfileGuard extends ChannelInboundHandlerAdapter {
         this.codec = codec;
     }
 
-    /** Must precede the first query. Throws if the client's internals have changed, so that the login fails. */
+    /**
+     * Installs the guard. Call this before the first query. Throws if the client's internals have changed, so that the
+     * login fails.
+     */
     static SqlConnection protect(SqlConnection connection) {
         ChannelPipeline pipeline = MysqlClient.channel(connection).pipeline();
         // At this position, each message is one complete, decrypted packet.
@@ -50,7 +53,10 @@ final class LocalInfileGuard extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Reads the client's own state, because a server could make a second parser disagree with the client. */
+    /**
+     * Whether the client is waiting for a result row. This reads the client's own state, because a server could make a
+     * second parser disagree with the client.
+     */
     private boolean expectsRow() throws IllegalAccessException {
         Object command = codec.peek();
         return queryState.getDeclaringClass().isInstance(command)
@@ -65,7 +71,7 @@ final class LocalInfileGuard extends ChannelInboundHandlerAdapter {
             field.setAccessible(true);
             return field;
         } catch (ReflectiveOperationException e) {
-            // Without a cause, because login errors show only the root cause.
+            // The exception has no cause, because login errors show only the root cause.
             throw new IllegalStateException("unsupported version of vertx-mysql-client (" + e
                     + "); use the version that indexer-coordinator depends on");
         }

@@ -21,27 +21,36 @@ import org.jspecify.annotations.Nullable;
  * Limits this process's unfinished handshakes with one MySQL server. After {@code max_connect_errors} of them in a row,
  * the server blocks the whole host, including the application on it.
  *
- * <p>From the first unfinished handshake until a login succeeds, only one client probes. It does so every few seconds
- * for a minute, which covers a restart, and then slows down. The intervals depend on the age of the outage, so that any
- * mix of failures causes about 80 handshakes on its first day. Thread-safe.
+ * <p>From the first unfinished handshake until a login succeeds, only one client, the prober, attempts to log in. It
+ * does so every few seconds for a minute, which covers a restart, and then slows down. The intervals depend on the age
+ * of the outage, so that any mix of failures causes about 80 handshakes on the first day of an outage. Thread-safe.
  */
 final class LoginGate {
     private static final Duration FULL_PACE = Duration.ofMinutes(1);
     private static final Duration FULL_PACE_INTERVAL = Duration.ofSeconds(2);
 
-    /** A fifth of the outage leaves time for the link's own pause, so that logins resume within a quarter of it. */
+    /**
+     * The interval between probes is a fifth of the outage's age. That leaves time for the connection's own backoff, so
+     * that logins resume within a quarter of the outage's duration.
+     */
     private static final int INTERVALS_PER_OUTAGE = 5;
 
     private static final Duration FIRST_INTERVAL = FULL_PACE.dividedBy(INTERVALS_PER_OUTAGE);
     private static final Duration LONGEST_INTERVAL = Duration.ofHours(1);
 
-    /** The probes for reloads and new addresses, which must fit into the rest of the budget. */
+    /**
+     * The daily allowance of probes that reloads and new addresses may add. These probes count toward
+     * {@code max_connect_errors} too.
+     */
     private static final int EXTRA_PROBES_PER_DAY = 10;
 
-    /** With the first login of the store's other session, a waiting command leaves four handshakes unfinished. */
+    /**
+     * How many logins the prober may leave unfinished under {@link #limit}. The lock store's other session adds its
+     * first login, so a waiting CLI command leaves at most four.
+     */
     private static final int LIMITED_LOGINS = 3;
 
-    /** The client counts its timeout in an {@code int} of milliseconds. */
+    /** The longest login timeout. The Vert.x client stores its timeout as an {@code int} of milliseconds. */
     private static final Duration LONGEST_LOGIN = Duration.ofDays(20);
 
     /** Static, because the server counts per host, and a node's sessions belong to several Vert.x instances. */
@@ -56,7 +65,7 @@ final class LoginGate {
     private @Nullable Duration limitedWait;
     private boolean retriesTlsErrors = true;
 
-    /** One link, which repeats its login until it succeeds or {@link #leave leaves}. */
+    /** One connection, which repeats its login until it succeeds or calls {@link #leave}. */
     interface Client {
         /** Skips the pause before the next login, or replaces one that is being kept open. Must not block. */
         void retryNow();
@@ -64,9 +73,14 @@ final class LoginGate {
 
     /** How a login has failed. */
     enum Failure {
-        /** The server does not count it: the connection, the host or the password was refused. */
+        /**
+         * The connection, the host or the password was refused. This does not count toward {@code max_connect_errors}.
+         */
         HARMLESS,
-        /** The server accepted the connection, and did not respond in time. An open login notices its recovery. */
+        /**
+         * The server accepted the connection, but did not respond in time. A login that is kept open detects the
+         * server's recovery.
+         */
         SILENT,
         /** The handshake broke off after the server's greeting, as with a TLS error. */
         ABORTED
@@ -99,7 +113,9 @@ final class LoginGate {
             return age().compareTo(FULL_PACE) >= 0;
         }
 
-        /** The least time from the start of the latest login to the next one, if it stays unfinished. */
+        /**
+         * The minimum time between the start of the latest login and the next login, if the latest stays unfinished.
+         */
         Duration interval() {
             Duration longest = isSlow() ? LONGEST_INTERVAL : FULL_PACE_INTERVAL;
             return Collections.min(List.of(age().dividedBy(INTERVALS_PER_OUTAGE), longest));
@@ -115,7 +131,10 @@ final class LoginGate {
         this.wallClock = wallClock;
     }
 
-    /** Embedded nodes with different accounts or TLS settings cannot probe for each other. */
+    /**
+     * Returns the shared gate for an address. Each combination of server, account and TLS settings has its own gate,
+     * because embedded nodes that differ in these cannot probe for each other.
+     */
     static LoginGate of(MysqlAddress address) {
         return GATES.computeIfAbsent(
                 List.of(address.hostAndPort(), address.user(), address.encrypted(), address.tls()),
@@ -125,7 +144,7 @@ final class LoginGate {
     /**
      * Permits one login.
      *
-     * @return how long to keep it open if the server is silent; empty for the usual limit
+     * @return how long to keep the login open if the server does not respond; empty for the usual timeout
      * @throws LinkFailure the last probe's failure, if this client must not log in now
      */
     synchronized Optional<Duration> admit(Client client) throws LinkFailure {
@@ -144,7 +163,10 @@ final class LoginGate {
         return probing.isSlow() ? Optional.of(probing.interval()) : Optional.empty();
     }
 
-    /** The last login stays open for the rest of the wait. */
+    /**
+     * Permits a login under {@link #limit}, and returns its timeout. The last permitted login stays open for the rest
+     * of the wait.
+     */
     private static Duration admitLimited(Probing state, Duration wait) throws LinkFailure {
         if (state.unfinishedLogins >= LIMITED_LOGINS) {
             throw state.lastFailure;
@@ -160,14 +182,16 @@ final class LoginGate {
     }
 
     /**
-     * Spreads a few logins over a command's wait, until one succeeds. Cron starts many such commands, and the server adds
-     * up their handshakes.
+     * Allows only a few unfinished logins, spread over the time that a CLI command waits. The limit ends when a login
+     * succeeds. Cron starts many such commands, and the server adds up their handshakes.
      */
     synchronized void limit(Duration wait) {
         limitedWait = wait;
     }
 
-    /** Returns to the usual pace, after a pause in which a short command can finish. */
+    /**
+     * Ends the {@link #limit}. Probing resumes at the usual rate after a pause, in which a short command can finish.
+     */
     synchronized void endLimit() {
         if (limitedWait != null && probing != null) {
             probing.notBefore = clock.now().plus(FIRST_INTERVAL);
@@ -175,7 +199,10 @@ final class LoginGate {
         limitedWait = null;
     }
 
-    /** Makes a TLS error final. A command's retries would only use up the budget of its whole host. */
+    /**
+     * Stops further logins after a TLS error. A CLI command's retries would only bring its whole host closer to
+     * {@code max_connect_errors}.
+     */
     synchronized void stopAfterTlsError() {
         retriesTlsErrors = false;
     }
@@ -189,7 +216,10 @@ final class LoginGate {
         return !retriesTlsErrors && failure.code().equals(LinkFailure.TLS);
     }
 
-    /** Records a failed login. The result also names the time of the next one, if that is delayed. */
+    /**
+     * Records a failed login, and returns the failure to report. If the next login is delayed, the message includes its
+     * time.
+     */
     synchronized LinkFailure failed(Client client, Failure kind, LinkFailure cause) {
         if (probing == null && kind != Failure.HARMLESS) {
             probing = new Probing(client, clock.now(), cause);
@@ -227,7 +257,8 @@ final class LoginGate {
 
     private LinkFailure slowDown(Probing state, Failure kind, LinkFailure cause) {
         Duration interval = state.interval();
-        // One aborted handshake at the end of a long silence, as during a restart, must not cause a long pause.
+        // A new kind of failure gets a short interval. One aborted handshake after a long period without responses, as
+        // during a restart, must not cause a long pause.
         if (state.seenFailures.add(kind)) {
             interval = Collections.min(List.of(interval, FIRST_INTERVAL));
         }
@@ -253,7 +284,7 @@ final class LoginGate {
         waiting.clear();
     }
 
-    /** The client makes no more attempts. */
+    /** Removes a client that will make no more attempts. */
     synchronized void leave(Client client) {
         waiting.remove(client);
         if (isProber(client)) {
@@ -265,14 +296,19 @@ final class LoginGate {
         return probing != null && probing.prober.equals(client);
     }
 
-    /** Reports the server's current address. Only a new one is probed at once, because DNS may rotate among several. */
+    /**
+     * Reports the server's current address. Only an address that is new in this outage causes an immediate probe,
+     * because DNS may rotate among several.
+     */
     synchronized void resolved(InetAddress address) {
         if (probing != null && probing.addresses.add(address) && probing.addresses.size() > 1) {
             probeNow();
         }
     }
 
-    /** Allows one more probe at once, if the budget permits. The intervals keep their length. */
+    /**
+     * Allows one immediate probe, if the daily allowance of extra probes permits. The regular intervals do not change.
+     */
     synchronized void probeNow() {
         if (probing != null && probing.isSlow() && probing.hasExtraProbe() && limitedWait == null) {
             probing.extraProbes++;

@@ -13,14 +13,15 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Where the session goes and how it behaves. Prints itself without its password.
+ * The address and settings of a MySQL session. {@link #toString} omits the password.
  *
- * @param uri {@code mysql[s]://user[:password]@host[:port]/database[?socket=/path]}; a password in it wins over the next one
- * @param password asked for each new session; empty: none
- * @param tls how a {@code mysqls://} server is checked
- * @param timeout a statement that is not answered within it fails, and ends the session
- * @param idleLimit a session that is silent for longer is ended by the server, and its GET_LOCK's with it
- * @param name the connection's name, for people who look at the server
+ * @param uri {@code mysql[s]://user[:password]@host[:port]/database[?socket=/path]}; a password in the URI overrides
+ *     {@code password}
+ * @param password called for each new session; returns an empty string if there is no password
+ * @param tls the TLS settings for a {@code mysqls://} URI
+ * @param timeout the limit for one statement; a statement that exceeds it fails and closes the session
+ * @param idleLimit the server closes a session that is idle for longer, which releases its GET_LOCK locks
+ * @param name the client name under which the server lists the session
  */
 public record MysqlAddress(
         String uri, Supplier<String> password, TlsSettings tls, Duration timeout, Duration idleLimit, String name) {
@@ -34,7 +35,7 @@ public record MysqlAddress(
         }
     }
 
-    /** The same under another name: one session for each role. */
+    /** Returns a copy with a different client name. Each role has its own session and name. */
     public MysqlAddress named(String newName) {
         return new MysqlAddress(uri, password, tls, timeout, idleLimit, newName);
     }
@@ -54,12 +55,12 @@ public record MysqlAddress(
         return "MySQL at " + hostAndPort();
     }
 
-    /** The server as people may see it: host and port, or the socket path. */
+    /** The host and port, or the socket path. Contains no credentials, so it is safe to display. */
     public String hostAndPort() {
         return socket().orElseGet(() -> host() + ":" + port());
     }
 
-    /** The database that holds the rows. */
+    /** The database name from the URI. */
     public String database() {
         return decoded(parse(uri).getRawPath().substring(1));
     }
@@ -85,7 +86,7 @@ public record MysqlAddress(
         return "mysqls".equals(parse(uri).getScheme());
     }
 
-    /** The server's limit for a silent session, which it knows in whole seconds only. */
+    /** The idle limit rounded up to whole seconds, which is the unit that the server accepts. */
     public long idleSeconds() {
         return idleLimit.plusMillis(999).toSeconds();
     }
@@ -95,7 +96,7 @@ public record MysqlAddress(
         return "MysqlAddress[" + hostAndPort() + ", " + name + "]";
     }
 
-    // A plus is no blank in an address, as it is in a form.
+    // URLDecoder turns a plus sign into a space, which is correct for a form but not for a URI.
     private static String decoded(String text) {
         return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
     }

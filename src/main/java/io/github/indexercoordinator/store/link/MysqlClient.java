@@ -35,7 +35,7 @@ final class MysqlClient {
     /** All clients of a server share its {@code max_prepared_stmt_count}, which is 16,382 by default. */
     private static final int CACHED_STATEMENTS = 32;
 
-    /** For an orderly logout, without which the server logs an aborted connection. */
+    /** How long {@link #close} waits for an orderly logout. Without one, the server logs an aborted connection. */
     private static final Duration LOGOUT_LIMIT = Duration.ofMillis(100);
 
     private final SocketClosingDriver driver;
@@ -80,8 +80,8 @@ final class MysqlClient {
     }
 
     /**
-     * For a login to an unencrypted address that uses TLS if the server offers it. The server is not verified, just as
-     * it is not when an unencrypted login fetches its public key.
+     * Creates a client that uses TLS if the server offers it, although the address does not ask for TLS. The server is
+     * not verified, but neither is it when an unencrypted login fetches the server's public key.
      */
     static MysqlClient preferringTls(Vertx vertx, MysqlAddress address) {
         return new MysqlClient(
@@ -100,14 +100,14 @@ final class MysqlClient {
                 .map(LocalInfileGuard::protect);
     }
 
-    /** The client has no public way to reach a connection's socket. */
+    /** Returns a connection's Netty channel through the client's internals, because there is no public accessor. */
     static Channel channel(SqlConnection connection) {
         var physical = (MySQLSocketConnection)
                 ((SqlConnectionInternal) connection).unwrap().unwrap();
         return physical.socket().channelHandlerContext().channel();
     }
 
-    /** Never fails, and may be repeated. */
+    /** Closes the connection. Idempotent, and never fails. */
     Future<Void> close() {
         return pool.close()
                 .timeout(LOGOUT_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
@@ -115,7 +115,10 @@ final class MysqlClient {
                 .otherwiseEmpty();
     }
 
-    /** Closing a pool waits for its pending handshake or statement. Only the connection factory closes the socket. */
+    /**
+     * A driver that keeps its connection factory, so that the socket can be closed immediately. Closing only the pool
+     * would wait for the pending handshake or statement.
+     */
     private static final class SocketClosingDriver extends MySQLDriver {
         private final MysqlHandshake handshake;
         private @Nullable ConnectionFactory<MySQLConnectOptions> factory;

@@ -15,13 +15,18 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Opens the successive sessions of one link, each with server-side time limits. Used on the link's context only. */
+/**
+ * Opens the successive sessions of one {@link MysqlLink}, each with server-side time limits. Used only on that
+ * connection's context.
+ */
 final class MysqlConnector implements LoginGate.Client {
     private static final Duration CLOSE_LIMIT = Duration.ofMillis(500);
     private static final Duration LOOKUP_INTERVAL = Duration.ofSeconds(2);
     private static final String ACCESS_DENIED = "1045";
 
-    /** Several health checks long. The server then drops a session whose client has vanished. */
+    /**
+     * The idle time after which the server drops a session whose client has vanished. It spans several health checks.
+     */
     private static final long MAX_IDLE_SECONDS = 10;
 
     private final Vertx vertx;
@@ -47,7 +52,9 @@ final class MysqlConnector implements LoginGate.Client {
                 new VertxTimers(vertx), "the lookup of MySQL's address", () -> LOOKUP_INTERVAL, this::lookUpAddress);
     }
 
-    /** Sets the action that makes the link skip its pause. Any thread. */
+    /**
+     * Sets the action that makes the connection retry without waiting for its backoff. May be called from any thread.
+     */
     void onRetry(Runnable action) {
         retry = action;
     }
@@ -58,11 +65,14 @@ final class MysqlConnector implements LoginGate.Client {
             cancelLongLogin.run();
             retry.run();
         } catch (RejectedExecutionException vertxClosed) {
-            // That must not fail the login of a link on a different Vert.x instance.
+            // This client's Vert.x instance is closed. That must not fail the caller's login on a different instance.
         }
     }
 
-    /** The session's future fails with a {@link LinkFailure}. Abandoning an attempt ends the use of this connector. */
+    /**
+     * Starts a connection attempt, whose future fails with a {@link LinkFailure}. Do not use this connector again after
+     * abandoning an attempt.
+     */
     Link.Opening<MysqlSession> open() {
         try {
             return open(gate.admit(this));
@@ -113,7 +123,10 @@ final class MysqlConnector implements LoginGate.Client {
         return reported;
     }
 
-    /** A failover through DNS must not wait for the next probe. */
+    /**
+     * Polls DNS while this connector is the gate's prober, so that a failover through DNS need not wait for the next
+     * probe.
+     */
     private void lookUpAddress() {
         if (gate.isProber(this) && address.socket().isEmpty()) {
             Link.resolve(vertx, address.host()).onSuccess(gate::resolved);
@@ -134,7 +147,10 @@ final class MysqlConnector implements LoginGate.Client {
         closing = closing.compose(earlier -> closed);
     }
 
-    /** Completes when the sessions being closed are gone. Stopping Vert.x earlier makes Netty log errors. Any thread. */
+    /**
+     * Completes when the sessions that are being closed are gone. Stopping Vert.x earlier makes Netty log errors. May
+     * be called from any thread.
+     */
     Future<Void> closed() {
         return closing;
     }

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 
 /** Converts the errors of MySQL, MariaDB and their client to a {@link LinkFailure}. */
 final class MysqlErrors {
-    /** The client's dressing of what the server said. */
+    /** Extracts the server's message from the text that the Vert.x client wraps around it. */
     private static final Pattern WORDS = Pattern.compile("(?s)\\{errorMessage=(.*), errorCode=.*");
     /** Access denied, unknown database, blocked host, no permission for a table, column or command. */
     private static final Set<Integer> FAULTS = Set.of(1044, 1045, 1049, 1129, 1130, 1142, 1143, 1227, 1370, 1698);

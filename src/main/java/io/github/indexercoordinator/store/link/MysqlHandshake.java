@@ -20,8 +20,8 @@ import java.util.concurrent.TimeoutException;
 import jdk.net.ExtendedSocketOptions;
 
 /**
- * Observes how far a login gets. The Vert.x client's errors do not show that, and it cannot decode an error that the
- * server sends in place of its greeting. Used on the link's event loop.
+ * Observes how far a MySQL login gets. The Vert.x client's errors do not show that, and the client cannot decode an
+ * error that the server sends in place of its greeting. Used on the connection's event loop.
  */
 final class MysqlHandshake {
     private static final int HEADER_BYTES = 4;
@@ -50,7 +50,10 @@ final class MysqlHandshake {
         return !greeted || denied || cause instanceof CancellationException ? Failure.HARMLESS : Failure.ABORTED;
     }
 
-    /** For the client's connection factory, which offers no other access to a socket before the login has succeeded. */
+    /**
+     * Wraps Vert.x so that this object observes the sockets opened through it. The client's connection factory offers
+     * no other access to a socket before the login has succeeded.
+     */
     Vertx observing(Vertx vertx) {
         return new InterceptingVertx(vertx, this::observingCallsTo);
     }
@@ -66,7 +69,8 @@ final class MysqlHandshake {
         connected = true;
         greeted = false;
         Channel channel = ((NetSocketInternal) socket).channelHandlerContext().channel();
-        // A waiting login sends nothing, so it would not notice that another machine has taken over the address.
+        // A waiting login sends nothing, so it needs TCP keepalive to notice that another machine has taken over the
+        // address.
         channel.config().setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE), KEEPALIVE_SECONDS);
         channel.config().setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL), KEEPALIVE_SECONDS);
         channel.pipeline().addFirst(new ChannelInboundHandlerAdapter() {

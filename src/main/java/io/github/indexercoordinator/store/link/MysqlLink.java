@@ -23,7 +23,9 @@ public final class MysqlLink {
     /** The order in which waiting operations start. */
     public enum Priority {
         RENEWAL,
-        /** The lease is no longer renewed, and its run is repeated if it expires before the release. */
+        /**
+         * A release is urgent because its lease is no longer renewed. If the lease expires first, the run is repeated.
+         */
         RELEASE,
         NORMAL
     }
@@ -95,7 +97,9 @@ public final class MysqlLink {
         return link.peer();
     }
 
-    /** Runs an action after a delay, even if the caller's verticle is undeployed, unless the link is closed by then. */
+    /**
+     * Runs an action after a delay, even if the caller's verticle is undeployed, unless {@link #close} is called first.
+     */
     void after(Duration delay, Runnable action) {
         link.after(delay, action);
     }
@@ -115,12 +119,15 @@ public final class MysqlLink {
         return use(session -> session.requireWritable().compose(writable -> session.run(statement)));
     }
 
-    /** Runs an operation of several statements on the link's context. No other operation runs between them. */
+    /**
+     * Runs an operation of several statements on the connection's context. No other operation runs between the
+     * statements.
+     */
     public <T> Future<T> use(Function<MysqlSession, Future<T>> operation) {
         return use(Priority.NORMAL, operation);
     }
 
-    /** The same, ahead of the waiting operations with a lower priority. */
+    /** Like {@link #use(Function)}, but runs ahead of the waiting operations that have a lower priority. */
     public <T> Future<T> use(Priority priority, Function<MysqlSession, Future<T>> operation) {
         return link.use(session -> session.operations().submit(priority, () -> operation.apply(session)));
     }
@@ -133,7 +140,7 @@ public final class MysqlLink {
     /**
      * Makes this process's lock store leave at most four handshakes unfinished while it waits for its first login.
      *
-     * @return ends the limit
+     * @return an action that ends the limit
      */
     public static Runnable limitHandshakes(MysqlAddress address, Duration wait) {
         LoginGate gate = LoginGate.of(address);
@@ -144,7 +151,7 @@ public final class MysqlLink {
     /**
      * Keeps this process's sessions with the server from logging in again after a TLS error.
      *
-     * @return allows their logins again
+     * @return an action that allows logins again
      */
     public static Runnable stopAfterTlsError(MysqlAddress address) {
         LoginGate gate = LoginGate.of(address);
@@ -152,7 +159,7 @@ public final class MysqlLink {
         return gate::retryTlsErrors;
     }
 
-    /** Reports a failed operation. The link reconnects if the thorough health check fails too. */
+    /** Reports a failed operation. The session is reopened if the thorough health check fails too. */
     public void verify(Throwable cause) {
         link.verify(cause);
     }

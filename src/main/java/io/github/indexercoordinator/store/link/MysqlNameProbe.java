@@ -12,10 +12,11 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Marks the MySQL server that a name leads to with a GET_LOCK, which needs no table and is not replicated.
+ * Marks the MySQL server that a host name currently resolves to. The marker is a GET_LOCK, which needs no table and is
+ * not replicated.
  *
- * <p>Its logins do not use the node's {@link LoginGate}, where they could delay a session that renews leases. They slow
- * down much faster instead, so that their unfinished handshakes fit into the same budget.
+ * <p>The probe's logins do not use the node's {@link LoginGate}, where they could delay a session that renews leases.
+ * They back off much faster instead, so that the total of unfinished handshakes stays below {@code max_connect_errors}.
  */
 final class MysqlNameProbe implements NameWatch.Probe {
     private static final Duration FIRST_PAUSE = Duration.ofSeconds(10);

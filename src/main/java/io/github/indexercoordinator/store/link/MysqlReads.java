@@ -23,12 +23,14 @@ public final class MysqlReads {
         this.address = address;
     }
 
-    /** Runs one query. Once it is sent, the server cancels it after the timeout, and the future fails after twice that. */
+    /**
+     * Runs one query. Once it is sent, the server cancels it after the timeout, and the future fails after twice that.
+     */
     public Future<RowSet<Row>> query(String sql) {
         return use(session -> session.query(sql));
     }
 
-    /** Runs one write, with the same limits. Fails if the server is read-only. */
+    /** Runs one write, with the same time limits as {@link #query}. Fails if the server is read-only. */
     public Future<RowSet<Row>> change(String sql) {
         return use(session -> session.query("START TRANSACTION READ WRITE")
                 .compose(begun -> session.requireWritable())
@@ -45,7 +47,7 @@ public final class MysqlReads {
             return Future.failedFuture(LinkFailure.notSent("the connection to " + address.title() + " is closed"));
         }
         if (link == null) {
-            // The server gives up first, so one slow query does not cost the session.
+            // The server cancels a statement before the client's timeout, so one slow query does not close the session.
             link = new MysqlLink(
                     vertx,
                     address.withTimeout(address.timeout().multipliedBy(2)),

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One live session with MySQL. It sends one statement at a time, because SQL proxies drop clients that pipeline. A
- * statement that exceeds the timeout closes the session. Used on the link's context only.
+ * statement that exceeds the timeout closes the session. Used only on the connection's context.
  */
 public final class MysqlSession extends Link.Session {
     private static final Logger LOG = LoggerFactory.getLogger(MysqlSession.class);
@@ -34,7 +34,7 @@ public final class MysqlSession extends Link.Session {
     /** MariaDB 12 returns a word instead of a number. */
     private static final Set<String> READ_ONLY_VALUES = Set.of("1", "ON", "NO_LOCK", "NO_LOCK_NO_ADMIN");
 
-    /** The error with which the server itself rejects a user who is not exempt. */
+    /** The error code with which a read-only server rejects the writes of an unprivileged user. */
     private static final String READ_ONLY_ERROR = "1290";
 
     private final MysqlAddress address;
@@ -155,7 +155,7 @@ public final class MysqlSession extends Link.Session {
 
     /** On MariaDB, SOFT lets a statement finish if an interruption would damage its table. MySQL skips the comment. */
     static String killStatement(long sessionId) {
-        // A proxy would take a bare number for the id of one of its own clients.
+        // The parentheses keep a proxy from treating the number as the id of one of its own clients.
         return "KILL /*M! SOFT */ CONNECTION (" + sessionId + ")";
     }
 

@@ -51,7 +51,7 @@ public final class MysqlSessions implements DatabaseSessions {
     private final TcpTable tcp = new TcpTable(Path.of("/proc"));
     private final AtomicBoolean missingRightsTold = new AtomicBoolean();
 
-    /** @param clients the user that they have there; empty: nobody can say */
+    /** @param clients the MySQL user name of those programs; empty if it is unknown */
     public MysqlSessions(Vertx vertx, MysqlLink link, String clients) {
         this(vertx, link, clients, ClientRoute::resolve);
     }
@@ -70,7 +70,7 @@ public final class MysqlSessions implements DatabaseSessions {
         if (remote.getPort() != server.port()) {
             return Peer.OTHER;
         }
-        // First, because a lookup can fail or hang.
+        // Compare with our own connection's peer first, because a name lookup can fail or hang.
         if (link.peer().filter(own -> same(own, remote.getAddress())).isPresent()) {
             return Peer.DATABASE;
         }
@@ -96,7 +96,10 @@ public final class MysqlSessions implements DatabaseSessions {
         return visible.compose(allowed -> match(() -> stillClosed(connections))).onFailure(this::tell);
     }
 
-    /** The server checks the privilege before it converts any statement's text. */
+    /**
+     * Fails without the PROCESS privilege. A character conversion error counts as success, because the server checks
+     * the privilege before it converts any statement's text.
+     */
     private Future<?> requireProcess() {
         return link.query(REQUIRE_PROCESS)
                 .recover(cause ->
@@ -179,7 +182,7 @@ public final class MysqlSessions implements DatabaseSessions {
                     if (isRefusal(cause)) {
                         refused.add(session);
                     }
-                    return Future.succeededFuture(); // It also fails if the session has just ended.
+                    return Future.succeededFuture(); // KILL also fails if the session has just ended.
                 });
             }
         }

@@ -15,16 +15,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects that a store's host name leads to a different writable server than this node's open connections do.
+ * Detects that a store's host name now resolves to a different writable server than the one to which this node is
+ * connected.
  *
- * <p>Addresses cannot prove that, because one server can have several. If a connection's address has left the name's
- * answers, a second connection therefore sets a temporary marker, and the open connections read it. This also works
- * through proxies, on cloned servers, and without the permission to ask a server for its identity.
+ * <p>Addresses cannot prove that, because one server can have several. If DNS no longer returns the address of an open
+ * connection, a new connection therefore sets a temporary marker, and the open connections try to read it. This also
+ * works through proxies, on cloned servers, and without the permission to query a server's identity.
  */
 public final class NameWatch {
     private static final Logger LOG = LoggerFactory.getLogger(NameWatch.class);
 
-    /** While a DNS change spreads, lookups alternate between the old and the new answer. */
+    /**
+     * How many consecutive checks must pass before a move is cleared. While a DNS change spreads, lookups alternate
+     * between the old and the new address.
+     */
     private static final int CHECKS_UNTIL_RESOLVED = 4;
 
     private final Vertx vertx;
@@ -40,7 +44,7 @@ public final class NameWatch {
      */
     public record Move(String host, InetAddress previous) {}
 
-    /** Opens temporary connections to wherever the name leads now. */
+    /** Opens temporary connections to the server that the host name currently resolves to. */
     interface Probe {
         String host();
 
@@ -63,8 +67,9 @@ public final class NameWatch {
     /**
      * Watches the connections to a Redis server that is neither found through Sentinel nor part of a cluster.
      *
-     * @param keyPrefix starts the keys of the markers
-     * @param subscription empty until it has started. It can stay on the old server after the links have reconnected.
+     * @param keyPrefix the prefix of the marker keys
+     * @param subscription empty until it has started. It can stay on the old server after the other connections have
+     *     reconnected.
      */
     public static NameWatch ofRedis(
             Vertx vertx,
@@ -87,7 +92,7 @@ public final class NameWatch {
                 links.stream().map(MysqlNameProbe::connection).toList());
     }
 
-    /** The move that the recent checks have found. Any thread. */
+    /** The move that the recent checks have found. May be called from any thread. */
     public Optional<Move> move() {
         return move;
     }

@@ -17,11 +17,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs asynchronous operations one at a time, by priority. Waiting is not a timeout while the operations ahead succeed
- * in time. Each operation must limit its own duration. Used on one context only.
+ * Runs asynchronous operations one at a time, by priority. A waiting operation does not time out while the operations
+ * ahead of it succeed in time, but it fails after {@link #MAX_WAIT}. Each operation must limit its own duration. Used
+ * on one context only.
  */
 final class OperationQueue {
-    /** Bounds the queue under permanent overload. With the default TTL, an older grant would have expired anyway. */
+    /**
+     * The longest wait in the queue, which bounds its size under permanent overload. With the default TTL, a lease that
+     * was requested longer ago would have expired anyway.
+     */
     private static final Duration MAX_WAIT = Duration.ofMinutes(1);
 
     private final Executor context;
@@ -38,7 +42,7 @@ final class OperationQueue {
         }
     }
 
-    /** @param timeout how long operations wait while none succeeds within that time */
+    /** @param timeout if no operation has succeeded in time for this long, those that have waited this long fail */
     OperationQueue(Executor context, LongSupplier nanoTime, Duration timeout, String timeoutMessage) {
         this.context = context;
         this.nanoTime = nanoTime;

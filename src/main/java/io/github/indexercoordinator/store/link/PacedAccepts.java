@@ -40,7 +40,7 @@ public final class PacedAccepts extends NioTransport {
         server.handler(new Pace());
     }
 
-    /** Sees each connection on its way to the event loop that serves it. */
+    /** Intercepts each accepted connection, and suspends accepting until the connection's event loop has handled it. */
     private static final class Pace extends ChannelInboundHandlerAdapter {
         private final AtomicInteger unseen = new AtomicInteger();
 
@@ -48,7 +48,7 @@ public final class PacedAccepts extends NioTransport {
         public void channelRead(ChannelHandlerContext server, Object connection) {
             server.fireChannelRead(connection);
             Channel taken = (Channel) connection;
-            if (taken.isOpen()) { // else the server is being closed
+            if (taken.isOpen()) { // Otherwise the server is being closed.
                 ChannelConfig accepts = server.channel().config().setAutoRead(false);
                 unseen.incrementAndGet();
                 taken.eventLoop().execute(() -> {

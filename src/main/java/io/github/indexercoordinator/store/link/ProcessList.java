@@ -18,7 +18,7 @@ final class ProcessList {
     private static final String CANNOT_CONVERT = "3854";
     private static final Set<String> IDLE = Set.of("Sleep", "Connect", "Daemon", "Binlog Dump", "Binlog Dump GTID");
 
-    /** In the order of {@code SHOW PROCESSLIST}, which adds the statement. */
+    /** The columns in the order of {@code SHOW PROCESSLIST}, whose next column is the statement. */
     private static final String COLUMNS = "ID, USER, HOST, DB, COMMAND, TIME, STATE";
 
     private static final String OWN_ID = "CONNECTION_ID() AS own_id";
@@ -29,7 +29,7 @@ final class ProcessList {
     /** Only MariaDB runs the text in the comment, here as in {@link MysqlSession#killStatement}. */
     private static final String FEATURES = OWN_ID + ", 0 /*M! + 1 */ AS soft_kill";
 
-    /** @param server the values that describe the server */
+    /** @param server a row with columns that describe the server, and with the id of our own session */
     record Entry(Session session, boolean busy, long seconds, String state, String statement, Row server) {
         boolean isOwn() {
             return session.id() == server.getLong("own_id");
@@ -38,16 +38,19 @@ final class ProcessList {
 
     private ProcessList() {}
 
-    /** All sessions, without their statements. The server's values are {@code writable}, {@code port} and {@code name}. */
+    /**
+     * Lists all sessions, without their statements. Each entry's {@code server} row has the columns {@code writable},
+     * {@code port} and {@code name}.
+     */
     static Future<List<Entry>> all(MysqlSession own) {
         return select(own, "'', " + IDENTITY, "TRUE")
                 .recover(cause -> showInstead(own, cause, "SHOW PROCESSLIST", IDENTITY));
     }
 
     /**
-     * Sessions with their complete statements. The server's value is {@code soft_kill}.
+     * Lists sessions with their complete statements. Each entry's {@code server} row has the column {@code soft_kill}.
      *
-     * @param condition only saves traffic; the result may include other sessions
+     * @param condition an SQL filter that only saves traffic; the result may include other sessions
      */
     static Future<List<Entry>> including(MysqlSession own, String condition) {
         return select(own, "INFO, " + FEATURES, condition)

@@ -13,15 +13,15 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Where one connection goes and how long its commands may take. Prints itself without its password.
+ * The address and settings of a Redis connection. {@link #toString} omits the password.
  *
  * @param uri {@code redis[s]://[user:password@]host[:port][/database]} or {@code unix:///path[?db=database]};
- *     what stands in it wins over the next two
- * @param username empty: the default user
- * @param password asked for each new connection; empty: none
- * @param tls how a {@code rediss://} server is checked
- * @param timeout a command that is not answered within it fails
- * @param name the connection's name in {@code CLIENT LIST}, of printable characters without blanks
+ *     credentials in the URI override {@code username} and {@code password}
+ * @param username empty for the default user
+ * @param password called for each new connection; returns an empty string if there is no password
+ * @param tls the TLS settings for a {@code rediss://} URI
+ * @param timeout the limit for one command
+ * @param name the connection's name in {@code CLIENT LIST}; printable characters without spaces
  */
 public record RedisAddress(
         String uri, String username, Supplier<String> password, TlsSettings tls, Duration timeout, String name)
@@ -35,17 +35,17 @@ public record RedisAddress(
         }
     }
 
-    /** A connection without credentials of its own and with the default TLS. */
+    /** Creates an address with the default TLS settings, and with no credentials other than those in the URI. */
     public static RedisAddress of(String uri, Duration timeout, String name) {
         return new RedisAddress(uri, "", () -> "", TlsSettings.STANDARD, timeout, name);
     }
 
-    /** The same under another name: one connection for each role. */
+    /** Returns a copy with a different client name. Each role has its own connection and name. */
     public RedisAddress named(String newName) {
         return new RedisAddress(uri, username, password, tls, timeout, newName);
     }
 
-    /** The same database, TLS, and login at another server. */
+    /** Returns the address of a different server, with the same database, TLS settings and credentials. */
     RedisAddress at(String host, int port) {
         ServerUri old = ServerUri.parse(uri);
         return at(old.user(), old.password(), host, port);
@@ -56,7 +56,10 @@ public record RedisAddress(
         return isUnixSocket(parse(uri)) ? this : at(ServerUri.parse(uri).host(), port);
     }
 
-    /** The same without the login that stands in the address: that is for the servers named there. */
+    /**
+     * Like {@link #at(String, int)}, but drops the credentials in the URI, which apply only to the server that the URI
+     * names.
+     */
     RedisAddress foundAt(String host, int port) {
         return at("", Secret.NONE, host, port);
     }
@@ -93,7 +96,7 @@ public record RedisAddress(
         return Future.succeededFuture(this);
     }
 
-    /** The server as people may see it: host and port, or the socket path. */
+    /** The host and port, or the socket path. Contains no credentials, so it is safe to display. */
     public String hostAndPort() {
         URI parsed = parse(uri);
         if (isUnixSocket(parsed)) {

@@ -14,7 +14,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** Says in Vert.x's terms what a {@link RedisAddress} asks for: one socket, which a silent peer cannot hold for ever. */
+/**
+ * Creates the Vert.x client for a {@link RedisAddress}. The client has one socket, with timeouts so that an
+ * unresponsive server cannot keep it open indefinitely.
+ */
 final class RedisClient {
     private static final int IN_FLIGHT = 16_384;
 
@@ -47,7 +50,7 @@ final class RedisClient {
         return client;
     }
 
-    // The name travels inside HELLO, so that no connection is ever seen without it.
+    // The client sends the name in HELLO, so the server never lists an established connection without it.
     static String named(RedisAddress address) {
         String joint = address.uri().contains("?") ? "&" : "?";
         return address.uri() + joint + "client=" + URLEncoder.encode(address.name(), StandardCharsets.UTF_8);

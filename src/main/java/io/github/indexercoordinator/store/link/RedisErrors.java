@@ -11,7 +11,7 @@ final class RedisErrors {
     private static final String CROSS_SLOT = "CROSSSLOT";
     private static final Set<String> FAULTS = Set.of("WRONGPASS", "NOAUTH", "NOPERM");
 
-    /** Redis before 7 wraps what a command in a script is refused with. */
+    /** Extracts the error code of a command that failed inside a script. Redis before version 7 wraps such errors. */
     private static final Pattern IN_SCRIPT =
             Pattern.compile("^ERR Error running script .*@user_script: ?\\d+: -([A-Z]+) ");
 
@@ -34,7 +34,8 @@ final class RedisErrors {
     }
 
     private static LinkFailure answered(String message) {
-        // A server that wants a password reads no long command before it has one, and says so in other words.
+        // A server that requires a password rejects a long command before authentication with a protocol error instead
+        // of NOAUTH.
         if (message.contains("Protocol error: unauthenticated")) {
             return new LinkFailure(Kind.FAULT, "NOAUTH", "NOAUTH Authentication required.");
         }
@@ -47,8 +48,8 @@ final class RedisErrors {
         }
         Matcher inner = IN_SCRIPT.matcher(message);
         String code = inner.find() ? inner.group(1) : message.split(" ", 2)[0];
-        // A password where the server has none, a database it does not have: its words for them have no code of their
-        // own.
+        // Two faults have no error code of their own: a password for a server that has none, and a database number that
+        // is out of range.
         boolean fault = FAULTS.contains(code)
                 || message.contains("without any password configured")
                 || message.contains("DB index is out of range");

@@ -38,7 +38,10 @@ public final class RedisLink {
         this(vertx, server, random, listener, RedisSession::requireScripts);
     }
 
-    /** Opens a lock store's connection, which reports to {@code run} and is up only while it passes a health check. */
+    /**
+     * Opens a lock store's connection, which is up only while it passes a health check. {@code run} inspects the server
+     * on each new connection, to detect restarts.
+     */
     public RedisLink(
             Vertx vertx,
             RedisServer server,
@@ -166,7 +169,7 @@ public final class RedisLink {
         };
     }
 
-    /** Reports a failed operation. The link reconnects if the thorough health check fails too. */
+    /** Reports a failed operation. The connection is reopened if the thorough health check fails too. */
     public void verify(Throwable cause) {
         link.verify(cause);
     }

@@ -10,9 +10,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Marks the Redis server that a name leads to with a temporary key. */
+/** Marks the Redis server that a host name currently resolves to. The marker is a temporary key. */
 record RedisNameProbe(Vertx vertx, RedisAddress address, String keyPrefix) implements NameWatch.Probe {
-    /** Removes a marker whose connection was lost. */
+    /** Makes a marker expire if the connection is lost before the marker is deleted. */
     private static final Duration MARKER_TTL = Duration.ofMinutes(1);
 
     NameWatch.Connection connection(RedisLink link) {

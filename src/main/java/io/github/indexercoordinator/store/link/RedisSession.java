@@ -32,12 +32,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection to a Redis primary. Each reply must follow the last within the timeout. A timeout closes the
- * connection, because later replies are blocked too. So does demotion to a replica, because Redis keeps its clients
- * connected. Used on the link's context only.
+ * One connection to a Redis primary. Each reply must arrive within the timeout of the previous one. A timeout closes
+ * the connection, because later replies are blocked too. The connection is also closed when the server is demoted to a
+ * replica, because Redis would keep its clients connected. Used only on the connection's context.
  *
  * <p>Replies on a subscribed connection have no deadline, because messages can delay them. That connection is closed
- * when it has received no bytes for two keep-alive intervals and the timeout.
+ * when it has received no bytes for two keep-alive intervals plus the timeout.
  */
 final class RedisSession extends Link.Session {
     private static final Logger LOG = LoggerFactory.getLogger(RedisSession.class);
@@ -77,7 +77,10 @@ final class RedisSession extends Link.Session {
                 .endHandler(end -> ended());
     }
 
-    /** Uses a dedicated client, because only closing it frees a stuck socket. Fails with a {@link LinkFailure}. */
+    /**
+     * Starts a connection attempt, which fails with a {@link LinkFailure}. Each attempt has its own client, because
+     * only closing the client frees a stuck socket.
+     */
     static Link.Opening<RedisSession> open(Vertx vertx, RedisAddress address) {
         Future<Redis> client = ConnectionSettings.read(vertx, () -> RedisClient.options(address, idleLimit(address)))
                 .compose(options ->
@@ -137,7 +140,7 @@ final class RedisSession extends Link.Session {
         return address.title();
     }
 
-    /** The client has no public way to read a connection's address. */
+    /** Uses the client's internals, because there is no public way to read a connection's address. */
     @Override
     Optional<InetAddress> peer() {
         SocketAddress remote = ((PooledRedisConnection) connection).actual().remoteAddress();
@@ -257,7 +260,7 @@ final class RedisSession extends Link.Session {
 
     private void receivedError(Throwable error) {
         LinkFailure failure = RedisErrors.of(error);
-        // The error may be the reply to one of these, and later numbers must not be matched to it.
+        // The error may be the reply to one of these requests, which must then not receive a later request's number.
         while (!awaitedNumbers.isEmpty()) {
             awaitedNumbers.removeFirst().fail(failure);
         }
@@ -299,7 +302,7 @@ final class RedisSession extends Link.Session {
         LOG.debug("a keep-alive failed", cause);
     }
 
-    /** Fails, and ends the connection, if the server is a replica. */
+    /** Fails, and closes the connection, if the server is a replica. */
     Future<Void> requirePrimary() {
         return send(hello()).compose(this::checkHello);
     }
@@ -324,7 +327,7 @@ final class RedisSession extends Link.Session {
         return version;
     }
 
-    /** Fails if the server is part of a cluster: it has some of the keys only. */
+    /** Fails if the server is part of a cluster, where it holds only some of the keys. */
     Future<Void> requireAllKeys() {
         return clustered
                 ? refused(new LinkFailure(
@@ -345,14 +348,17 @@ final class RedisSession extends Link.Session {
         return Future.failedFuture(cause);
     }
 
-    /** Fails if the server cannot keep locks. */
+    /** Fails if the server cannot run Lua scripts, which locks require. */
     Future<Void> requireScripts() {
         return send(Request.cmd(Command.EVAL).arg("return 1").arg("0"))
                 .recover(cause -> Future.failedFuture(explainUnknownCommand(address, RedisErrors.of(cause))))
                 .mapEmpty();
     }
 
-    /** A sentinel has none of the commands that a connection begins with, or that locks need. */
+    /**
+     * Reports "unknown command" as a misconfiguration. The server is either a sentinel, which lacks the commands for
+     * connection setup and locks, or it has renamed commands.
+     */
     private static LinkFailure explainUnknownCommand(RedisAddress address, LinkFailure cause) {
         return String.valueOf(cause.getMessage()).contains("unknown command")
                 ? new LinkFailure(

@@ -65,7 +65,7 @@ public final class RedisSubscription {
         return link.close();
     }
 
-    /** A listener of several channels appears once. */
+    /** The distinct listeners. A listener of several channels appears once. */
     private Stream<Listener> listeners() {
         return channels.stream().map(Channel::listener).distinct();
     }

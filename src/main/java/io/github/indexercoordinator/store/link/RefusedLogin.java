@@ -18,7 +18,7 @@ public final class RefusedLogin {
 
     private RefusedLogin() {}
 
-    /** Empty if the login has failed for a different reason. */
+    /** Describes a refused login. Empty if the login has failed for a different reason. */
     static Optional<LinkFailure> of(LinkFailure failure, MysqlAddress address) {
         String error = String.valueOf(failure.getMessage());
         String code = error.contains("Unsupported authentication method") ? UNSUPPORTED_METHOD : failure.code();

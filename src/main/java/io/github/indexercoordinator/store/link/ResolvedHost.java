@@ -24,7 +24,9 @@ public final class ResolvedHost {
     /** For an IP address or a Unix socket. */
     static final ResolvedHost AS_WRITTEN = new ResolvedHost(Optional.empty());
 
-    /** Part of each error about an unanswered lookup. Commands recognize a node's problem by it. */
+    /**
+     * The text in every error about a DNS timeout. CLI commands search a node's problem for it to recognize this cause.
+     */
     public static final String TIMED_OUT = "the DNS lookup timed out";
 
     private final Optional<InetAddress> address;

@@ -16,20 +16,21 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The primary of a group of servers that sentinels watch. For each connection all sentinels are asked at once, and the one with the
- * newest configuration is believed: one that was cut off still names the old primary.
+ * The primary of a group of Redis servers that sentinels monitor. For each new connection, all sentinels are queried in
+ * parallel. The reply with the highest configuration epoch is used, because a partitioned sentinel still reports the
+ * old primary.
  *
- * @param sentinels how each is reached
- * @param group its name
- * @param primary how the server is reached that they name; its own host and port count for nothing
+ * @param sentinels the addresses of the sentinels
+ * @param group the master name under which the sentinels monitor the group
+ * @param primary the connection settings for the primary; its host and port are ignored
  */
 public record SentinelGroup(List<RedisAddress> sentinels, String group, RedisAddress primary) implements RedisServer {
-    /** Once one has answered, the others are alive or slow. */
+    /** How long to wait for the other sentinels after the first one has replied. */
     private static final Duration FOR_THE_OTHERS = Duration.ofMillis(250);
 
     private static final int LONGEST_MESSAGE = 1024;
 
-    /** What a sentinel says; that of a later failover has a larger epoch. */
+    /** One sentinel's reply. Each failover increases the epoch. */
     private record Answer(String host, int port, long epoch, Duration patience) {}
 
     @Override
@@ -52,7 +53,7 @@ public record SentinelGroup(List<RedisAddress> sentinels, String group, RedisAdd
         return newest(vertx).map(answer -> primary.foundAt(answer.host(), answer.port()));
     }
 
-    /** For how long the sentinels let a primary be silent before they replace it. */
+    /** How long the primary must be unreachable before the sentinels replace it ({@code down-after-milliseconds}). */
     public Future<Duration> patience(Vertx vertx) {
         return newest(vertx).map(Answer::patience);
     }
@@ -116,7 +117,10 @@ public record SentinelGroup(List<RedisAddress> sentinels, String group, RedisAdd
                 vertx, new AnyRedis("a sentinel of \"" + group + "\"", named), random, List.of(switches)));
     }
 
-    /** Whatever it hears, and whenever it may have missed something, one had better ask again. */
+    /**
+     * Requests a new lookup of the primary after each failover notice. It also does so whenever the subscription starts
+     * or resumes, because notices may have been missed.
+     */
     private record Watcher(Runnable moved) implements RedisSubscription.Listener {
         @Override
         public void confirmed() {

@@ -11,8 +11,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects restarts of a Redis server, which may have lost leases that are still in use. Every new connection asks the
- * server before it is used, and no connection outlives a restart. Thread-safe.
+ * Detects restarts of a Redis server, which may have lost leases that are still in use. Every new connection inspects
+ * the server before it is used, and no connection outlives a restart. Thread-safe.
  */
 public final class ServerRun {
     private static final RedisScript DATA_AGE = RedisScript.ofResource("/lua/data-age.lua");
@@ -26,7 +26,7 @@ public final class ServerRun {
     /** When data may last have been lost, by {@link System#nanoTime}. */
     private Optional<Long> lossAt = Optional.empty();
 
-    /** The same for the start that preceded the first connection. */
+    /** When data may have been lost in a server start before the first connection, by {@link System#nanoTime}. */
     private Optional<Long> startedAt = Optional.empty();
 
     private boolean countsEarlierStart;
@@ -39,10 +39,11 @@ public final class ServerRun {
     private record DurableData(long marker, Duration age) {}
 
     /**
-     * Knows nothing until the first connection.
+     * Creates a detector, which has no information until the first connection.
      *
      * @param waitAfterStart whether a server start before the first connection counts as a restart
-     * @param markerKey written only on a server with {@code appendfsync always}
+     * @param markerKey the key of a marker that shows whether data has survived a restart; written only on a server
+     *     with {@code appendfsync always}
      */
     public ServerRun(boolean waitAfterStart, String markerKey) {
         this.waitAfterStart = waitAfterStart;
@@ -108,19 +109,28 @@ public final class ServerRun {
         return Optional.of(System.nanoTime() - age.toNanos());
     }
 
-    /** A failover is not a restart. Redis 7 also sets the offset when it loads a snapshot, but has then received nothing. */
+    /**
+     * Whether the server is a promoted replica, so that its different run id means a failover and not a restart. Redis
+     * 7 also sets {@code second_repl_offset} when it loads a snapshot, but has then received no replication data.
+     */
     private static boolean promoted(String info) {
         return number(info, "second_repl_offset") > 0
                 && !field(info, "total_net_repl_input_bytes").equals(Optional.of("0"));
     }
 
-    /** A lower bound. Redis subtracts two times in whole seconds, which can add almost one. */
+    /**
+     * A lower bound of the uptime. Redis subtracts two times in whole seconds, which can overstate the uptime by almost
+     * a second.
+     */
     private static Duration uptime(String info) {
         long millisIntoSecond = number(info, "server_time_usec") / 1000 % 1000;
         return Duration.ofMillis(Math.max(0, (number(info, "uptime_in_seconds") - 1) * 1000 + millisIntoSecond));
     }
 
-    /** A snapshot, or a log synced once a second, can lack the newest lease, so neither proves anything. */
+    /**
+     * Reads the marker of a server that syncs every write to disk. Empty for any other server, because a snapshot or a
+     * log that is synced once a second can lack the newest lease.
+     */
     private Future<Optional<DurableData>> durableData(RedisSession session, String info) {
         if (number(info, "aof_enabled") != 1) {
             return Future.succeededFuture(Optional.empty());

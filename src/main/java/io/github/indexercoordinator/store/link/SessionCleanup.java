@@ -16,9 +16,9 @@ import org.slf4j.event.Level;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * Kills the sessions of a run that no longer waits for them. After a partition, the server does not learn for hours that
- * their client has exited, and keeps their row locks. The attempts end when no session is left that can be identified and
- * killed, after {@link #LIMIT}, or when the connection to the server is closed.
+ * Kills, in the background, the MySQL sessions that a stopped run has left. After a network partition, the server does
+ * not notice for hours that their client has exited, and keeps their row locks. The attempts end when no session is
+ * left that can be identified and killed, after {@link #LIMIT}, or when the connection to the server is closed.
  */
 final class SessionCleanup {
     static final Duration INTERVAL = Duration.ofSeconds(5);
@@ -26,7 +26,10 @@ final class SessionCleanup {
     static final Duration LIMIT = Duration.ofHours(24);
 
     private static final Logger LOG = LoggerFactory.getLogger(SessionCleanup.class);
-    /** Just after a partition, a failed name lookup can make the route look like a proxy's. */
+    /**
+     * How often the sessions may be unidentifiable before the cleanup gives up. Just after a partition, a failed name
+     * lookup can make a direct route appear to go through a proxy.
+     */
     private static final int MAX_INCONCLUSIVE_ANSWERS = 12;
 
     private final Server server;

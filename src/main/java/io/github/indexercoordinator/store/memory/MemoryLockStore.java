@@ -23,12 +23,12 @@ public final class MemoryLockStore implements LockStore {
     private final LongSupplier clock;
     private final Map<String, Held> locks = new HashMap<>();
     private final Map<String, String> ledgers = new HashMap<>();
-    /** Chosen names that were freed, the longest ago first, with when they may be forgotten. */
+    /** Released named socket locks, oldest first, with the time at which each one's ledger may be deleted. */
     private final Map<String, Long> leaving = new LinkedHashMap<>();
 
     private record Held(String owner, long end) {}
 
-    /** @param clock µs since 1970 */
+    /** @param clock the time in microseconds since 1970 */
     public MemoryLockStore(LongSupplier clock) {
         this.clock = clock;
     }

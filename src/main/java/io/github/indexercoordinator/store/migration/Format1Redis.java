@@ -96,7 +96,10 @@ public final class Format1Redis implements Format1Source {
                 });
     }
 
-    /** The documented ACL does not allow SCAN. The history then names the ids whose keys may exist. */
+    /**
+     * Finds the keys of used trigger ids with SCAN. If the server rejects SCAN, as it does with the documented ACL, the
+     * keys that may exist are derived from the history.
+     */
     private synchronized Future<Set<String>> idKeys() {
         if (idSearch == null || idSearch.failed()) {
             idSearch = scan("0", new HashSet<>())

@@ -80,7 +80,10 @@ public final class MigratingStore implements LockStore {
         return isJob && !migrated.contains(name);
     }
 
-    /** Reads the old state after the lock: if the lock was free, the old state includes the end of its last run. */
+    /**
+     * Reads the locks and imports the job's old state. The old state is read after the lock, so if the lock was free,
+     * the old state includes the end of the last run.
+     */
     private Future<View> lookAndMigrate(List<String> names, int attempt) {
         String job = names.get(0);
         if (attempt > MAX_ATTEMPTS) {

@@ -13,8 +13,9 @@ import java.util.Optional;
 import java.util.WeakHashMap;
 
 /**
- * Writes the database's name into each ledger, and neutralizes ledgers with a different name. A dump that is restored
- * on staging therefore does not start production's pending runs. Ledgers without a name count as ours. Thread-safe.
+ * Writes the database's name into each ledger, and hides the state in a ledger that has a different name. A dump that
+ * is restored on staging therefore does not start production's pending runs. A ledger without a name is treated as this
+ * database's. Thread-safe.
  */
 public final class DatabaseTaggingStore implements LockStore {
     private static final String TAG = "database";
@@ -22,8 +23,9 @@ public final class DatabaseTaggingStore implements LockStore {
     private final LockStore store;
     private final String database;
     /**
-     * By stored text, the result of {@link #withoutTag} for the ledgers of batch reads. An entry lasts while {@link
-     * KnownLedgers}, whose size is limited, holds its key. No value may therefore be its own key.
+     * Caches the result of {@link #withoutTag} for the ledgers of batch reads, by stored text. The keys are weak, so an
+     * entry lasts while {@link KnownLedgers}, whose size is limited, holds the text. A value must not refer to its own
+     * key, or the entry would never be removed.
      */
     private final Map<String, Optional<String>> converted = Collections.synchronizedMap(new WeakHashMap<>());
 
@@ -53,7 +55,11 @@ public final class DatabaseTaggingStore implements LockStore {
         return shown(stored);
     }
 
-    /** The caller has seen the text without its tag. If adding ours does not restore it, the refusal shows it. */
+    /**
+     * Tags the expected and the new ledger, because the caller sees ledgers without tags. If the stored ledger has no
+     * tag or a different one, the first write is refused and returns the stored text. The write is then repeated
+     * against that text.
+     */
     @Override
     public Future<View> write(Write write) {
         String expected = tagged(write.expectedLedger());
@@ -88,7 +94,7 @@ public final class DatabaseTaggingStore implements LockStore {
                 .orElse(text);
     }
 
-    /** Empty if the text is shown as it is stored. */
+    /** The ledger as callers see it. Empty if that equals the stored text. */
     private Optional<String> withoutTag(String text) {
         JsonObject json = parse(text).orElseGet(JsonObject::new);
         if (!(json.remove(TAG) instanceof String origin)) {

@@ -27,14 +27,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes GET_LOCK in addition to each row, so that external programs that only use GET_LOCK exclude jobs and are
- * excluded by them.
+ * Takes a GET_LOCK in addition to each lock row, so that jobs and external programs that use only GET_LOCK exclude each
+ * other.
  *
- * <p>Between coordinators only the rows count. Each coordinator session therefore holds a marker lock named after its
- * connection id, and a GET_LOCK held by a marked session is ignored: its row is about to be seen, or it is stale.
+ * <p>Between coordinators, only the rows count. Each coordinator session therefore holds a marker lock named after its
+ * connection id. A GET_LOCK held by such a marked session is ignored: either the row will show its holder, or the
+ * GET_LOCK is stale.
  *
- * <p>{@link #externalHolders} and {@link #namesIfEnabled} may be called from any thread, everything else on the write
- * link's context only.
+ * <p>{@link #externalHolders} and {@link #namesIfEnabled} may be called from any thread, everything else only on the
+ * write connection's context.
  */
 final class GetLocks {
     /** Shown as the owner of an external GET_LOCK, about which nothing else is known. */
@@ -44,7 +45,10 @@ final class GetLocks {
 
     private static final Logger LOG = LoggerFactory.getLogger(GetLocks.class);
 
-    /** GET_LOCK is counted, so a session must not take it twice. */
+    /**
+     * Takes a GET_LOCK unless this session holds it. The server counts acquisitions, so a second one would need a
+     * second release.
+     */
     private static final String ACQUIRE = "IF(IS_USED_LOCK(?) = CONNECTION_ID(), 1, GET_LOCK(?, 0))";
 
     private static final String RELEASE = "RELEASE_LOCK(?)";
@@ -53,10 +57,16 @@ final class GetLocks {
     private final long idleSeconds;
     private final String markerPrefix;
 
-    /** Held by this store's newest session, so that the next one can find it. */
+    /**
+     * The name of a GET_LOCK that this store's newest session holds, so that the next session can find and kill that
+     * one.
+     */
     private String instanceLock = newInstanceLock();
 
-    /** The token of each lease that has passed the check for external holders. Survives the loss of a session. */
+    /**
+     * By lock, the owner token of the lease that was admitted, which means that it has passed the check for external
+     * holders. Survives the loss of a session.
+     */
     private final Map<String, String> admitted = new HashMap<>();
 
     private final Set<String> heldBySession = new HashSet<>();
@@ -99,7 +109,10 @@ final class GetLocks {
                                         : disable("a proxy switches sessions between statements")));
     }
 
-    /** A previous session that the server has not seen close would keep external programs locked out. */
+    /**
+     * Enables GET_LOCK and kills the previous session. If the server has not noticed that session's end, its locks
+     * would keep blocking external programs.
+     */
     private Future<Void> enable(MysqlSession session, long id, @Nullable Long previousId) {
         enabled = true;
         Future<Void> killed =

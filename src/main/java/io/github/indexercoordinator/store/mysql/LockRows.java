@@ -25,7 +25,7 @@ final class LockRows {
     private final String inUse;
 
     /**
-     * @param result of look.sql for these locks
+     * @param result the result of look.sql for these locks
      * @param known by row name, the ledgers that the result may omit
      */
     LockRows(List<String> locks, MysqlNames names, RowSet<Row> result, Map<String, Known> known) {
@@ -61,7 +61,10 @@ final class LockRows {
         return rows.keySet().containsAll(locks);
     }
 
-    /** The locks that have no current owner although some session holds their GET_LOCK, if the statement asked. */
+    /**
+     * The locks whose row has no owner although some session holds their GET_LOCK. Empty if the statement did not check
+     * GET_LOCK.
+     */
     List<String> freeButInUse() {
         return IntStream.range(0, Math.min(inUse.length(), locks.size()))
                 .filter(i -> inUse.charAt(i) == '1')
@@ -103,7 +106,7 @@ final class LockRows {
         return new Lock(text(row, "owner"), Optional.of(Duration.ofNanos(1000 * row.getLong("left_us"))));
     }
 
-    /** Binary columns arrive as bytes, but not from every server. */
+    /** Reads a binary column as text. Some servers return such columns as bytes and others as strings. */
     static String text(Row row, String column) {
         Object value = row.getValue(column);
         return value instanceof Buffer bytes ? bytes.toString() : String.valueOf(value);

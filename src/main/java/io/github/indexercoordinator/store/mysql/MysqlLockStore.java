@@ -116,7 +116,7 @@ public final class MysqlLockStore implements LockStore {
         Future<LockRows> read(MysqlSession session, List<String> wanted, List<String> getLockNames);
     }
 
-    /** Takes one statement, unless a session holds the GET_LOCK of a free row. */
+    /** Reads the locks. This needs only one statement, unless a session holds the GET_LOCK of a free row. */
     private Future<Observation> observe(List<String> wanted, RowReader reader) {
         return reads.use(session -> reader.read(session, wanted, getLocks.namesIfEnabled(wanted))
                         .compose(rows -> withExternalLocks(session, wanted, rows, reader)))
@@ -124,8 +124,9 @@ public final class MysqlLockStore implements LockStore {
     }
 
     /**
-     * An older node marks no session, and can take both row and GET_LOCK between our two statements. It takes the row
-     * first and frees it last, so a GET_LOCK is external only if its row has stayed free throughout.
+     * Finds the GET_LOCKs that external programs hold. A node of an older version does not mark its session, and can
+     * take both the row and the GET_LOCK between our two statements. Such a node takes the row first and frees it last,
+     * so a GET_LOCK is external only if its row has stayed free throughout.
      */
     private Future<Observation> withExternalLocks(
             MysqlSession session, List<String> wanted, LockRows before, RowReader reader) {
@@ -162,7 +163,10 @@ public final class MysqlLockStore implements LockStore {
         return write.expectedLedger().contains('"' + write.ownerToken() + '"');
     }
 
-    /** A renewal changes the ledger if it brings state from another store. */
+    /**
+     * Gives priority to renewals and to every write by the holder, because a renewal can also change the ledger when it
+     * copies state from another store.
+     */
     private static Priority priority(Write write) {
         if (isRenewal(write) || isByHolder(write)) {
             return write.acquires() ? Priority.RENEWAL : Priority.RELEASE;
@@ -170,7 +174,7 @@ public final class MysqlLockStore implements LockStore {
         return Priority.NORMAL;
     }
 
-    /** Repeats a write after contention. Its time in the queue does not count. */
+    /** Writes, and retries after contention until {@code nanos} have passed. Time spent in the queue does not count. */
     private Future<View> writeWithin(Write write, long nanos) {
         AtomicLong startedAt = new AtomicLong(System.nanoTime());
         return writes.use(priority(write), session -> {
@@ -188,7 +192,9 @@ public final class MysqlLockStore implements LockStore {
                 });
     }
 
-    /** The usual release, of one lock by its holder, has a known result. */
+    /**
+     * Releases locks. In the usual case, where a holder releases one lock, the result is known without reading it back.
+     */
     private Future<View> release(MysqlSession session, Write write) {
         if (write.names().size() > 1 || !write.newOwner().isEmpty() || !isByHolder(write)) {
             return apply(session, write);
@@ -235,8 +241,9 @@ public final class MysqlLockStore implements LockStore {
     }
 
     /**
-     * Version 0.1 marks no session, but takes a GET_LOCK only while it has the row. An unmarked holder can therefore be
-     * such a node only if the row has had another owner during this lease.
+     * Keeps a leftover session of version 0.1 from being mistaken for an external program. That version does not mark
+     * its sessions, but takes a GET_LOCK only while it has the row. An unmarked holder can therefore be such a node
+     * only if the row has had another owner during this lease.
      */
     private Future<?> excuseOlderNodes(MysqlSession session, Write write) {
         List<String> locks = getLocks.unprotected(write);
@@ -262,7 +269,7 @@ public final class MysqlLockStore implements LockStore {
                 : Future.succeededFuture(held(write, Set.of()));
     }
 
-    /** The result of a hold is known without reading it back, which saves a round trip. */
+    /** Builds the view after an acquisition or renewal without reading the rows back, which saves a round trip. */
     private View held(Write write, Set<String> external) {
         Lock own = new Lock(write.ownerToken(), Optional.of(write.ttl()));
         List<Lock> locks = write.names().stream()
@@ -325,15 +332,15 @@ public final class MysqlLockStore implements LockStore {
     }
 
     /**
-     * Which database this is, in eight hex digits: the same by whatever address it is reached, another one for a copy of it elsewhere. It
-     * changes when another server takes over.
+     * Identifies the database with eight hexadecimal digits. The value does not depend on the address through which the
+     * database is reached. It differs for a copy of the database, and changes when another server takes over.
      */
     public Future<String> identity() {
         return reads.run(List.of(statements.identity()))
                 .map(answer -> LockRows.text(answer.get(0).iterator().next(), "identity"));
     }
 
-    /** The sessions that other programs have with the server. */
+    /** The session that this store uses for reads. Other components share it. */
     public MysqlLink link() {
         return reads;
     }

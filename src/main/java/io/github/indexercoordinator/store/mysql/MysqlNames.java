@@ -5,21 +5,21 @@ import io.github.indexercoordinator.config.LockKeys;
 import java.nio.charset.StandardCharsets;
 
 /**
- * What rows, locks and the table are called.
+ * The names of the lock table, its rows and the GET_LOCK locks.
  *
- * @param database that holds the table
- * @param keys of the rows
- * @param getLock whether GET_LOCK is taken beside the row
- * @param lockName GET_LOCK's name, with {@code {database}} and {@code {key}} to be filled in
- * @param table of the rows
+ * @param database the database that contains the table
+ * @param keys maps lock names to row names
+ * @param getLock whether a GET_LOCK is taken in addition to each row
+ * @param lockName the template for GET_LOCK names, with the placeholders {@code {database}} and {@code {key}}
+ * @param table the name of the lock table
  */
 public record MysqlNames(String database, LockKeys keys, boolean getLock, String lockName, String table) {
-    /** More is an error on MySQL; MariaDB takes 192. */
+    /** The longest GET_LOCK name that MySQL accepts. MariaDB accepts 192 bytes. */
     private static final int LONGEST = 64;
 
     private static final int HASH_DIGITS = 32;
 
-    /** The names of a fresh configuration, in a database. */
+    /** The default names for a database. */
     public static MysqlNames standard(String database) {
         return new MysqlNames(database, new LockKeys("", "indexer_lock:"), true, "{database}|{key}", "indexer_lock");
     }
@@ -28,7 +28,10 @@ public record MysqlNames(String database, LockKeys keys, boolean getLock, String
         return keys.of(name);
     }
 
-    /** GET_LOCK's name. Its name space is the server's, not the database's; MySQL does not tell capitals apart there. */
+    /**
+     * The GET_LOCK name for a lock. These names are shared by all databases of a server, and MySQL compares them
+     * case-insensitively.
+     */
     String lock(String name) {
         return shortened(lockName.replace("{database}", database).replace("{key}", row(name)));
     }
@@ -41,7 +44,7 @@ public record MysqlNames(String database, LockKeys keys, boolean getLock, String
         return beginning(name, LONGEST - hash.length()) + hash;
     }
 
-    /** As many whole characters as fit into so many bytes. */
+    /** The longest prefix of whole characters that fits into this number of UTF-8 bytes. */
     private static String beginning(String text, int bytes) {
         StringBuilder begun = new StringBuilder();
         int left = bytes;

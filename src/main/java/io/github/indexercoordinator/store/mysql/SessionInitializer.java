@@ -17,7 +17,10 @@ final class SessionInitializer {
 
     private final MysqlNames names;
     private final Statements statements;
-    /** Both of a store's sessions can find the table missing, and both creations then succeed. */
+    /**
+     * Ensures that the table's creation is logged once. Both of a store's sessions can find the table missing, and both
+     * creations then succeed.
+     */
     private final AtomicInteger loggedCreations = new AtomicInteger();
 
     SessionInitializer(MysqlNames names, Statements statements) {

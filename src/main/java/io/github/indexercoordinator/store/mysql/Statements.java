@@ -11,7 +11,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** The statements of the store's SQL files for one table. Immutable. */
+/** Builds the lock store's SQL statements for one table, mostly from the resources in {@code sql/}. Immutable. */
 final class Statements {
     static final int CHECKSUM_DIGITS = 16;
 
@@ -19,7 +19,10 @@ final class Statements {
     private static final String CHANGED_LEDGER = "IF(LOCATE(CAST(LEFT(SHA2(CONCAT(name, ' ', ledger), 256), "
             + CHECKSUM_DIGITS + ") AS BINARY), ?) > 0, NULL, ledger)";
 
-    /** By no setting of the session: a proxy may give each statement to another one. */
+    /**
+     * The server's time in microseconds since 1970. It depends on no session setting, such as the time zone, because a
+     * proxy may send each statement to a different session.
+     */
     private static final String NOW = "TIMESTAMPDIFF(MICROSECOND, '1970-01-01', UTC_TIMESTAMP(6))";
 
     private static final Pattern COMMENT = Pattern.compile("(?m) *--.*$");
@@ -57,7 +60,7 @@ final class Statements {
                 .strip();
     }
 
-    /** What makes the table. */
+    /** The statement that creates the table. */
     String schema() {
         return file("schema.sql");
     }
@@ -67,8 +70,8 @@ final class Statements {
     }
 
     /**
-     * Also returns the column {@code in_use}, with the digit 1 or 0 for each of these GET_LOCK names. Every row repeats
-     * that column, so it omits its trailing zeros.
+     * Reads the rows, and also returns the column {@code in_use}, with the digit 1 or 0 for each of these GET_LOCK
+     * names. Trailing zeros are omitted, because every row repeats that column.
      */
     Statement look(List<String> rows, List<String> getLocks) {
         return look("ledger", List.of(), rows, getLocks);
@@ -120,12 +123,20 @@ final class Statements {
         return new Statement(identity, Tuple.of(name));
     }
 
-    /** @param beginning of the rows that are meant */
+    /**
+     * Deletes the expired rows of named socket locks.
+     *
+     * @param beginning the prefix of their row names
+     */
     Statement sweep(String beginning) {
         return new Statement(sweep, Tuple.of(beginning, beginning + '\u007f'));
     }
 
-    /** @param beginning of the rows that are meant */
+    /**
+     * Selects the row names of the named socket locks that are held.
+     *
+     * @param beginning the prefix of their row names
+     */
     Statement chosen(String beginning) {
         return new Statement(chosen, Tuple.of(beginning, beginning + '\u007f'));
     }
@@ -177,7 +188,7 @@ final class Statements {
         return new Statement(forSo(free, rows), Tuple.wrap(values));
     }
 
-    /** Rows must be there before they can be written. */
+    /** Creates the rows that are missing. The statements that write locks only update existing rows. */
     Statement insert(List<String> rows) {
         String values = String.join(", ", Collections.nCopies(rows.size(), "(?)"));
         return new Statement("INSERT IGNORE INTO " + table + " (name) VALUES " + values, Tuple.wrap(rows.toArray()));

@@ -17,12 +17,18 @@ final class WriteProbe {
         this.table = "`" + table + "`";
     }
 
-    /** Needs the same table locks and privileges as a renewal, but adds nothing to the binary log. */
+    /**
+     * Runs an UPDATE that matches no row. It needs the same table locks and privileges as a renewal, but adds nothing
+     * to the binary log.
+     */
     Future<?> withoutChange(MysqlSession session) {
         return session.query("UPDATE " + table + " SET owner = owner WHERE FALSE");
     }
 
-    /** Also detects what only a real change does, such as a full disk or a commit that waits for a replica. */
+    /**
+     * Commits a change to a probe row. This also detects failures that only a real change reveals, such as a full disk
+     * or a commit that waits for a replica.
+     */
     Future<?> withCommit(MysqlSession session) {
         return session.query("INSERT INTO " + table + " (name) VALUES (" + ROW + ") ON DUPLICATE KEY UPDATE writes = 0")
                 .compose(inserted -> session.query("UPDATE " + table + " SET writes = writes + 1 WHERE name = " + ROW))

@@ -48,7 +48,7 @@ public final class MysqlRecordStore implements RecordStore {
     private final String table;
     private final LockKeys keys;
 
-    /** @param outage why the server accepts no writes; empty while it does */
+    /** @param outage supplies the reason why the server accepts no writes; empty while it accepts them */
     public MysqlRecordStore(MysqlLink link, Supplier<Optional<String>> outage, String table, LockKeys keys) {
         this.link = link;
         this.outage = outage;
@@ -128,7 +128,10 @@ public final class MysqlRecordStore implements RecordStore {
         return keys.of("#" + kind + "@" + link.address().database());
     }
 
-    /** Under a backup lock each write would wait a second, and delay the lock reads that share this session. */
+    /**
+     * Runs a write, or fails immediately during an outage. Under a backup lock, each write would wait a second and
+     * delay the lock reads that share this session.
+     */
     private Future<RowSet<Row>> change(String template, Tuple values) {
         return outage.get()
                 .map(Future::<RowSet<Row>>failedFuture)

@@ -9,16 +9,23 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 
-/** Updates the stores that missed writes of one kind. A copy keeps the version, text, age and expiry of its original. */
+/**
+ * Copies records of one kind to the stores that missed their writes. A copy keeps the version, text, age and expiry of
+ * its original.
+ */
 final class RecordRepair {
-    /** Longer than the interval at which nodes rewrite heartbeats and the sender's role. */
+    /**
+     * Longer than the interval at which nodes rewrite their heartbeat records and the record that names the sender of
+     * notifications.
+     */
     private static final Duration RECENT = Duration.ofSeconds(15);
 
     private RecordRepair() {}
 
     /**
-     * If a store is behind, reads again. The copies count their remaining life from that store's time in the first read,
-     * which precedes the measurement in the second. No delay can therefore make a copy outlive its original.
+     * Reads all stores. If any is behind, reads them again and copies the missing records from the second read. A
+     * copy's remaining lifetime is measured in the second read, but counts from the target store's time in the first.
+     * No delay can therefore make a copy outlive its original.
      *
      * @return whether anything was copied; never fails
      */
@@ -49,7 +56,10 @@ final class RecordRepair {
                 .toList();
     }
 
-    /** A write that is still on its way, or whose copies are just expiring, does not count. */
+    /**
+     * Whether a store lacks the newest write. A write that is still in flight, or whose copies are about to expire,
+     * does not count as missed.
+     */
     private static boolean hasMissed(Replica replica, Copy newest) {
         Copy own = replica.copies().get(newest.entry().name());
         if (own == null) {
@@ -65,7 +75,7 @@ final class RecordRepair {
 
     /**
      * Writes one copy at a time, so that lease renewals do not queue behind them, and stops at the first failure.
-     * Halving keeps the chain of futures too short to overflow the stack.
+     * Splitting the list in halves keeps the chain of futures too short to overflow the stack.
      */
     private static Future<Boolean> copy(Replica target, String kind, List<Copy> copies) {
         if (copies.size() <= 1) {

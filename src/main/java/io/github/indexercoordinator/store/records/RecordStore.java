@@ -30,8 +30,8 @@ public interface RecordStore {
     /**
      * A stored text and the time until it expires.
      *
-     * @param countedFromMicros for a write, the server's time from which {@code timeLeft} counts, so that a delay cannot
-     *     extend it; empty to count from the write's arrival
+     * @param countedFromMicros for a write, the server's time from which {@code timeLeft} counts, so that a delay
+     *     cannot extend it; empty to count from the write's arrival
      */
     record Entry(String name, long version, String text, Duration timeLeft, OptionalLong countedFromMicros) {
         public Entry(String name, long version, String text, Duration timeLeft) {

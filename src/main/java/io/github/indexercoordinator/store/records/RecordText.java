@@ -11,9 +11,10 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The stored form of a shared record: a JSON envelope with the value and {@code ttlMs}, the time for which it is stored.
- * A record that ends sooner also has {@code lifeMs}, and then counts as a tombstone. Version 0.3 ignores {@code lifeMs},
- * so the value of such a record must itself show that it has ended, as a silence does.
+ * The stored form of a shared record: a JSON envelope with the value and {@code ttlMs}, the time for which it is
+ * stored. A record that ends sooner also has {@code lifeMs}, and counts as a tombstone after that time. Version 0.3
+ * ignores {@code lifeMs}, so the value of such a record must itself show that it has ended, as the value of a
+ * notification silence does.
  */
 final class RecordText {
     static final String TOMBSTONE = "{}";
@@ -22,7 +23,10 @@ final class RecordText {
 
     private RecordText() {}
 
-    /** The message completes a sentence about the entry, and never quotes it. */
+    /**
+     * Reports a stored entry that cannot be decoded. The message is a predicate such as "is not valid JSON", and never
+     * quotes the entry.
+     */
     static final class MalformedException extends Exception {
         private static final long serialVersionUID = 1L;
 

@@ -26,8 +26,8 @@ import java.util.stream.Stream;
 /**
  * Small, expiring JSON records that all nodes share, addressed by kind and name. A record is written to every store
  * that responds, and readers take the copy with the highest version. {@link #repair} updates the stores that missed a
- * write. A write stays stored for as long as the copies that it replaced, even if it has ended, so that
- * they never come back.
+ * write. Even after its TTL, a record stays stored until the copies that it replaced have expired, so that they never
+ * reappear.
  *
  * <p>An oversized or malformed copy is skipped. It is listed by {@link #skipped} until it is overwritten or removed.
  *
@@ -56,7 +56,10 @@ public final class SharedRecords {
      */
     public record Contents(List<SharedRecord> records, List<String> unreadable) {}
 
-    /** Combines stores that every node lists in the same order: competing writers meet in the first that responds. */
+    /**
+     * Combines the stores. Every node must list them in the same order, because the first store that responds decides
+     * between competing writers.
+     */
     public SharedRecords(List<RecordStore> stores, int quorum) {
         this.stores = List.copyOf(stores);
         this.quorum = quorum;
@@ -214,7 +217,7 @@ public final class SharedRecords {
         return new Snapshot(kind, replicas, newest);
     }
 
-    /** Also updates the skipped copies, as far as this read covered them. */
+    /** Decodes one store's entries, and updates the list of skipped copies for the names that this read covered. */
     private List<Copy> decode(RecordStore store, String kind, Optional<String> name, Listing listing) {
         List<Copy> copies = new ArrayList<>();
         Map<Location, SkippedRecord> found = new HashMap<>();
@@ -263,12 +266,18 @@ public final class SharedRecords {
                 : Duration.ZERO;
     }
 
-    /** Yields only to a later write, and not to an earlier one that a repair has delivered since the read. */
+    /**
+     * Writes an entry unless a store has the same or a higher version. An older version that a repair has delivered
+     * since the read does not block the write.
+     */
     private Future<Boolean> overwrite(Snapshot snapshot, Entry entry) {
         return write(snapshot.responding(), snapshot.kind(), entry, entry.version() - 1);
     }
 
-    /** The first store that takes writes picks the winner; the others receive a copy. */
+    /**
+     * Writes to the first store that accepts writes, which decides between competing writers, and then copies the entry
+     * to the remaining stores.
+     */
     private Future<Boolean> write(List<RecordStore> targets, String kind, Entry entry, long expectedVersion) {
         List<RecordStore> others = targets.subList(1, targets.size());
         return targets.get(0).write(kind, entry, expectedVersion).transform(first -> {

@@ -9,7 +9,7 @@ import java.util.Optional;
 /**
  * The result of reading one kind of record from all stores.
  *
- * @param replicas of the stores that responded
+ * @param replicas the results of the stores that responded
  * @param newest the prevailing copy of each record, sorted by name
  */
 record Snapshot(String kind, List<Replica> replicas, Map<String, Copy> newest) {

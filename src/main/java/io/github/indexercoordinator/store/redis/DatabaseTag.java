@@ -13,7 +13,10 @@ public record DatabaseTag(int database) {
     private static final String FIELD = "redisDatabase";
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,9}");
 
-    /** Adds the field to an encoded JSON object. It comes first, because readers expect {@code late} at the end. */
+    /**
+     * Adds the field to an encoded JSON object. The field goes first, because readers expect the field {@code late} to
+     * be last.
+     */
     public String addTo(String message) {
         return prefix() + (message.equals("{}") ? "}" : "," + message.substring(1));
     }
@@ -28,7 +31,7 @@ public record DatabaseTag(int database) {
         return message;
     }
 
-    /** The database that a message names, if that is a different one. The message may be any text. */
+    /** The database number in a message, if it differs from this tag's. The message may be any text. */
     public Optional<Integer> foreignIn(Buffer message) {
         String text = message.toString();
         if (text.startsWith(prefix() + ",") || !text.contains(FIELD)) {

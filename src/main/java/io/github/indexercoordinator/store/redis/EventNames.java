@@ -15,7 +15,10 @@ import java.util.regex.Pattern;
 public record EventNames(String channelPrefix, String stream, DatabaseTag tag) {
     private static final Pattern GLOB = Pattern.compile("[*?\\[\\]\\\\]");
 
-    /** {@code indexer:events:released:catalog}; without an indexer {@code indexer:events:store-down}. */
+    /**
+     * The channel for an event, such as {@code indexer:events:released:catalog}, or {@code indexer:events:store-down}
+     * for an event without a job.
+     */
     public String channel(CoordinatorEvent event) {
         String channel = channelPrefix + ":" + event.name();
         return event.indexer().map(job -> channel + ":" + job).orElse(channel);
@@ -31,7 +34,7 @@ public record EventNames(String channelPrefix, String stream, DatabaseTag tag) {
         return stream + ":skips";
     }
 
-    /** The stream of application lock events, separate for the same reason. */
+    /** The stream for the events of named socket locks. It is separate, so that they do not displace runs. */
     public String locks() {
         return stream + ":locks";
     }
@@ -41,7 +44,7 @@ public record EventNames(String channelPrefix, String stream, DatabaseTag tag) {
         return stream + ":outputs:" + job;
     }
 
-    /** The channel for requests to nodes. Subscribers know to ignore its messages, which are no events. */
+    /** The channel for requests to nodes. Its messages are not events, and event subscribers ignore them. */
     public String requests() {
         return channelPrefix + ":output";
     }
@@ -61,7 +64,10 @@ public record EventNames(String channelPrefix, String stream, DatabaseTag tag) {
         return stream + ":nodes";
     }
 
-    /** The hash that counts the skips of a moment's hour (UTC): {@code indexer:history:skips:2026-11-30T16Z}. */
+    /**
+     * The hash that counts the skips in the UTC hour of {@code at}, such as
+     * {@code indexer:history:skips:2026-11-30T16Z}.
+     */
     public String skipCounts(Instant at) {
         String hour = at.truncatedTo(ChronoUnit.HOURS).toString().substring(0, "2026-11-30T16".length());
         return skips() + ":" + hour + "Z";

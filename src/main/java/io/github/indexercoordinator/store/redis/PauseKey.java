@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param clock the server's time, in microseconds since 1970
  * @param value the reason, or JSON with {@code by}, {@code reason} and {@code since}
- * @param expiry milliseconds since 1970; 0 if the key is gone
- * @param previousExpiry that of the key when it was last copied
+ * @param expiry when the key expires, in milliseconds since 1970; 0 if the key is gone
+ * @param previousExpiry the key's expiry when it was last copied
  */
 record PauseKey(long clock, String ledger, String value, long expiry, long previousExpiry) {
     static final RedisScript COPY = RedisScript.ofResource("/lua/copy-pause-key.lua");

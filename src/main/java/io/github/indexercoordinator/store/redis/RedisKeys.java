@@ -6,9 +6,9 @@ import java.time.Duration;
 /**
  * The names of the Redis keys and channels that a lock store uses, including the namespace.
  *
- * @param channels the prefix of {@code :EVENT:JOB}, such as {@code indexer:events}
+ * @param channels the channel prefix, such as {@code indexer:events}, to which {@code :EVENT:JOB} is appended
  * @param history the stream of run events
- * @param applicationLockHistory the stream for application locks, whose many events would displace the runs
+ * @param applicationLockHistory the stream for named socket locks, whose many events would displace the runs
  * @param maxEntries the approximate limit of a stream's length
  * @param keep how long a stream keeps an entry
  * @param tag added to each event
@@ -31,7 +31,7 @@ public record RedisKeys(
         return ledgerOf(lock(name));
     }
 
-    /** The same for the key of a lock. */
+    /** Like {@link #ledger}, but takes the lock's full key instead of its name. */
     public static String ledgerOf(String lock) {
         return companionOf(lock, "ledger");
     }
@@ -45,7 +45,10 @@ public record RedisKeys(
         return (lock.contains("{") ? lock : "{" + lock + "}") + ":" + suffix;
     }
 
-    /** {@code indexer:events:released:price}; empty for an application lock, whose events are not published. */
+    /**
+     * The channel for an event, such as {@code indexer:events:released:price}. Empty for a named socket lock, whose
+     * events are not published.
+     */
     String channel(String event, String lock) {
         return LockKeys.isChosen(lock) ? "" : channels + ":" + event + ":" + lock;
     }
@@ -55,7 +58,7 @@ public record RedisKeys(
         return LockKeys.isChosen(lock) ? applicationLockHistory : history;
     }
 
-    /** {@code indexer:history:locks:held}: a sorted set of application lock keys, scored by their expiry. */
+    /** {@code indexer:history:locks:held}: a sorted set of the keys of named socket locks, scored by their expiry. */
     String held() {
         return applicationLockHistory + ":held";
     }

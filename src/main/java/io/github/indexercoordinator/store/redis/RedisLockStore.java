@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * that a flood of triggers causes. May be used from any thread.
  */
 public final class RedisLockStore implements LockStore {
-    /** With Redlock, each server's number follows this name. */
+    /** The store's name. With Redlock, each server's number is appended. */
     public static final String NAME = "redis";
 
     private static final RedisScript STORE = RedisScript.ofResource("/lua/store.lua");
@@ -48,7 +48,7 @@ public final class RedisLockStore implements LockStore {
     private final RedisKeys keys;
     private final Supplier<Duration> timeSinceDataLoss;
 
-    /** @param reads a process without a flood of triggers may pass the same link twice */
+    /** @param reads may be the same connection as {@code writes} in a process that receives no flood of triggers */
     public RedisLockStore(RedisLink writes, RedisLink reads, RedisKeys keys) {
         this(NAME, writes, reads, keys, () -> FOREVER);
     }
@@ -102,7 +102,10 @@ public final class RedisLockStore implements LockStore {
                 .toList();
     }
 
-    /** Only a single read copies a changed {@link PauseKey} into the ledger. */
+    /**
+     * The batch script only reports a changed {@link PauseKey}. Such a job is read again on its own, which copies the
+     * change into the ledger.
+     */
     private Future<View> viewOrRead(Response reply, List<String> name) {
         return PauseKey.changed(reply) ? read(name) : Future.succeededFuture(view(reply, name));
     }
@@ -142,7 +145,10 @@ public final class RedisLockStore implements LockStore {
                         : view(answer, write.names()));
     }
 
-    /** Runs store.lua, which first asks for a change of the {@link PauseKey} to be copied into the ledger. */
+    /**
+     * Runs store.lua. If the script reports a changed {@link PauseKey} instead, copies the change into the ledger and
+     * runs the script again.
+     */
     private static Future<@Nullable Response> run(RedisLink link, List<String> scriptKeys, List<String> arguments) {
         return link.run(STORE, scriptKeys, arguments).compose(reply -> {
             Optional<PauseKey> change = PauseKey.changeIn(reply);

@@ -42,7 +42,10 @@ public final class RedisPublisher implements EventPublisher {
     private static final Logger LOG = LoggerFactory.getLogger(RedisPublisher.class);
     private static final RedisScript PUBLISH = RedisScript.ofResource("/lua/publish.lua");
     private static final RedisScript PUBLISH_RUN = RedisScript.ofResource("/lua/publish-run.lua");
-    /** Replaces the node and the holder in a job's own skip counter. Earlier releases read it as a node's name. */
+    /**
+     * Replaces the node and the holder in a job's fallback skip counter, which is used when an hour has too many
+     * detailed counters. Earlier releases read it as a node's name.
+     */
     private static final String OTHER = "(other)";
 
     private static final Set<String> TRANSIENT_ERRORS = Set.of(
@@ -134,7 +137,10 @@ public final class RedisPublisher implements EventPublisher {
         });
     }
 
-    /** Other events are only counted in the log, because a flood of triggers causes any number of them. */
+    /**
+     * Reports a discarded event. Only the end of a run is logged individually, because a flood of triggers can cause
+     * any number of other events.
+     */
     private void discard(CoordinatorEvent event, String reason) {
         if (event instanceof Released end) {
             LOG.warn(
@@ -218,7 +224,7 @@ public final class RedisPublisher implements EventPublisher {
         discard(refused.event(), "Redis refused it");
     }
 
-    /** Whether the server was able to answer, and will answer the same next time. */
+    /** Whether Redis has rejected the event with an error that a retry would get too. */
     private static boolean refused(Throwable cause) {
         return cause instanceof LinkFailure failure
                 && (failure.kind() == Kind.FAULT || failure.kind() == Kind.REFUSED)
@@ -236,7 +242,7 @@ public final class RedisPublisher implements EventPublisher {
         try {
             sending = send(oldest.event(), true);
         } catch (RuntimeException | Error thrown) {
-            // Only a failed attempt schedules the next one.
+            // Treat the exception as a failed attempt. Otherwise no retry would be scheduled.
             LOG.error("could not publish a buffered event; will retry", thrown);
             sending = Future.failedFuture(thrown);
         }

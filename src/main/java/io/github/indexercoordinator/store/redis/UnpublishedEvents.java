@@ -46,7 +46,7 @@ final class UnpublishedEvents {
         return true;
     }
 
-    /** The oldest; it stays until it is {@link #remove removed}. */
+    /** The oldest event, which stays in the buffer until it is {@link #remove removed}. */
     synchronized Optional<Numbered> oldest() {
         Map.Entry<Long, CoordinatorEvent> first = events.firstEntry();
         return first == null ? Optional.empty() : Optional.of(new Numbered(first.getKey(), first.getValue()));
