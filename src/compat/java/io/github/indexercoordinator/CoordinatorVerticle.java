@@ -7,7 +7,7 @@ import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 
 /**
- * A whole node.
+ * Runs a complete node as one verticle.
  *
  * @deprecated Use {@code EmbeddedNode} or {@code node.NodeVerticle}.
  */
