@@ -43,7 +43,10 @@ import org.jspecify.annotations.Nullable;
  * node at a time. Thread-safe.
  */
 public final class EmbeddedNode {
-    /** In a burst, a trigger can wait for its turn far longer than the event bus's default timeout. */
+    /**
+     * The reply timeout for a trigger. In a burst, a trigger can be queued far longer than the event bus's default
+     * timeout.
+     */
     private static final Duration MAX_TRIGGER_WAIT = Duration.ofHours(1);
 
     private final Set<Promise<JsonObject>> undecided = ConcurrentHashMap.newKeySet();
@@ -113,7 +116,7 @@ public final class EmbeddedNode {
         if (unsupported.isPresent()) {
             return Future.failedFuture(unsupported.get());
         }
-        // Already here, because a mixture can keep Vert.x from starting.
+        // Warn before Vert.x is created, because mixed Netty versions can keep it from starting.
         NettyMixture.warnOnce();
         Vertx vertx = provided == null ? NodeVertx.embedded() : provided;
         boolean ownsVertx = provided == null;
@@ -126,14 +129,20 @@ public final class EmbeddedNode {
                 : started;
     }
 
-    /** Verifying this call loads a type that Vert.x 4 lacks. The outer class must load there to refuse the start. */
+    /**
+     * Isolates a call whose bytecode verification loads a type that Vert.x 4 lacks. The outer class must still load on
+     * Vert.x 4, so that it can report the unsupported version.
+     */
     private static final class Deployer {
         static Future<String> deploy(Vertx vertx, NodeVerticle verticle) {
             return vertx.deployVerticle(verticle);
         }
     }
 
-    /** A future that is bound to a context notifies no listener once that context's {@code Vertx} is closed. */
+    /**
+     * Returns a future with the same result but no context. A future that is bound to a context notifies no listener
+     * once that context's {@code Vertx} is closed.
+     */
     private static <T> Future<T> detached(Future<T> bound) {
         return Future.future(promise -> bound.onComplete(promise::complete, promise::fail));
     }
@@ -176,7 +185,7 @@ public final class EmbeddedNode {
     }
 
     /**
-     * Gives the answer of {@code /health/ready}, without HTTP and without blocking.
+     * Returns the readiness that {@code /health/ready} reports, without HTTP and without blocking.
      *
      * @return false while the node cannot use its lock stores or receive triggers, if an event loop has ended or the
      *     scheduler has not ticked for a minute, and once the node is stopping

@@ -31,7 +31,7 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What an application has asked of its {@link EmbeddedNode}, and how that becomes a verticle. */
+/** An application's settings for its {@link EmbeddedNode}. Creates the node's verticle from them. */
 record EmbeddedSetup(
         Path file,
         CodeSettings settings,
@@ -76,7 +76,10 @@ record EmbeddedSetup(
         return node;
     }
 
-    /** Socket clients need the guard too, and Magento can add jobs later. */
+    /**
+     * Returns the launcher for commands. A node without command jobs still needs the guard if it has a local socket,
+     * whose clients use the guard, or a Magento installation, which can add jobs later.
+     */
     private static CommandLauncher commands(Configuration configuration, NodeProfile profile, BootClock clock)
             throws CommandStartException {
         if (configuration.door().isPresent()

@@ -45,16 +45,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code run}: one node until a signal. Handlers of signals and not a shutdown hook, because a hook is too late to see the second
- * signal, and cannot make the exit code 0.
+ * Runs the node of the {@code run} command until a signal stops it. It uses signal handlers, because a shutdown hook
+ * runs too late to see a second signal and cannot set the exit code to 0.
  */
 final class ForegroundNode implements NodeRunner {
     private static final Logger LOG = LoggerFactory.getLogger(ForegroundNode.class);
-    // What stopping may take beyond stop.wait and the longest killGrace.
+    // The time that a stop may take in addition to stop.wait and the longest killGrace.
     private static final Duration STOPPING_MARGIN = Duration.ofSeconds(4);
-    // The end of that margin, in which results are stored and reported.
+    // The last part of STOPPING_MARGIN, which is reserved for storing and reporting results.
     private static final Duration REPORTING_TIME = Duration.ofSeconds(3);
-    // Closing Vert.x and the log, and leaving the JVM.
+    // The time allowed for closing Vert.x and the log, and for exiting the JVM.
     private static final Duration EXIT_MARGIN = Duration.ofSeconds(20);
 
     private final Callable<HostResources> hosts;
@@ -66,7 +66,7 @@ final class ForegroundNode implements NodeRunner {
     private Set<String> handledSignals = Set.of();
 
     /**
-     * A node that is not started yet.
+     * Creates a node without starting it.
      *
      * @param hosts creates the host resources when the node starts
      * @param source reads the configuration for a reload
@@ -76,7 +76,9 @@ final class ForegroundNode implements NodeRunner {
         this.source = source;
     }
 
-    /** Handles signals from here on, so that a SIGHUP during startup causes a reload instead of killing the JVM. */
+    /**
+     * Installs the signal handlers early, so that a SIGHUP during startup causes a reload instead of killing the JVM.
+     */
     @Override
     public void prepare() {
         handledSignals = Signals.pass(signal -> {
@@ -177,12 +179,18 @@ final class ForegroundNode implements NodeRunner {
         stop(vertx, deployment, limit);
     }
 
-    /** One deadline serves all jobs, so that a lock is renewed during table maintenance for as long as the node lives. */
+    /**
+     * Schedules the notice that makes jobs stop waiting for their database statements shortly before the exit. All jobs
+     * share this deadline, so that a lock is renewed during table maintenance for as long as the node runs.
+     */
     private static void announceExit(Vertx vertx, Duration exitIn) {
         vertx.setTimer(exitIn.minus(REPORTING_TIME).toMillis(), due -> IndexerVerticle.exiting(vertx.eventBus()));
     }
 
-    /** A node that is still connecting would miss triggers. A store that is down does not prevent the start. */
+    /**
+     * Reports readiness to systemd after the first connection attempts, because a node that is still connecting would
+     * miss triggers. A store that is down does not prevent the start.
+     */
     private void reportReadiness(NodeVerticle node) throws InterruptedException {
         CompletableFuture.anyOf(node.connectionsTried().toCompletionStage().toCompletableFuture(), signalled)
                 .join();
@@ -191,7 +199,7 @@ final class ForegroundNode implements NodeRunner {
         }
     }
 
-    /** Reloads after each SIGHUP. Signals that arrive during a reload cause one more. */
+    /** Reloads after each SIGHUP. All signals that arrive during a reload cause one further reload. */
     private void serveReloads(Reloader reloader) {
         try {
             while (true) {
@@ -204,7 +212,7 @@ final class ForegroundNode implements NodeRunner {
         }
     }
 
-    /** A port that is taken is for the user to change. */
+    /** Reports an I/O failure at startup, such as a port that is already in use, as a configuration error. */
     private static Future<String> explain(Throwable failure) {
         return Future.failedFuture(
                 failure instanceof IOException
@@ -239,8 +247,8 @@ final class ForegroundNode implements NodeRunner {
         try {
             return configured.present() ? configured : file.readOrCreate(new SecureRandom());
         } catch (IOException e) {
-            // A full disk can pass: with this exit code systemd tries again, with that of a wrong configuration it does
-            // not.
+            // A full disk may be temporary. systemd restarts the node after this exit code, but not after a
+            // configuration error.
             throw new CommandFailure(
                     ExitCode.INTERNAL,
                     "http.token is not set, and a token cannot be created in " + file.path() + ": "

@@ -112,7 +112,10 @@ final class HandlerLauncher implements HandlerHost {
         return run;
     }
 
-    /** Without this context, the callbacks of the job's code would run on the event loops that carry the heartbeats. */
+    /**
+     * Creates a worker context for a job's code. Without it, the code's callbacks would run on the event loops that
+     * carry the heartbeats.
+     */
     private ContextInternal workerContext(Object code) {
         return ((VertxInternal) vertx)
                 .contextBuilder()

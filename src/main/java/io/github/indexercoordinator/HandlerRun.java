@@ -27,8 +27,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * One call of a handler: a process to the node, and a context to the handler. The node's calls come from a thread that
- * renews leases, so none of them runs or waits for the handler's code. Thread-safe.
+ * One call of a handler. The node controls it as a {@link HandlerProcess}, and the handler uses it as its
+ * {@link JobContext}. The node calls from a thread that renews leases, so its calls never run or wait for the handler's
+ * code. Thread-safe.
  */
 final class HandlerRun implements HandlerProcess, JobContext {
     private static final Logger LOG = LoggerFactory.getLogger(HandlerRun.class);
@@ -43,7 +44,7 @@ final class HandlerRun implements HandlerProcess, JobContext {
     private final AtomicBoolean stopping = new AtomicBoolean();
     private final AtomicBoolean lost = new AtomicBoolean();
 
-    /** Set by the first of completion and abandonment. */
+    /** Set when the run completes or is abandoned, whichever happens first. */
     private final AtomicBoolean over = new AtomicBoolean();
 
     private volatile GuardTerm term;
@@ -152,7 +153,7 @@ final class HandlerRun implements HandlerProcess, JobContext {
         return ended.future();
     }
 
-    /** Takes the result of the handler's future. */
+    /** Ends the run with the result of the handler's future. */
     void completed(AsyncResult<?> result) {
         // A handler that returns early because it has lost its lease has not done its work.
         boolean byItself = holdsLease() && !stopping.get();

@@ -7,7 +7,7 @@ record InterruptingHandler(BlockingJob job) implements JobHandler {
     @Override
     public Future<?> run(JobContext context) {
         Call call = new Call();
-        // This listener is the first, so those of the job cannot delay the interrupt.
+        // This listener is registered first, so the job's own listeners cannot delay the interrupt.
         context.stopRequested().onSuccess(requested -> call.interrupt());
         try {
             job.run(context);

@@ -6,13 +6,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A JVM reads some files of its installation only on first use, which may be a node's first alert. By then, a Java
- * update may have replaced or deleted them. The JDK's classes are safe, because their file stays open.
+ * Loads files of the Java installation in advance. A JVM reads some of them only on first use, which may be a node's
+ * first alert. By then, a Java update may have replaced or deleted them. The JDK's classes are safe, because their file
+ * stays open.
  */
 final class JdkFiles {
     private static final Logger LOG = LoggerFactory.getLogger(JdkFiles.class);
 
-    /** Their static initializers read the files. Some have no public entry point short of a TLS handshake. */
+    /**
+     * The classes whose static initializers read the files. Some have no public entry point short of a TLS handshake.
+     */
     private static final List<String> READERS = List.of(
             "javax.crypto.JceSecurity", // java.security and the crypto policy
             "sun.security.util.UntrustedCertificates", // blocked.certs

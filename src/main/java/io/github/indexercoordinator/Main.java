@@ -20,11 +20,11 @@ import java.time.Clock;
 import java.util.List;
 import picocli.CommandLine;
 
-/** The whole of {@code java -jar}. */
+/** The entry point of the executable jar. */
 public final class Main {
     private Main() {}
 
-    /** Runs the command line and ends the process with its exit code. */
+    /** Runs the command line and exits with its exit code. */
     public static void main(String[] args) {
         LaunchMechanism.preferFork();
         LogLine.useInStandaloneProgram();

@@ -33,8 +33,8 @@
  *   <li>{@code time}: clocks and timers
  * </ul>
  *
- * <p>"Indexer" is the name for a job in configuration keys, routes and events. {@code docs/reference/glossary.md} defines the
- * other terms, and {@code docs/internals/design.md} explains the protocol.
+ * <p>"Indexer" is the name for a job in configuration keys, routes and events. {@code docs/reference/glossary.md}
+ * defines the other terms, and {@code docs/internals/design.md} explains the protocol.
  */
 @NullMarked
 package io.github.indexercoordinator;
