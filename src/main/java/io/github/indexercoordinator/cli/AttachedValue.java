@@ -7,8 +7,8 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * For an option whose value may be left out: takes a value only after {@code =}, so that in {@code --wait catalog} the next word
- * is no duration but an indexer.
+ * Makes an option with an optional value accept that value only after {@code =}. In {@code --wait catalog}, the second
+ * word is therefore a job and not a duration.
  */
 final class AttachedValue implements IParameterPreprocessor {
     @Override

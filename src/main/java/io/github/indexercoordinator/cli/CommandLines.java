@@ -24,9 +24,10 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** Puts the command line together. */
+/** Builds the picocli command line with all subcommands and error handlers. */
 public final class CommandLines {
-    // Otherwise picocli takes -- for itself, and exec could not tell indexers from the command.
+    // Replaces picocli's end-of-options delimiter. Otherwise picocli would consume --, which exec needs to separate the
+    // jobs from the command.
     private static final String NO_DELIMITER = "\0";
 
     private static final Set<String> NEED_LINUX =
@@ -34,7 +35,9 @@ public final class CommandLines {
 
     private CommandLines() {}
 
-    /** A command line with all commands; {@code execute} returns the exit code and never throws. */
+    /**
+     * Creates the command line with all commands. Its {@code execute} method returns the exit code and never throws.
+     */
     public static CommandLine create(ConfigurationSource source, NodeRunner nodes, CliEnvironment host) {
         CoordinatorCommand root = new CoordinatorCommand(source, host);
         CommandLine exec = new CommandLine(new ExecCommand(root));
@@ -85,7 +88,7 @@ public final class CommandLines {
         return new CommandLine.RunLast().execute(parsed);
     }
 
-    /** Says in two lines what was wrong with the arguments, and what was probably meant. */
+    /** Prints what is wrong with the arguments, followed by a suggestion or a pointer to the help. */
     private static final class UsageReport implements IParameterExceptionHandler {
         @Override
         public int handleParseException(ParameterException failure, String[] arguments) {
@@ -120,7 +123,10 @@ public final class CommandLines {
             return "Missing required subcommand".equals(failure.getMessage());
         }
 
-        /** Names the command that a user of {@code start}, {@code run JOB} or {@code stop JOB} is looking for. */
+        /**
+         * Suggests the right command to a user who has typed {@code start}, {@code import}, {@code run JOB} or
+         * {@code stop JOB}.
+         */
         private static Optional<String> jobAdvice(CommandLine command, List<String> unmatched) {
             if (unmatched.isEmpty() || unmatched.get(0).startsWith("-")) {
                 return Optional.empty();
@@ -170,7 +176,10 @@ public final class CommandLines {
             return internal(failure, err);
         }
 
-        /** Whoever is not reached may stand wrong in the configuration, or that may be another than one thinks. */
+        /**
+         * Names the configuration file if a server is unavailable. The server's address may be wrong, or the command
+         * may have read a different file than the user expects.
+         */
         private String whereToLook(CommandFailure failure) {
             return failure.exitCode() == ExitCode.UNAVAILABLE.value()
                     ? root.read()

@@ -123,7 +123,8 @@ final class ConfigCommand extends Subcommand {
         if (bytes.length > Limits.CONFIGURATION_BYTES) {
             throw new IOException("the input is larger than 1 MiB; is it a crontab?");
         }
-        return FileContent.decodeLeniently(bytes); // Often only a comment is affected. A damaged entry is not imported.
+        // Invalid bytes are often only in a comment. A damaged entry is not imported.
+        return FileContent.decodeLeniently(bytes);
     }
 
     private Configuration load(Purpose purpose) throws ConfigurationException {

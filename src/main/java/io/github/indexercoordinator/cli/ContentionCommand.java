@@ -29,7 +29,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code contention}: who waits for whom, and what to change. */
+/** {@code contention}: shows how often and why jobs were skipped, and what to change. */
 @Command(
         name = "contention",
         description = {
@@ -99,7 +99,7 @@ final class ContentionCommand extends Subcommand implements Callable<Integer> {
         return ExitCode.DONE.value();
     }
 
-    /** The events of each indexer, the oldest first. */
+    /** Reads the events of these jobs around the moment, oldest first. */
     private Future<List<JsonObject>> around(Instant moment, List<String> indexers, History history) {
         Instant begin = moment.minus(MomentText.AROUND);
         EventId end = new EventId(moment.plus(MomentText.AROUND).toEpochMilli(), 0);

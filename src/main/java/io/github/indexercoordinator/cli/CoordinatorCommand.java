@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
-/** The root of the command line, and the options that every command has. */
+/** The top-level command, with the options that all commands share. */
 @Command(
         name = "indexer-coordinator",
         description = "Runs cron jobs and Magento indexers once per fleet, however many servers trigger them.",
@@ -83,8 +83,8 @@ final class CoordinatorCommand {
     }
 
     /**
-     * Like {@link #configuration()}, but only warns about mistakes in included files. Jobs may then be missing, so this
-     * is for commands that run no job, and change only what the user has named.
+     * Like {@link #configuration()}, but only warns about errors in included files. Jobs may then be missing, so use
+     * this only for commands that run no job and change only what the user has named.
      */
     Configuration configurationForStores() throws ConfigurationException {
         try {
@@ -118,7 +118,7 @@ final class CoordinatorCommand {
         }
     }
 
-    /** Where the configuration was read; empty until it is. */
+    /** The configuration file that was read; empty until the configuration has been loaded. */
     Optional<Path> read() {
         return Optional.ofNullable(read);
     }

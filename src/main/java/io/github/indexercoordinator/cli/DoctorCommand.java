@@ -45,7 +45,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi.Style;
 import picocli.CommandLine.Option;
 
-/** {@code doctor}: what is wrong here, and what to do about it. */
+/** {@code doctor}: checks the installation and suggests a fix for each problem. */
 @Command(
         name = "doctor",
         description = {
@@ -92,7 +92,7 @@ final class DoctorCommand extends Subcommand implements Callable<Integer> {
         return findings;
     }
 
-    /** No error, because an application with Java jobs works here, and so do the clients of a fleet. */
+    /** Reports Windows as a warning and not an error, because Java jobs and client commands work there. */
     private static List<Finding> windowsHost(Configuration configuration) {
         List<Finding> findings = new ArrayList<>();
         findings.add(Finding.warning(
@@ -103,7 +103,10 @@ final class DoctorCommand extends Subcommand implements Callable<Integer> {
         return findings;
     }
 
-    /** After a move, the nodes only seem to be down, and starting one would run jobs twice. */
+    /**
+     * Adds the lock stores whose host name has moved to a different server. If there are any, it drops the findings
+     * that nodes are down: those nodes only seem to be down, and starting one would run jobs twice.
+     */
     private List<Finding> withMovedStores(List<Finding> known, Configuration configuration) throws Exception {
         NodeTarget node;
         try {
@@ -125,7 +128,10 @@ final class DoctorCommand extends Subcommand implements Callable<Integer> {
                 .toList();
     }
 
-    /** A missing program may be a whole shell line, including its passwords. */
+    /**
+     * Checks the jobs and their commands. The findings are redacted, because the name of a missing program may be a
+     * whole shell line that includes passwords.
+     */
     private List<Finding> commands(Configuration configuration) {
         Map<String, String> environment = root.host().environment();
         Redactor redactor = new Redactor(configuration, environment);

@@ -6,7 +6,10 @@ import java.time.Duration;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads a duration as the configuration writes it, {@code 500ms}, {@code 30s}, {@code 5m}, {@code 2h}, {@code 1d}. */
+/**
+ * Parses a duration in the configuration's syntax, such as {@code 500ms}, {@code 30s}, {@code 5m}, {@code 2h} or
+ * {@code 1d}.
+ */
 final class DurationValue implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String text) {

@@ -47,7 +47,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code exec}: any command under the lock. */
+/** {@code exec}: runs any command while holding the locks of jobs. */
 @Command(
         name = "exec",
         customSynopsis = {
@@ -83,7 +83,7 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
     @Option(
             names = "--",
             arity = "0..*",
-            hidden = true, // the synopsis shows it as people write it
+            hidden = true, // the custom synopsis already shows it
             parameterConsumer = RestOfLine.class)
     private List<String> command = List.of();
 
@@ -243,8 +243,9 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
     }
 
     /**
-     * Empty with {@code --wait}, and if the launcher has passed on a call that its node could not serve: an outage must
-     * not turn every crontab line into a waiting JVM.
+     * Returns how long a {@code --slot} call waits for its first lock store. Empty with {@code --wait}. Also empty if
+     * the launcher has passed on a call that its node could not serve, because an outage must not turn every crontab
+     * line into a waiting JVM.
      */
     private Optional<Duration> storeGrace(Configuration configuration, Instant called) {
         if (wait.patience().isPresent() || calledTime != null) {
@@ -386,7 +387,10 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
         return wait.patience().orElse(slot == null ? Duration.ZERO : SlotWait.DEFAULT_PATIENCE);
     }
 
-    /** Takes all words that are left, untouched, options and a further {@code --} included: somebody else's command line. */
+    /**
+     * Consumes all remaining arguments unchanged, including options and any further {@code --}, because they belong to
+     * the command that {@code exec} runs.
+     */
     private static final class RestOfLine implements IParameterConsumer {
         @Override
         @SuppressWarnings("JdkObsolete") // picocli's signature

@@ -19,7 +19,7 @@ final class HelpText {
             new Group("Stop, pause and repair", List.of("cancel", "pause", "resume", "silence", "release", "forget")),
             new Group("Set up a server", List.of("config", "doctor", "notify", "magento", "completion", "help")));
 
-    /** Each starts with its command, whose own help repeats it. */
+    /** The examples of the main help. Each also appears in the help of the command that it starts with. */
     private static final List<String> EXAMPLES = List.of(
             "run -c coordinator.yaml",
             "status",

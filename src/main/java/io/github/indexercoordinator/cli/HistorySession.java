@@ -40,7 +40,10 @@ import org.jspecify.annotations.Nullable;
 final class HistorySession {
     private HistorySession() {}
 
-    /** Fails with a {@link CommandFailure} if no source responds. */
+    /**
+     * Calls the reader with the history, and then disconnects. Fails with a {@link CommandFailure} if no source
+     * responds.
+     */
     static <T> Future<T> read(
             Vertx vertx,
             Configuration configuration,
@@ -50,7 +53,7 @@ final class HistorySession {
         return readWithStores(vertx, configuration, host, target, (history, stores) -> reader.apply(history));
     }
 
-    /** The same for a reader that also needs the stores. */
+    /** Like {@link #read}, for a reader that also needs the store connections. */
     static <T> Future<T> readWithStores(
             Vertx vertx,
             Configuration configuration,
@@ -111,7 +114,7 @@ final class HistorySession {
         }
     }
 
-    /** The holder and the fence of each job's lock. Empty if the node does not respond. */
+    /** Reads the holder and the fencing token of each job's lock from the node. Empty if the node does not respond. */
     private static Future<Map<String, LockStatus>> locks(NodeApiHistory node, Collection<String> jobs) {
         return node.get()
                 .apply("/api/locks")
@@ -134,7 +137,7 @@ final class HistorySession {
                         MemoryLockStore.NAME,
                         Optional.empty(),
                         Optional.empty()));
-        // The fence shows whether the job has run since the node started.
+        // The fencing token shows whether the job has run since the node started.
         return new LockStatus(
                 job,
                 Ledger.ofFence(lock.number("fence")),

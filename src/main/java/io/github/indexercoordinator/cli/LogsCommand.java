@@ -47,24 +47,30 @@ import picocli.CommandLine.Parameters;
             "Exits with 69 if the output is unavailable, and with 65 if --full can print only a part of it."
         })
 final class LogsCommand extends Subcommand implements Callable<Integer> {
-    /** Usually enough to find the newest run, unless execs have followed it. */
+    /**
+     * How many events the first query reads. This is usually enough to find the newest run, unless execs have followed
+     * it.
+     */
     private static final int FIRST_EVENTS = 10;
 
     /** The run being printed; null until one is chosen. */
     private @Nullable String shown;
 
     private long lines;
-    /** What is on the terminal of a line that has no newline yet. */
+    /** The text already printed of a line that has no newline yet. */
     private String unfinished = "";
 
     private boolean waiting;
     private String lastWarning = "";
-    /** The finished run that --follow passes over; null before the first poll. */
+    /** The id of the finished run that --follow skips; empty if there is none, and null before the first poll. */
     private @Nullable String passedOver;
 
     private boolean waitedForStart;
 
-    /** A job without a command may never have a run of its own to wait for. */
+    /**
+     * Whether --follow also waits for execs. It does for a job without a command, which may never have a run of its
+     * own.
+     */
     private boolean followsExecs;
 
     /** Whether the run's node could not be reached. Its lock then does not prove that it is still running. */
@@ -160,7 +166,10 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
                 .findFirst();
     }
 
-    /** An exec of one job is that job's result. If its output was not captured, the job's own last run is shown instead. */
+    /**
+     * Shows the job's newest result, which may be an exec of this job alone. If that exec's output was not captured,
+     * shows the job's own last run instead.
+     */
     private Future<ExitCode> showNewest(Vertx vertx, FleetHistory history, RunRecords records) {
         Optional<RecordedRun> result = records.runs().stream()
                 .filter(each -> each.kind().countsAsResult())
@@ -185,7 +194,10 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
         });
     }
 
-    /** After a data loss, the newest run that is known here need not be the job's newest. */
+    /**
+     * Warns that there may be a newer run. After a data loss, the newest run in the history may not be the job's newest
+     * run.
+     */
     private void noteGapAfter(RecordedRun newest, RunRecords records) {
         History.Page page = records.page();
         if (page.outage().isEmpty()
@@ -200,7 +212,7 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
         return state == State.RUNNING || state == State.UNKNOWN;
     }
 
-    /** The state was read before the output, so the output of an ended run is final. */
+    /** Prints a run's output. The state must be read before the output, so that the output of an ended run is final. */
     private Future<ExitCode> showRun(Vertx vertx, FleetHistory history, RecordedRun chosen, State state) {
         if (full) {
             return print(history, chosen.reference()).andThen(printed -> {
@@ -216,7 +228,8 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
             Optional<OutputPart> part = Optional.ofNullable(tail.result());
             part.ifPresent(this::print);
             unreachable = isUnreachable(tail.cause());
-            // With Redis, a node that does not respond may do so later, or its run is taken over.
+            // With Redis, keep following if the node does not respond: it may respond later, or its run may be taken
+            // over.
             boolean mayContinue = part.isPresent()
                     || (lastWarning.isEmpty() && chosen.kind() == RunKind.JOB)
                     || (chosen.kind() == RunKind.EXEC && state == State.RUNNING);
@@ -240,7 +253,10 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
         });
     }
 
-    /** The lock store announces a run before its node has received the grant and started to collect output. */
+    /**
+     * Whether the output may be missing only because the run has just started. The lock store announces a run before
+     * its node has received the grant and started to collect output.
+     */
     private static boolean isNotStartedYet(RecordedRun run, @Nullable Throwable failure) {
         return run.kind() == RunKind.JOB
                 && failure instanceof MissingOutput missing
@@ -257,7 +273,11 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
         return printed.recover(cause -> missing(reference, cause));
     }
 
-    /** @param partial what an earlier chunk has reported */
+    /**
+     * Prints this chunk and all later ones.
+     *
+     * @param partial an earlier chunk's notice that the output is incomplete
+     */
     private Future<ExitCode> printFrom(
             FleetHistory history, RunReference reference, OutputChunk chunk, Optional<String> partial) {
         print(chunk.text());
@@ -313,7 +333,7 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
         return failure instanceof MissingOutput missing && missing.kind() == MissingOutput.Kind.UNREACHABLE;
     }
 
-    /** The heartbeats may show why the run's node cannot be reached. Never fails. */
+    /** Checks the nodes' heartbeats for the reason why the run's node cannot be reached. Never fails. */
     private Future<MissingOutput> explainUnreachable(RunReference reference, MissingOutput unexplained) {
         String name = reference.nodeName();
         return fleet.get()
@@ -327,7 +347,7 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
                 .otherwise(unexplained);
     }
 
-    /** It is no error that a job has never run, unless its full output is requested. */
+    /** Reports that no run was found. A job that has never run is not an error, unless its full output is requested. */
     private Future<ExitCode> none(FleetHistory history, RunRecords records) {
         boolean neverRan = records.runs().isEmpty()
                 && Optional.ofNullable(records.locks().get(job))
@@ -376,7 +396,7 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
         String last =
                 Terminal.output(ShortOutput.overwritten(part.unfinished())).replace("\n", "");
         String all = Terminal.output(ShortOutput.overwritten(part.text())) + last;
-        // A line that has only grown is continued. One that was overwritten is shown again.
+        // If the unfinished line has only grown, continue it. If it was overwritten, print it again.
         write(all.startsWith(unfinished) ? all.substring(unfinished.length()) : "\n" + all);
         unfinished = last;
     }

@@ -10,7 +10,10 @@ import io.github.indexercoordinator.config.host.ThisUser;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Keeps a command from working with fewer jobs or lock stores than the nodes, because its user sees less of Magento. */
+/**
+ * Keeps a command from using fewer jobs or lock stores than the nodes do. That can happen if the command's user has
+ * less access to Magento than the nodes' user.
+ */
 final class MagentoAccess {
     private MagentoAccess() {}
 
@@ -23,7 +26,10 @@ final class MagentoAccess {
         }
     }
 
-    /** An installation without the operators' group only gets the warning, because its scripts may rely on that. */
+    /**
+     * Throws if {@code env.php} computes database settings that are incomplete for this user. An installation without
+     * the operators' group only gets a warning, because its scripts may rely on the command continuing.
+     */
     static void requireAllStores(Configuration configuration) throws ConfigurationException {
         if (!Warning.in(configuration, Kind.NO_DATABASE).isEmpty()
                 && !Warning.in(configuration, Kind.COMPUTED_DATABASE).isEmpty()
@@ -34,9 +40,10 @@ final class MagentoAccess {
     }
 
     /**
-     * The warnings that a command prints. Root never runs Magento, so it is not warned that it could not.
+     * Returns the warnings that a command prints. Root never runs Magento, so root gets no warning that the indexers
+     * could not be listed.
      *
-     * @param quiet whether to leave out the warning that also appears during a MySQL outage
+     * @param quiet whether to omit that warning, which also appears during a MySQL outage
      */
     static List<String> warnings(Configuration configuration, boolean quiet) {
         return Stream.concat(

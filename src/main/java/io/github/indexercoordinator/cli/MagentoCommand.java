@@ -18,7 +18,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code magento}: puts Magento's own locks under the coordinator, and takes that back. */
+/** {@code magento}: installs or removes the module that puts Magento's own locks under the coordinator. */
 @Command(
         name = "magento",
         description = {
@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
 final class MagentoCommand extends Subcommand {
     static final String MODULE = "IndexerCoordinator_Locks";
     static final Path PLACE = Path.of("app", "code", "IndexerCoordinator", "Locks");
-    /** What the module consists of. */
+    /** The module's files, relative to its directory. */
     static final List<String> FILES = List.of(
             "Connection.php",
             "Door.php",
@@ -71,7 +71,10 @@ final class MagentoCommand extends Subcommand {
         return ExitCode.DONE.value();
     }
 
-    /** Prints the remaining setup steps. A build server has neither a configuration nor an env.php. */
+    /**
+     * Prints the remaining setup steps. It must also work on a build server, which has neither a configuration nor an
+     * env.php.
+     */
     private void socket(Path directory) throws Exception {
         Configuration configuration;
         try {
@@ -97,7 +100,8 @@ final class MagentoCommand extends Subcommand {
         check(directory, "uninstall");
         magento(directory, "module:disable");
         Path place = directory.resolve(PLACE);
-        // A copy installed by Composer stays, and setup:upgrade would enable it again if it had no entry.
+        // A module that Composer installed keeps its entry in config.php. Its files remain, and setup:upgrade would
+        // enable it again if it had no entry.
         boolean copied = Files.isDirectory(place);
         for (String file : FILES) {
             Files.deleteIfExists(place.resolve(file));
@@ -116,7 +120,7 @@ final class MagentoCommand extends Subcommand {
         return ExitCode.DONE.value();
     }
 
-    /** Magento's module:disable only sets the entry to 0. */
+    /** Removes the module's entry from {@code config.php}. Magento's module:disable only sets the entry to 0. */
     private static void removeFromModuleList(Path list) throws IOException {
         if (Files.isRegularFile(list)) {
             // ISO 8859-1 preserves every byte.
@@ -130,7 +134,10 @@ final class MagentoCommand extends Subcommand {
         }
     }
 
-    /** Files that another user owns, above all root, would break the shop later. */
+    /**
+     * Checks that the directory is a Magento installation that this user owns. Files created by a different user,
+     * especially root, would break the shop later.
+     */
     private static void check(Path directory, String what) throws CommandFailure, IOException {
         Path magento = directory.resolve("bin/magento");
         if (!Files.isRegularFile(magento)) {

@@ -9,7 +9,10 @@ import java.time.format.DateTimeParseException;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads a moment: {@code 03:10}, the last time the clock here showed that, or {@code 2026-11-30T03:10:00Z}. */
+/**
+ * Parses a time such as {@code 2026-11-30T03:10:00Z}, {@code 2026-11-30 03:10:00} or {@code 03:10}. The last two are in
+ * this host's time zone, and a time of day means its most recent occurrence.
+ */
 final class MomentValue implements ITypeConverter<Instant> {
     @Override
     public Instant convert(String text) {
@@ -18,7 +21,7 @@ final class MomentValue implements ITypeConverter<Instant> {
 
     static Instant read(String text, ZonedDateTime now) {
         try {
-            if (text.contains(" ")) { // as the commands print it
+            if (text.contains(" ")) { // the format that the commands print
                 return LocalDateTime.parse(text.replace(' ', 'T'))
                         .atZone(now.getZone())
                         .toInstant();

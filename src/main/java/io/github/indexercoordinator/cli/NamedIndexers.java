@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
-/** The indexers that were named on a command line. */
+/** Validates the job and group names on a command line. */
 final class NamedIndexers {
     private static final Pattern DURATION = Pattern.compile("\\d+(ms|s|m|h|d)");
 
@@ -25,11 +25,11 @@ final class NamedIndexers {
     private NamedIndexers() {}
 
     /**
-     * The names, or every configured one.
+     * Returns the named jobs, or all configured jobs for {@code --all}.
      *
-     * @param all whether every one is meant
-     * @throws ParameterException if both or neither are given
-     * @throws CommandFailure if one of the names is not configured
+     * @param all whether {@code --all} was given
+     * @throws ParameterException if both names and {@code --all} are given, or neither
+     * @throws CommandFailure if a named job is not configured
      */
     static List<String> orAll(List<String> named, boolean all, Configuration configuration, CommandLine command)
             throws CommandFailure {
@@ -40,15 +40,18 @@ final class NamedIndexers {
     }
 
     /**
-     * The names, or every configured one when none is given.
+     * Returns the named jobs, or all configured jobs if none is named.
      *
-     * @throws CommandFailure if one of them is not configured
+     * @throws CommandFailure if a named job is not configured
      */
     static List<String> orEvery(List<String> named, Configuration configuration) throws CommandFailure {
         return named.isEmpty() ? List.copyOf(configuration.indexers().keySet()) : check(named, configuration);
     }
 
-    /** What may have been meant. Whoever writes {@code --wait 5m price} means {@code --wait=5m}. */
+    /**
+     * Returns advice to append to the error for an unknown job. A name that looks like a duration probably comes from
+     * {@code --wait 5m} instead of {@code --wait=5m}.
+     */
     static String hint(String name, KnownJobs known) {
         if (DURATION.matcher(name).matches()) {
             return "; use --wait=" + name + " (the = is required)";
@@ -65,9 +68,9 @@ final class NamedIndexers {
     }
 
     /**
-     * The names without repetition, in their order.
+     * Returns the names in their order, without duplicates.
      *
-     * @throws CommandFailure if one of them is not configured; a lock of another name would exclude nobody
+     * @throws CommandFailure if a named job is not configured. A lock with an unknown name would exclude no run.
      */
     static List<String> check(List<String> named, Configuration configuration) throws CommandFailure {
         KnownJobs known = new KnownJobs(configuration.indexers().keySet());
@@ -93,7 +96,7 @@ final class NamedIndexers {
         return check(List.of(name), configuration).get(0);
     }
 
-    /** Throws a {@link CommandFailure} that lists the configured groups if one of these has no job. */
+    /** Throws a {@link CommandFailure} that lists the configured groups if one of the named groups has no job. */
     static void checkGroups(List<String> groups, Configuration configuration) throws CommandFailure {
         Set<String> known = new TreeSet<>();
         configuration.indexers().values().forEach(job -> known.addAll(job.groups()));

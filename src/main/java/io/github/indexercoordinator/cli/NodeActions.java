@@ -18,7 +18,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
-/** Asks the local node to change jobs. Commands need this without a shared store, when only that node has the locks. */
+/**
+ * Pauses, resumes or cancels jobs through a node's HTTP API. Commands use this if there is no shared lock store,
+ * because the locks are then only in that node's memory.
+ */
 record NodeActions(Subcommand command, Configuration configuration) {
     void pause(List<String> jobs, Pause.Order order, boolean keepLonger) throws Exception {
         JsonObject body =
@@ -32,7 +35,10 @@ record NodeActions(Subcommand command, Configuration configuration) {
         send(HttpMethod.DELETE, jobs, job -> "/api/pauses/" + job + query, Buffer.buffer(), results);
     }
 
-    /** The node checks the name, because it may still run a job that was removed from the file. */
+    /**
+     * Cancels a job. The node checks whether the job exists, because it may still run a job that was removed from the
+     * file.
+     */
     void cancel(String job) throws Exception {
         List<String> jobs = LockKeys.isJobName(job) ? List.of(job) : NamedIndexers.check(List.of(job), configuration);
         send(HttpMethod.POST, jobs, name -> "/api/cancellations/" + name + operator(), Buffer.buffer(), this::print);
@@ -53,7 +59,7 @@ record NodeActions(Subcommand command, Configuration configuration) {
         try (CommandLoop loop = new CommandLoop()) {
             NodeClient node = loop.await(
                     () -> Future.succeededFuture(new NodeClient(loop.vertx(), target, configuration.fleet())));
-            // An earlier release would ignore the options, and so end a pause that should stay.
+            // A node of an earlier release would ignore the options, and so end a pause that should remain.
             if (!loop.await(() -> node.get("/api/openapi.json")).encode().contains("\"keepLonger\"")) {
                 throw new CommandFailure(
                         ExitCode.UNAVAILABLE,

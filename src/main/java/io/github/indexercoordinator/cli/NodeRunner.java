@@ -2,7 +2,7 @@ package io.github.indexercoordinator.cli;
 
 import io.github.indexercoordinator.config.Configuration;
 
-/** Runs a node in the foreground: the work behind {@code run}. */
+/** Runs a node in the foreground for the {@code run} command. */
 @FunctionalInterface
 public interface NodeRunner {
     /**

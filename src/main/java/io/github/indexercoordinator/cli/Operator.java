@@ -4,11 +4,14 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.host.ThisUser;
 import java.util.Optional;
 
-/** Who intervenes by the command line, as others are shown it. */
+/** Names the operator who runs a command, as shown in pauses, silences and cancellations. */
 final class Operator {
     private Operator() {}
 
-    /** {@code deploy@web1}: the user who called sudo, or else the process's user, and the name of this node. */
+    /**
+     * Returns a name such as {@code deploy@web1}: the user who called sudo, or else the process's user, followed by
+     * this node's name.
+     */
     static String of(Configuration configuration) {
         String user = Optional.ofNullable(System.getenv("SUDO_USER"))
                 .filter(name -> name.matches("[\\w.@-]{1,64}"))

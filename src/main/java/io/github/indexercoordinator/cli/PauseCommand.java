@@ -20,7 +20,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code pause}: has indexers start nothing on any node for a while. */
+/** {@code pause}: keeps jobs from starting on any node for a limited time. */
 @Command(
         name = "pause",
         description = {
@@ -29,7 +29,10 @@ import picocli.CommandLine.Parameters;
                     + " and the job is shown as missed-run until it runs."
         })
 final class PauseCommand extends Subcommand implements Callable<Integer> {
-    /** Time spent in a connection's queue counts toward the command timeout, so the queue must stay short. */
+    /**
+     * How many jobs are changed at once. Time spent in a connection's queue counts toward the command timeout, so the
+     * queue must stay short.
+     */
     private static final int BATCH = 8;
 
     @Parameters(arity = "0..*", paramLabel = "JOB", description = "The jobs to pause.")
@@ -75,7 +78,7 @@ final class PauseCommand extends Subcommand implements Callable<Integer> {
         return ExitCode.DONE.value();
     }
 
-    /** Changes each, and names the stores that have not heard of it. */
+    /** Applies the change to each job, and warns about the lock stores that were unavailable. */
     static List<Changed> change(
             Subcommand command,
             Configuration configuration,

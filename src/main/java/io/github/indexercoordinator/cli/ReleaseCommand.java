@@ -25,7 +25,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code release}: takes a lock from whoever holds it. */
+/** {@code release}: revokes a lock from its holder. */
 @Command(
         name = "release",
         description = {
@@ -80,7 +80,7 @@ final class ReleaseCommand extends Subcommand implements Callable<Integer> {
             for (Holder holder : removed) {
                 release(session, configuration, holder);
             }
-            // The run may have stopped by now, and another one may have the group.
+            // The run may have stopped by now, and a different run may hold the group's lock.
             List<Holder> remaining = removed.isEmpty()
                     ? holders
                     : heldBy(
@@ -104,14 +104,14 @@ final class ReleaseCommand extends Subcommand implements Callable<Integer> {
         return IndexerSettings.lockName(group);
     }
 
-    /** Who holds the lock in several stores counts once. */
+    /** Returns the lock's holders. An owner that holds the lock in several stores is listed once. */
     private static List<Holder> holders(LockStatus status) {
         Map<String, Holder> holders = new LinkedHashMap<>();
         status.holders().values().forEach(seen -> seen.ifPresent(held -> holders.putIfAbsent(held.ownerToken(), held)));
         return List.copyOf(holders.values());
     }
 
-    /** The own locks of removed jobs whose runs are among these holders. {@link Revoker} finds only configured jobs. */
+    /** Finds the job locks that these holders hold for removed jobs. {@link Revoker} finds only configured jobs. */
     private static Future<List<Holder>> removedJobsOf(
             List<Holder> holders, Configuration configuration, Servers servers) {
         FleetReader reader = new FleetReader(configuration, FleetSources.of(servers.stores()));
@@ -122,7 +122,7 @@ final class ReleaseCommand extends Subcommand implements Callable<Integer> {
                         .toList());
     }
 
-    /** The lock's holders that have the same owner as one of these. */
+    /** Returns the holders of {@code lock} whose owner token matches one of {@code owners}. */
     private static List<Holder> heldBy(List<Holder> owners, LockStatus lock) {
         return holders(lock).stream()
                 .filter(holder -> owners.stream().map(Holder::ownerToken).anyMatch(holder.ownerToken()::equals))

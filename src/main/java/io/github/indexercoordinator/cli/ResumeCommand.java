@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code resume}: ends a pause before its time. */
+/** {@code resume}: ends a pause early. */
 @Command(
         name = "resume",
         description = {

@@ -5,7 +5,7 @@ import io.github.indexercoordinator.config.Purpose;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
-/** {@code run}: a node in the foreground. */
+/** {@code run}: starts a node in the foreground. */
 @Command(
         name = "run",
         description = {

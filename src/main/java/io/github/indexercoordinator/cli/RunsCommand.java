@@ -31,7 +31,7 @@ import picocli.CommandLine.Help.Ansi.Style;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code runs}: when, where, how long, and how it ended. */
+/** {@code runs}: lists runs with their start time, node, duration and result. */
 @Command(name = "runs", description = "Lists runs, newest first, with their node, duration and result.")
 final class RunsCommand extends Subcommand implements Callable<Integer> {
     @Parameters(
@@ -162,7 +162,7 @@ final class RunsCommand extends Subcommand implements Callable<Integer> {
         return end.succeeded() || end.outcome().deferred() ? Cell.plain(text) : new Cell(text, Style.fg_red);
     }
 
-    /** The exit code is the only reason that a run without output has, such as an exec. */
+    /** Returns why a run failed. Falls back to the exit code for a run without output, such as an exec. */
     private static String reason(Released end) {
         String reason = EventText.reason(end);
         return reason.isEmpty() && end.outcome().equals(RunOutcome.FAILED)

@@ -10,7 +10,10 @@ import java.util.Optional;
 final class SlotWarning {
     private SlotWarning() {}
 
-    /** Cron emails every warning, so quiet mode warns only if this particular call is at risk. */
+    /**
+     * Returns the warning, if any. Cron emails every warning, so quiet mode warns only if this particular call is at
+     * risk.
+     */
     static Optional<String> about(TriggerSlot slot, boolean quiet) {
         boolean risky = quiet ? slot.mayShareSlot(ZonedDateTime.now(ZoneId.systemDefault())) : !slot.fitsEveryHour();
         return Optional.of("warning: a slot of " + TimeText.of(slot.length())

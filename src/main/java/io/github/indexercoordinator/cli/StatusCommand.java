@@ -112,7 +112,7 @@ final class StatusCommand extends Subcommand implements Callable<Integer> {
         }
     }
 
-    /** The report on the jobs that were asked for, and their output. */
+    /** The report on the requested jobs, and their output. */
     private record Shown(StatusReport report, Map<String, OutputPart> outputs) {}
 
     private int run() throws Exception {
@@ -141,7 +141,11 @@ final class StatusCommand extends Subcommand implements Callable<Integer> {
         return new Shown(shown.report().withMovedStores(MovedStoreQuery.ask(target, configuration)), shown.outputs());
     }
 
-    /** @param own the report for which no store responded; empty if none is configured */
+    /**
+     * Reads the status from a node over HTTP.
+     *
+     * @param own this command's own report, for which no lock store responded; empty if no shared store is configured
+     */
     private Shown askNode(NodeTarget target, Configuration configuration, Optional<StatusReport> own) throws Exception {
         try (CommandLoop loop = new CommandLoop()) {
             NodeClient client = loop.await(
@@ -169,7 +173,10 @@ final class StatusCommand extends Subcommand implements Callable<Integer> {
         }
     }
 
-    /** A report also has the removed jobs that are still running, and a node's report lacks those added since its last reload. */
+    /**
+     * Checks that the report has every requested job. A report also includes removed jobs that are still running. A
+     * node's report lacks the jobs that were added since its last reload.
+     */
     private void checkNames(List<String> reported, Configuration configuration) throws CommandFailure {
         List<String> absent = new ArrayList<>(indexers);
         absent.removeAll(Set.copyOf(reported));
@@ -187,7 +194,10 @@ final class StatusCommand extends Subcommand implements Callable<Integer> {
         return read.map(found -> new Shown(report.only(indexers), found));
     }
 
-    /** With {@code --follow}, only the first read may end the command. */
+    /**
+     * Shows the status once, or repeatedly with {@code --follow}. After the first read, a {@link CommandFailure} is
+     * only printed and does not end the command.
+     */
     private int watch(Callable<Shown> source, Configuration configuration) throws Exception {
         Shown first = source.call();
         show(first, configuration);

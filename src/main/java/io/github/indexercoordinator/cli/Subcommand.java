@@ -17,7 +17,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** What subcommands have in common: the options of the root, and a terminal to write to. */
+/** The base class of subcommands. It provides the shared options and the output streams. */
 abstract class Subcommand implements CommandOutput {
     final CoordinatorCommand root;
 
@@ -36,7 +36,7 @@ abstract class Subcommand implements CommandOutput {
         return commandLine().getColorScheme().ansi().enabled();
     }
 
-    /** The node to ask over HTTP: the one that {@code --node} names, or the usual one. */
+    /** Returns the node to contact over HTTP: the one that {@code --node} names, or else the default node. */
     final NodeTarget target(@Nullable String named, Configuration configuration) throws CommandFailure {
         return NodeTarget.of(Optional.ofNullable(named), root.host().environment(), configuration);
     }
@@ -61,7 +61,7 @@ abstract class Subcommand implements CommandOutput {
         commandLine().getErr().flush();
     }
 
-    /** That the arguments do not go together. */
+    /** Creates the usage error for invalid or conflicting arguments. */
     final ParameterException misused(String what) {
         return new ParameterException(commandLine(), what);
     }

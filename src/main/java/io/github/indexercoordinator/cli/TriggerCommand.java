@@ -23,7 +23,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code trigger}: asks for a run, and waits for it when told to. */
+/** {@code trigger}: requests runs of jobs and, with {@code --wait}, waits for their results. */
 @Command(
         name = "trigger",
         description = {
@@ -102,7 +102,10 @@ final class TriggerCommand extends Subcommand implements Callable<Integer> {
         }
     }
 
-    /** Explains the two usual reasons why a word that is not a job name ends up among the jobs. */
+    /**
+     * Fails with a specific message for two common mistakes that look like an unknown job: a {@code --slot} duration
+     * without {@code =}, and arguments for a job.
+     */
     private void rejectArguments(Configuration configuration) throws CommandFailure {
         List<String> words = commandLine().getParseResult().originalArgs();
         Optional<String> unknown = indexers.stream()

@@ -3,7 +3,7 @@ package io.github.indexercoordinator.cli;
 import io.github.indexercoordinator.config.host.Version;
 import picocli.CommandLine.IVersionProvider;
 
-/** The version, as picocli asks for it. */
+/** Supplies the text of {@code --version} to picocli. */
 final class VersionSource implements IVersionProvider {
     @Override
     public String[] getVersion() {

@@ -5,12 +5,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** {@code --wait[=DURATION]}, the same for every command that can wait. */
+/** The {@code --wait[=DURATION]} option, shared by {@code trigger} and {@code exec}. */
 final class WaitOption {
     @Option(
             names = "--wait",
             arity = "0..1",
-            fallbackValue = "3650d", // longer than any process lives
+            fallbackValue = "3650d", // effectively unlimited
             paramLabel = "DURATION",
             preprocessor = AttachedValue.class,
             converter = DurationValue.class,
@@ -18,7 +18,7 @@ final class WaitOption {
                     + " after that time.")
     private @Nullable Duration patience;
 
-    /** How long to wait; empty: not at all. */
+    /** How long to wait; empty without {@code --wait}. */
     Optional<Duration> patience() {
         return Optional.ofNullable(patience);
     }

@@ -21,7 +21,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code watch}: the events as they come. */
+/** {@code watch}: prints the fleet's events as they happen. */
 @Command(name = "watch", description = "Prints the fleet's events as they happen, until you press Ctrl-C.")
 final class WatchCommand extends Subcommand implements Callable<Integer> {
     @Parameters(arity = "0..*", paramLabel = "JOB", description = "The jobs to watch. Default: all.")
@@ -71,7 +71,10 @@ final class WatchCommand extends Subcommand implements Callable<Integer> {
                         .compose(started -> stopped.future()));
     }
 
-    /** Fails when Redis does not respond at first; otherwise completes only after an interrupt. */
+    /**
+     * Prints the events from Redis. Fails if the first subscription fails, and otherwise completes only after an
+     * interrupt.
+     */
     private Future<Integer> watch(Vertx vertx, Configuration configuration, List<String> names) {
         return EventFeed.open(vertx, configuration, event -> show(event, names), this::note)
                 .recover(cause -> Future.failedFuture(CommandFailure.ofRedis(cause)))

@@ -14,23 +14,29 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** The one event loop that a short command works on, while its main thread waits. */
+/**
+ * The event loop on which a CLI command does its work while the main thread waits. Never call {@link #await} from the
+ * loop itself, because it blocks.
+ */
 public final class CommandLoop implements AutoCloseable {
     private static final Duration CLOSING = Duration.ofSeconds(5);
 
     private final Vertx vertx;
     private final Context context;
 
-    /** Starts it; what a node needs and a command does not is left out, because most of a command's time is its start. */
+    /**
+     * Starts a minimal Vert.x instance. It omits what only a node needs, because startup dominates a command's run
+     * time.
+     */
     public CommandLoop() {
         this(0);
     }
 
     /** @param connectionLoops additional event loops for store connections */
     public CommandLoop(int connectionLoops) {
-        // The JVM's own resolver: Vert.x's asks the network for what /etc/hosts answers.
+        // Use the JVM's resolver, because Vert.x's resolver queries the network even for names in /etc/hosts.
         System.setProperty("vertx.disableDnsResolver", "true");
-        // And that without a memory, for a server's address may move while a long command works.
+        // Disable the JVM's DNS cache, because a server's address may change during a long command.
         System.setProperty("sun.net.inetaddr.ttl", "0");
         vertx = PacedAccepts.vertx(
                 new VertxOptions()
@@ -51,12 +57,14 @@ public final class CommandLoop implements AutoCloseable {
         return vertx;
     }
 
-    /** Runs something on the loop, from any thread. */
+    /** Runs an action on the event loop. May be called from any thread. */
     public void hop(Runnable action) {
         context.runOnContext(now -> action.run());
     }
 
-    /** Runs work on the loop and waits for its result on the calling thread; throws what it fails with. */
+    /**
+     * Runs work on the event loop and blocks the calling thread until it completes. Throws the cause if the work fails.
+     */
     public <T> T await(Supplier<Future<T>> work) throws Exception {
         Promise<T> result = Promise.promise();
         hop(() -> Future.succeededFuture().compose(start -> work.get()).onComplete(result));
@@ -73,7 +81,7 @@ public final class CommandLoop implements AutoCloseable {
         Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> thread.getName().startsWith("vert.x-"))
                 .forEach(thread -> thread.setUncaughtExceptionHandler(CommandLoop::ignoreLateResult));
-        // What does not close in a server's client must not keep a command from ending.
+        // A client that hangs while closing must not keep the command from exiting.
         vertx.close()
                 .toCompletionStage()
                 .toCompletableFuture()

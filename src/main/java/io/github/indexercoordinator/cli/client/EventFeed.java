@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Hears the events of every node, and says where it has missed some. */
+/** Receives the events of all nodes from Redis, and reports when some may have been missed. */
 public final class EventFeed implements RedisSubscription.Listener {
     private static final int LARGEST_EVENT = 64 * 1024;
 
@@ -31,7 +31,7 @@ public final class EventFeed implements RedisSubscription.Listener {
     private final Promise<Void> begun = Promise.promise();
     private final RedisSubscription subscription;
 
-    /** @param notes hears what is no event, for people */
+    /** @param notes receives messages for the user about lost connections and ignored events */
     private EventFeed(
             Vertx vertx, RedisServer redis, EventNames names, Consumer<JsonObject> events, Consumer<String> notes) {
         tag = names.tag();
@@ -44,7 +44,10 @@ public final class EventFeed implements RedisSubscription.Listener {
                 List.of(new Channel(names.channelPattern(), true, LARGEST_EVENT, this)));
     }
 
-    /** Completes once subscribed. With Redlock every server has the events, so each is tried before this fails. */
+    /**
+     * Subscribes to the events, and completes once Redis has confirmed. With Redlock, every server carries the events,
+     * so this fails only after each server has been tried.
+     */
     public static Future<EventFeed> open(
             Vertx vertx, Configuration configuration, Consumer<JsonObject> events, Consumer<String> notes) {
         RedisServer redis = new StoreAddresses(configuration).anyRedis("cli-events");

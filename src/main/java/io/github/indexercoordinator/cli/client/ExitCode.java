@@ -1,11 +1,11 @@
 package io.github.indexercoordinator.cli.client;
 
-/** What a command says by its exit code: the numbers of BSD's {@code sysexits.h}, and {@code timeout}'s 124. */
+/** The exit codes of the commands. They follow BSD's {@code sysexits.h}, except that 124 comes from {@code timeout}. */
 public enum ExitCode {
     DONE(0),
     RUN_FAILED(1),
     USAGE(64),
-    /** Only a part of the requested output was printed. */
+    /** Only a part of the requested output was printed, or an imported crontab has an invalid line. */
     PARTIAL(65),
     UNAVAILABLE(69),
     INTERNAL(70),
@@ -20,7 +20,7 @@ public enum ExitCode {
         this.value = value;
     }
 
-    /** The number the process ends with. */
+    /** The numeric exit code. */
     public int value() {
         return value;
     }

@@ -12,9 +12,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Asks a node whether the host name of a lock store has moved. A command cannot read that from the stores, because it
- * connects to the new server while the node writes to the old one. The same holds for a name whose lookup times out
- * only in the node, because commands wait longer for DNS.
+ * Asks a node whether the host name of a lock store has moved to a different server. A command cannot read that from
+ * the stores, because it connects to the new server while the node writes to the old one. The node also reports a name
+ * whose lookup times out only there, because commands wait longer for DNS.
  */
 public final class MovedStoreQuery {
     /** A frozen node must not delay a monitoring check for long. */
@@ -22,7 +22,10 @@ public final class MovedStoreQuery {
 
     private MovedStoreQuery() {}
 
-    /** Blocks. Empty if no store has a host name, or if the node does not respond. */
+    /**
+     * Returns the node's problems about moved stores and DNS timeouts. Blocks. Empty if no store has a host name, or if
+     * the node does not respond.
+     */
     public static List<Problem> ask(NodeTarget target, Configuration configuration) throws Exception {
         if (target.url().getPort() == 0 || !hasStoreWithHostName(configuration)) {
             return List.of();
@@ -44,7 +47,10 @@ public final class MovedStoreQuery {
                 .anyMatch(host -> !host.matches("[0-9.]*|.*:.*"));
     }
 
-    /** The other causes of a mismatch have a node as their subject, and commands read them from the stores. */
+    /**
+     * Selects the database mismatches and DNS timeouts whose subject is a store. Other mismatches have a node as their
+     * subject, and commands read those from the stores.
+     */
     private static List<Problem> moves(JsonFields report) {
         List<String> stores = report.objects("stores").stream()
                 .map(store -> store.text("store"))

@@ -97,7 +97,7 @@ public final class NodeClient {
                 .recover(cause -> Future.failedFuture(failure(cause)));
     }
 
-    /** A node includes job output only for authenticated clients. */
+    /** Whether the node may have omitted content. It includes job output only for authenticated clients. */
     private static boolean hasRestrictedContent(HttpMethod method, Answer answer) {
         return method.equals(HttpMethod.GET) && answer.challenge().isPresent();
     }
@@ -127,7 +127,8 @@ public final class NodeClient {
     }
 
     private Future<Answer> send(RequestOptions options, Buffer body) {
-        // Reads on the client's thread. The caller's thread could miss a short response, and then wait forever.
+        // Read the body on the HTTP client's thread. The caller's thread could miss a short response, and then wait
+        // forever.
         return client.request(options).compose(request -> request.send(body).compose(Answer::of));
     }
 

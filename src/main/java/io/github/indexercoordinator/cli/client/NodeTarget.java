@@ -16,10 +16,10 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * The node that is asked over HTTP.
+ * The node that a command contacts over HTTP.
  *
- * @param url with its port, and without a path
- * @param token shown to it; {@link Secret#NONE}: none
+ * @param url the node's URL, with a port and without a path
+ * @param token the HTTP token to authenticate with, or {@link Secret#NONE}
  */
 public record NodeTarget(URI url, Secret token) {
     public static final String OPTION_HELP =
@@ -28,9 +28,9 @@ public record NodeTarget(URI url, Secret token) {
     private static final String VARIABLE = "COORDINATOR_NODE";
 
     /**
-     * The node named by the user, else by the environment, else that of this host.
+     * Returns the node that the user has named, or else the one in {@code COORDINATOR_NODE}, or else this host's node.
      *
-     * @throws CommandFailure if what was named is no URL
+     * @throws CommandFailure if the node is not given as a valid HTTP or HTTPS URL
      */
     public static NodeTarget of(Optional<String> named, Map<String, String> environment, Configuration configuration)
             throws CommandFailure {
@@ -40,7 +40,7 @@ public record NodeTarget(URI url, Secret token) {
     static NodeTarget of(
             Optional<String> named, Map<String, String> environment, HttpSettings http, Supplier<Secret> sharedToken)
             throws CommandFailure {
-        // The same variable may name this node in the configuration; only a URL is meant for us.
+        // The same variable can also set this node's name in the configuration, so use it only if it is a URL.
         Optional<String> text =
                 named.or(() -> Optional.ofNullable(environment.get(VARIABLE)).filter(value -> value.contains("://")));
         if (text.isPresent()) {
@@ -56,7 +56,7 @@ public record NodeTarget(URI url, Secret token) {
         return URI.create("http://" + (bareIpv6 ? "[" + host + "]" : host) + ":" + http.port());
     }
 
-    /** A path in it is not looked at. */
+    /** Parses a node's URL, and ignores any path in it. */
     private static URI parse(String text) throws CommandFailure {
         try {
             ServerUri named = ServerUri.parse(text);
@@ -66,19 +66,19 @@ public record NodeTarget(URI url, Secret token) {
                 return URI.create(named.scheme() + "://" + named.host() + ":" + port);
             }
         } catch (IllegalArgumentException e) {
-            // Told below, as any other text that is no URL.
+            // Reported below, like any other invalid URL.
         }
         // The text is not quoted, because it may contain a password.
         throw new CommandFailure(ExitCode.USAGE, "--node and " + VARIABLE + " must be a URL such as http://web1:8085");
     }
 
-    /** The token that a node of this host and user has made; another host has another. */
+    /** Reads the token that a node has generated for this user on this host. It is not valid for other hosts. */
     private static Secret made(Map<String, String> environment) {
         TokenFile file = TokenFile.usual(environment, Path.of(System.getProperty("user.home")));
         try {
             return Files.exists(file.path()) ? file.read() : Secret.NONE;
         } catch (IOException e) {
-            // A node on loopback asks for none; another answers that it wants one.
+            // Continue without a token. A node that requires one rejects the request.
             return Secret.NONE;
         }
     }

@@ -12,9 +12,12 @@ import io.vertx.core.Vertx;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** A command's questions to the lock stores, from the connections to their end. Used on the command's own thread. */
+/**
+ * A command's connections to the lock stores, with blocking methods to query them. Use it on the command's own thread,
+ * never on its event loop.
+ */
 public final class StoreSession implements AutoCloseable {
-    /** For lock writes, lock reads and Magento's tables. */
+    /** One connection each for lock writes, lock reads and Magento's tables. */
     private static final int MYSQL_CONNECTIONS = 3;
 
     private final CommandLoop loop;
@@ -26,17 +29,18 @@ public final class StoreSession implements AutoCloseable {
     }
 
     /**
-     * MySQL statements are sent one at a time. On the command's own loop, the queued ones would time out while the
-     * command loads the classes to process an earlier response.
+     * Returns how many extra event loops the store connections get. MySQL statements are sent one at a time. On the
+     * command's own loop, queued statements would time out while the command loads the classes to process an earlier
+     * response.
      */
     private static int connectionLoops(Configuration configuration) {
         return configuration.mysql().isPresent() ? configuration.redis().uris().size() + MYSQL_CONNECTIONS : 0;
     }
 
     /**
-     * Begins one; the first question waits for the connections.
+     * Opens a session without waiting for its connections. The first query waits for them.
      *
-     * @throws CommandFailure if this configuration has no store that other processes see
+     * @throws CommandFailure if the configuration has no shared lock store
      */
     public static StoreSession open(Configuration configuration, BootClock clock) throws Exception {
         if (!StoreConnections.hasSharedStore(configuration)) {
@@ -49,9 +53,9 @@ public final class StoreSession implements AutoCloseable {
     }
 
     /**
-     * Asks, and waits for the answer.
+     * Runs a query once the stores are connected, and blocks until it completes.
      *
-     * @throws CommandFailure if no store answers
+     * @throws CommandFailure if no store responds
      */
     public <T> T ask(Function<Servers, Future<T>> questions) throws Exception {
         return loop.await(() -> servers.stores()
@@ -60,7 +64,7 @@ public final class StoreSession implements AutoCloseable {
                 .recover(StoreSession::unanswered));
     }
 
-    /** Asks as {@link #ask} does, but also when no store answers: what is asked must see to that itself. */
+    /** Like {@link #ask}, but runs the query even if no store responds. The query must handle that case itself. */
     public <T> T whatever(Function<Servers, Future<T>> questions) throws Exception {
         return loop.await(() -> servers.stores()
                 .redis()
@@ -86,7 +90,8 @@ public final class StoreSession implements AutoCloseable {
 
     @Override
     public void close() {
-        // The connections first: their links take an end that they did not ask for as a loss, and dial anew.
+        // Close the connections first. Otherwise they would treat the loop's shutdown as a connection loss and
+        // reconnect.
         CompletableFuture<Void> closed = new CompletableFuture<>();
         loop.hop(() -> servers.close().onComplete(done -> closed.complete(null)));
         closed.join();

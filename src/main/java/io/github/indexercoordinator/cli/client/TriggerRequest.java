@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What {@code trigger} asks for.
+ * A request to trigger jobs.
  *
- * @param id 1 to 128 printable ASCII characters
- * @param patience how long to wait for the runs; empty: not at all
- * @param onlyInvalid whether the runs rebuild the invalid Magento indexes of their groups, instead of their own
- * @param call present for {@code --slot} without {@code --wait}
+ * @param id the trigger id, 1 to 128 printable ASCII characters
+ * @param patience how long to wait for the runs; empty if the caller does not wait
+ * @param onlyInvalid whether the runs rebuild the invalid Magento indexes of their groups, instead of their own index
+ * @param call present for {@code --slot} without {@code --wait}, and for a waiting call that the launcher passes on
  */
 public record TriggerRequest(
         List<String> indexers, String id, Optional<Duration> patience, boolean onlyInvalid, Optional<Call> call) {
@@ -23,9 +23,9 @@ public record TriggerRequest(
     private static final String SOURCE = "cli";
 
     /**
-     * A call that nodes keep during a store outage, and decide as of its time.
+     * A call that the nodes keep during a store outage, and then decide as of the time at which it was made.
      *
-     * @param at by the boot clock
+     * @param at when the call was made, by the boot clock
      * @param waitsForStore false if the launcher waits instead, and this process only passes the call on
      */
     public record Call(Duration at, boolean waitsForStore) {}
@@ -45,7 +45,7 @@ public record TriggerRequest(
         this(indexers, id, patience, /* onlyInvalid= */ false);
     }
 
-    /** An id that no other trigger has. */
+    /** Returns a new random trigger id. */
     public static String randomId() {
         byte[] bytes = new byte[RANDOM_BYTES];
         new SecureRandom().nextBytes(bytes);
@@ -69,12 +69,12 @@ public record TriggerRequest(
         return patience.isPresent();
     }
 
-    /** The message for Redis, at this time of the boot clock. */
+    /** Returns the message to publish on Redis. {@code now} is the current time of the boot clock. */
     public JsonObject messageAt(Duration now) {
         return bodyAt(now).put("indexer", new JsonArray(indexers));
     }
 
-    /** The same for one node, whose URL names the job. */
+    /** Returns the body of the HTTP request to one node. It omits the job, which the URL names. */
     public JsonObject bodyAt(Duration now) {
         JsonObject body = new JsonObject().put("id", id).put("source", SOURCE);
         call.ifPresent(made -> body.put(

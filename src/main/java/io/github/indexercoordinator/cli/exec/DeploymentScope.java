@@ -39,7 +39,10 @@ final class DeploymentScope {
         this.hints = hints;
     }
 
-    /** Waits for the lock stores if they are down. The returned order has the time that is left. */
+    /**
+     * Adds the missing jobs to the order, and waits for the lock stores if they are down. The returned order has the
+     * remaining wait time.
+     */
     Future<Exec.Order> extend(Exec.Order order) {
         Duration deadline = clock.now().plus(order.patience());
         RepeatingTimer reads = new RepeatingTimer(

@@ -14,8 +14,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store connections of one {@code exec}, through all of its tries. The main thread creates and closes it, and the
- * tries use it on the command's event loop.
+ * The store connections of one {@code exec}, across all of its tries. The main thread creates and closes this object,
+ * and the tries use it on the command's event loop.
  */
 public final class ExecConnections implements AutoCloseable {
     private final CommandLoop loop;
@@ -28,8 +28,8 @@ public final class ExecConnections implements AutoCloseable {
     private boolean hasWaited;
 
     /**
-     * @param firstConnectionWait zero if the call does not wait for its first connection
-     * @param isGracePeriod whether that is the grace period of a slot, and not the value of {@code --wait}
+     * @param firstConnectionWait how long the call waits for its first connection; zero if it does not wait
+     * @param isGracePeriod whether that wait is the grace period of a slot, and not the value of {@code --wait}
      */
     public ExecConnections(
             CommandLoop loop,
@@ -65,8 +65,9 @@ public final class ExecConnections implements AutoCloseable {
     }
 
     /**
-     * Call it when the first attempts to connect have ended. A call that has waited for Redis reaches it before the
-     * holders of any lost locks do, so it must take a young server for a restarted one.
+     * Records the result of a try's first connection attempts. A call that has waited for Redis during its grace period
+     * can reach it before the holders of any lost locks do. It must therefore treat a recently started server as
+     * restarted.
      */
     void noteFirstAttempts(boolean connected) {
         hasWaited |= !connected;
@@ -75,7 +76,10 @@ public final class ExecConnections implements AutoCloseable {
         }
     }
 
-    /** Disconnects, unless MySQL is down: new sessions for each try could exceed its {@code max_connect_errors}. */
+    /**
+     * Disconnects, unless MySQL is down. New connections for each try could then exceed MySQL's
+     * {@code max_connect_errors}.
+     */
     Future<Void> endTry() {
         if (servers != null
                 && servers.stores().health().error(MysqlLockStore.NAME).isPresent()) {
@@ -84,7 +88,10 @@ public final class ExecConnections implements AutoCloseable {
         return disconnect();
     }
 
-    /** A running command's lease may come to depend on MySQL, so its logins must continue. */
+    /**
+     * Lifts the limit on MySQL login attempts. A running command's lease may come to depend on MySQL, so the logins
+     * must continue.
+     */
     void endWait() {
         endHandshakeLimit.ifPresent(Runnable::run);
     }

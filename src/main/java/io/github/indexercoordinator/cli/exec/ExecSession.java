@@ -51,7 +51,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** {@code exec} from the connection to the exit code. Used on the command's event loop. */
+/**
+ * One try of {@code exec}: connects to the stores, takes the locks, runs the command and determines the exit code. Used
+ * on the command's event loop.
+ */
 public final class ExecSession implements Exec.Workload {
     /** The exit code for a command that could not be started. */
     public static final int NOT_STARTED = 127;
@@ -72,7 +75,7 @@ public final class ExecSession implements Exec.Workload {
     private final Function<Exec.Order, Exec> execs;
     private final Optional<DeploymentScope> scope;
     private final PingVerticle pings;
-    /** A URL with a variable that only the node has cannot be called from here. */
+    /** Warnings about a ping URL that cannot be called from here, because it uses a variable that only the node has. */
     private final List<String> pingWarnings;
 
     private final Consumer<String> hints;
@@ -88,13 +91,13 @@ public final class ExecSession implements Exec.Workload {
     private String lastWait = "";
 
     /**
-     * One that has not begun.
+     * Creates a session that {@link #run} starts.
      *
-     * @param resumed the token of a run that goes on here
-     * @param launcher empty if the command is already running
+     * @param resumed the owner token of a run in progress whose lease this process takes over
+     * @param launcher empty if the command is already running, or if the call is only recorded
      * @param output present for {@code --capture}
-     * @param hints hears that the lock is held, but not in every store
-     * @param alarms hears that the lease was lost, and the command is being ended
+     * @param hints receives the messages that {@code -q} suppresses, such as that a store lacks the lock
+     * @param alarms receives the messages that are always printed, such as that the lease was lost
      */
     public ExecSession(
             ExecConnections connections,
@@ -150,12 +153,17 @@ public final class ExecSession implements Exec.Workload {
         pingWarnings = Warning.in(configuration, Warning.Kind.UNSET_VARIABLE, pingKeys::contains);
     }
 
-    /** Fails with a {@link CommandFailure} if the command cannot be started, or its exit cannot be confirmed. */
+    /**
+     * Takes the locks and runs the command. Fails with a {@link CommandFailure} if the command cannot be started, or
+     * its exit cannot be confirmed.
+     */
     public Future<Result> run() {
         Signals.pass(signal -> loop.hop(() -> {
             signalled = signal.exitCode();
             if (exec != null
-                    && !order.resumes()) { // else who has started the command passes them on, and a wait must not end
+                    // For a resumed run, the process that started the command forwards signals, and a signal must not
+                    // end the wait.
+                    && !order.resumes()) {
                 exec.signal(signal.name());
             }
         }));
@@ -178,13 +186,19 @@ public final class ExecSession implements Exec.Workload {
                 .eventually(connections::endTry);
     }
 
-    /** Whether the call may wait through an outage that has lasted since it started. Any thread. */
+    /**
+     * Whether the call may wait through an outage that has lasted since the call started. May be called from any
+     * thread.
+     */
     boolean mayAwaitFirstConnection() {
         return connections.awaitsFirstConnection()
                 && !servers.stores().health().isRefusedBy(servers.stores().locks());
     }
 
-    /** Returns the order with the patience that is left. {@link SlotWait} waits between its tries instead. */
+    /**
+     * Waits for the first connection if the call allows that, and returns the order with the remaining wait time. A
+     * {@code --slot} call does not wait here, because {@link SlotWait} waits between its tries.
+     */
     private Future<Exec.Order> awaitFirstConnection() {
         connections.noteFirstAttempts(isConnected());
         if (!connections.awaitsFirstConnection() || order.slot().isPresent() || isConnected()) {
@@ -257,7 +271,7 @@ public final class ExecSession implements Exec.Workload {
         return signalled;
     }
 
-    /** Why the stores granted nothing, once this session has ended. Any thread. */
+    /** Why the stores granted no lock, once this session has ended. May be called from any thread. */
     String outage() {
         return silence;
     }
@@ -328,7 +342,10 @@ public final class ExecSession implements Exec.Workload {
         }
     }
 
-    /** For a command that was stopped, or whose release has outlasted a store outage. */
+    /**
+     * Stores the captured output if that has not happened yet. This applies to a command that was stopped, and to one
+     * whose release has outlasted a store outage.
+     */
     private Future<?> storeOutputLate() {
         if (upload.isEmpty() || outputStored) {
             return Future.succeededFuture();

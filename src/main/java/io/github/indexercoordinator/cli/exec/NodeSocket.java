@@ -14,7 +14,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** A connection to the local node's socket, whose lines can be awaited within a time limit. */
+/** A line-based connection to the node's local socket, with a timeout for each read. */
 final class NodeSocket implements AutoCloseable {
     /** A line's first word, and the rest. */
     record Line(String verb, String text) {
@@ -32,7 +32,9 @@ final class NodeSocket implements AutoCloseable {
         DaemonThreads.start("node-socket", this::read);
     }
 
-    /** Splits only at line feeds, because the line with the guard contains carriage returns. */
+    /**
+     * Queues the received lines. Splits only at line feeds, because the {@code guard} line contains carriage returns.
+     */
     private void read() {
         new Scanner(channel, UTF_8).useDelimiter("\n").forEachRemaining(line -> {
             String[] words = line.split(" ", 2);
@@ -41,7 +43,7 @@ final class NodeSocket implements AutoCloseable {
         received.add(Line.NO_REPLY);
     }
 
-    /** A failure arrives as {@link Line#NO_REPLY}. */
+    /** Sends a line. If that fails, {@link #receive} returns {@link Line#NO_REPLY}. */
     void send(String line) {
         try {
             channel.write(UTF_8.encode(line + "\n"));

@@ -20,8 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Makes {@code exec} honor the wait after an empty Redis restart. A new JVM has not seen the restart, but the local node
- * has, so it is asked before any lock is taken.
+ * Makes {@code exec} honor the wait that follows when Redis restarts without its data. A new JVM has not seen the
+ * restart, so it asks the local node before it takes any lock.
  */
 public record RecoveryWait(Path socket, BootClock clock) {
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(2);
@@ -29,9 +29,9 @@ public record RecoveryWait(Path socket, BootClock clock) {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     /**
-     * Blocks while the local node refuses new locks, and returns the patience that is left.
+     * Blocks while the local node refuses new locks, and returns the remaining wait time.
      *
-     * @throws CommandFailure if it still refuses when the patience has run out
+     * @throws CommandFailure if the node still refuses after {@code patience}
      */
     public Duration await(String lock, Duration patience) throws CommandFailure, InterruptedException {
         Duration start = clock.now();
@@ -47,7 +47,7 @@ public record RecoveryWait(Path socket, BootClock clock) {
         return left;
     }
 
-    /** Why the local node refuses this lock; empty if it does not, or is down. */
+    /** Returns why the local node refuses this lock; empty if it does not refuse it, or is down. */
     public Optional<String> refusal(String lock) {
         return CompletableFuture.supplyAsync(() -> ask("recovering " + lock))
                 .completeOnTimeout(Optional.empty(), REPLY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
@@ -56,7 +56,10 @@ public record RecoveryWait(Path socket, BootClock clock) {
                 .map(reply -> reply.substring("ok ".length()));
     }
 
-    /** Passes on a call that found the stores down, so that the local node reports the missed run. It is never granted. */
+    /**
+     * Forwards a call that found the stores down, so that the local node reports the missed run. The node never grants
+     * this request.
+     */
     public void reportMissedSlot(String job, Duration slot, Instant called, Duration uptime) {
         String request = "slot " + slot.toSeconds() + " " + called.getEpochSecond() + " " + uptime.toMillis() / 1000.0
                 + " " + job + " cannot-start";

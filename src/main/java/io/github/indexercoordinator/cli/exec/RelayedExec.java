@@ -13,10 +13,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 
 /**
- * A command of {@code exec} that runs already, and whose node has gone: the small process that has started its guard speaks on our standard
- * input and listens on our standard output.
+ * Attaches to an {@code exec} command that is already running and whose node is gone. The socket client that started
+ * the command's guard relays the guard's lines through this process's standard input and output.
  *
- * @param loop where everything of this runs
+ * @param loop the event loop on which the received lines are handled
  */
 record RelayedExec(BootClock clock, CommandLoop loop) {
     GuardedProcess attach(String owner, GuardTerm first, Consumer<String> signals) {
@@ -34,7 +34,7 @@ record RelayedExec(BootClock clock, CommandLoop loop) {
                 loop.hop(() -> guard.onLine(said));
             }
         } catch (IOException closed) {
-            // As if it had ended.
+            // Treat a read error as the end of the input.
         }
         loop.hop(guard::onDisconnect);
     }

@@ -9,8 +9,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The signals that end a command from outside. Java has no public way to keep one from ending the JVM; {@code sun.misc.Signal} has
- * been in every JDK since 1.2 and is called by reflection, because the compiler warns of its name.
+ * Handles the signals that stop a process. Java has no public API that keeps a signal from terminating the JVM, so this
+ * class uses {@code sun.misc.Signal}, which every JDK since 1.2 has. It uses reflection, because the compiler warns
+ * about direct references to that class.
  */
 public final class Signals {
     private static final int SIGNALLED = 128;
@@ -19,9 +20,9 @@ public final class Signals {
 
     private Signals() {}
 
-    /** A signal's name, {@code INT}, and number, which POSIX fixes for these. */
+    /** A signal's name, such as {@code INT}, and its number, which POSIX fixes for the signals handled here. */
     public record Signal(String name, int number) {
-        /** What a process ends with that a signal has ended. */
+        /** The exit code of a process that this signal has terminated. */
         public int exitCode() {
             return SIGNALLED + number;
         }

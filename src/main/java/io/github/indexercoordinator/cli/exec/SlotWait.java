@@ -23,9 +23,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repeats the tries of an {@code exec --slot} until its command has run, or it is skipped or gives up. A minutely line
- * piles up 60 waiting calls per server, so each try has its own store connections, and old calls try less often. The
- * launcher's socket client waits in the same way.
+ * Retries an {@code exec --slot} until its command has run, the call is skipped, or the wait times out. A crontab line
+ * that runs every minute can accumulate 60 waiting calls per server. Calls therefore disconnect from the stores between
+ * tries, and older calls try less often. The launcher's socket client waits in the same way.
  */
 public final class SlotWait {
     public static final Duration DEFAULT_PATIENCE = Duration.ofHours(1);
@@ -48,10 +48,11 @@ public final class SlotWait {
     private @Nullable ExecSession lastSession;
 
     /**
-     * How long a call waits, from the time at which it was made.
+     * How long a call waits, counted from the time at which it was made.
      *
-     * @param storeGrace replaces the patience until a lock store first answers; empty if the patience covers that too
-     * @param gaveUpCode the exit code if a lock is still held at the end
+     * @param storeGrace replaces {@code patience} until a lock store first responds; empty if {@code patience} also
+     *     limits that wait
+     * @param gaveUpCode the exit code if a lock is still held when the wait ends
      */
     public record Limits(Duration patience, Optional<Duration> storeGrace, int gaveUpCode) {}
 
@@ -66,10 +67,11 @@ public final class SlotWait {
     }
 
     /**
-     * Returns the exit code.
+     * Blocks until the call has ended, and returns the exit code.
      *
-     * @param sessions connects to the stores for one try
-     * @param recovery why the local node grants no lock after a store's restart, if that is so
+     * @param sessions creates the session for one try
+     * @param recovery supplies the reason why the local node grants no lock after a store's restart; empty if it does
+     *     not refuse
      */
     public int run(
             Function<SlotCall, ExecSession> sessions, SlotCall call, Limits limits, Supplier<Optional<String>> recovery)
@@ -117,7 +119,7 @@ public final class SlotWait {
     /** @param nodeRefuses whether the local node grants no lock after a restart of Redis, which may be down again */
     private SlotCall nextTry(SlotCall call, Limits limits, boolean nodeRefuses) {
         if (nodeRefuses) {
-            return call.late(Duration.ZERO); // Never granted, so it only shows whether the stores answer.
+            return call.late(Duration.ZERO); // This try is never granted, and only shows whether the stores respond.
         }
         if (limits.storeGrace().isEmpty() || lastSession == null) {
             return call;
@@ -125,7 +127,7 @@ public final class SlotWait {
         return call.late(answeredSince == null ? Duration.ZERO : clock.now().minus(answeredSince));
     }
 
-    /** Empty if the call keeps waiting. */
+    /** Evaluates the result of a try. Returns the exit code, or empty if the call keeps waiting. */
     private OptionalInt exitCode(ExecSession session, Result result) throws CommandFailure {
         if (result instanceof Result.Unanswered unanswered
                 && unanswered.reason().isEmpty()) {
@@ -149,7 +151,8 @@ public final class SlotWait {
             (cancelled ? errors : hints).accept(reason);
             return OptionalInt.of((cancelled ? ExitCode.LOCK_LOST : ExitCode.DONE).value());
         }
-        // A store's recovery ends by itself, and a call that is already waiting outlasts an outage.
+        // Keep waiting if a store is recovering, because that ends by itself. A call that is already waiting also waits
+        // through an outage.
         if (result instanceof Result.Unanswered unanswered) {
             hasConnected |= unanswered.reason().isPresent();
             if (hasConnected || session.mayAwaitFirstConnection()) {
@@ -167,7 +170,7 @@ public final class SlotWait {
         lastReason = reason;
     }
 
-    /** Jitter keeps the calls of all servers from trying in step. */
+    /** Returns the delay before the next try. Jitter keeps the calls of all servers from trying at the same moment. */
     private static Duration delay(Duration waited) {
         Duration delay = Collections.min(List.of(MAX_DELAY, MIN_DELAY.plus(waited.dividedBy(10))));
         return delay.minusMillis(ThreadLocalRandom.current().nextLong(delay.toMillis() / 4));
@@ -179,7 +182,9 @@ public final class SlotWait {
         }
     }
 
-    /** The last session's signal handlers stay installed until the next try. */
+    /**
+     * The exit code for a received signal, or 0. The last session's signal handlers stay installed until the next try.
+     */
     private int signalled() {
         return lastSession == null ? 0 : lastSession.signalled();
     }

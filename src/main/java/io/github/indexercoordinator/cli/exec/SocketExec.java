@@ -44,7 +44,7 @@ public record SocketExec(
         Consumer<String> alarms) {
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);
-    /** No other variable is accepted from the node. */
+    /** Matches the only environment variables that are accepted from the node. */
     private static final Pattern RUN_VARIABLE =
             Pattern.compile("\0(INDEXER_(?:ID|FENCE|ATTEMPT|LOCK_OWNER|TRIGGER_ID))=([\\w.:/@{}-]*)(?=\0)");
 
@@ -178,7 +178,10 @@ public record SocketExec(
         }
     }
 
-    /** The times are centiseconds of the boot clock. A stop time of zero means that the lease is lost. */
+    /**
+     * Parses an {@code until} line, whose times are centiseconds of the boot clock. A stop time of zero means that the
+     * lease is lost.
+     */
     private static GuardTerm term(Line deadlines) {
         String[] times = deadlines.text().split(" ", -1);
         return new GuardTerm(

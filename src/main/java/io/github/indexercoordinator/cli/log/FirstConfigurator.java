@@ -5,8 +5,9 @@ import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.core.spi.ContextAwareBase;
 
 /**
- * What logback asks at its start, found as a service. Without it logback would print DEBUG to standard output until our
- * own set-up is known; with an XML file instead, each command would wait for its parsing.
+ * Configures Logback when it starts, which finds this class as a service. Without it, Logback would print DEBUG
+ * messages to standard output until the configuration is loaded. An XML file would prevent that too, but parsing it
+ * would delay every command.
  */
 public final class FirstConfigurator extends ContextAwareBase implements Configurator {
     @Override

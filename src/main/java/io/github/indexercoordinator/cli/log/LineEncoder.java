@@ -21,11 +21,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.event.KeyValuePair;
 
 /**
- * One message, one line: {@code ts} (UTC), {@code level}, {@code msg}, the key-value pairs of SLF4J's fluent API, then
- * {@code error}; of messages at ERROR also the {@code stack}. Usable from a logback file, with the format as property.
+ * Encodes each log message as one line. The fields are {@code ts} (UTC), {@code level}, {@code msg}, the key-value
+ * pairs of SLF4J's fluent API, and {@code error} for an exception. At level ERROR, {@code stack} follows. A Logback
+ * configuration file can use this encoder and set its {@code format} property.
  */
 public class LineEncoder extends EncoderBase<ILoggingEvent> {
-    /** The stack of this logger's warnings is that of the blocked thread. */
+    /** This logger's warnings also get a {@code stack} field, because it shows where the thread is blocked. */
     private static final String BLOCKED_THREADS = "io.vertx.core.impl.BlockedThreadChecker";
 
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern(
@@ -37,7 +38,7 @@ public class LineEncoder extends EncoderBase<ILoggingEvent> {
     private Format format = Format.LOGFMT;
     private Function<Level, String> prefix = level -> "";
 
-    /** Formatting a time is slow, and a job can print hundreds of lines in one millisecond. */
+    /** Cached, because formatting a time is slow and a job can print hundreds of lines in one millisecond. */
     private volatile Timestamp lastTimestamp = Timestamp.of(0);
 
     private record Timestamp(long millis, String text) {
@@ -46,7 +47,7 @@ public class LineEncoder extends EncoderBase<ILoggingEvent> {
         }
     }
 
-    /** {@code logfmt} (if not set) or {@code json}. */
+    /** Sets the format: {@code logfmt}, which is the default, or {@code json}. */
     public void setFormat(String name) {
         format = Format.valueOf(name.toUpperCase(Locale.ROOT));
     }
@@ -115,9 +116,9 @@ public class LineEncoder extends EncoderBase<ILoggingEvent> {
         return new SimpleImmutableEntry<>(key, value);
     }
 
-    /** A way to write fields as one line, whatever they hold. */
+    /** A format that writes fields as a single line, even if their values contain line breaks. */
     private enum Format {
-        /** {@code key=value}, the value in quotes where it needs them. */
+        /** {@code key=value} pairs, with values quoted where necessary. */
         LOGFMT {
             @Override
             void append(StringBuilder line, List<Entry<String, @Nullable Object>> fields) {
@@ -131,7 +132,7 @@ public class LineEncoder extends EncoderBase<ILoggingEvent> {
                 }
             }
         },
-        /** One JSON object; numbers and booleans stay what they are. */
+        /** One JSON object, in which numbers and booleans keep their types. */
         JSON {
             @Override
             void append(StringBuilder line, List<Entry<String, @Nullable Object>> fields) {
@@ -153,7 +154,10 @@ public class LineEncoder extends EncoderBase<ILoggingEvent> {
         /** Appends the fields in their order, without a line break at the end. */
         abstract void append(StringBuilder line, List<Entry<String, @Nullable Object>> fields);
 
-        /** Most keys are lowercase words, which need no regular expression. */
+        /**
+         * Replaces the characters that a key must not contain. Most keys are lowercase words, which skip the regular
+         * expression.
+         */
         private static String key(String name) {
             for (int i = 0; i < name.length(); i++) {
                 char c = name.charAt(i);
@@ -186,7 +190,10 @@ public class LineEncoder extends EncoderBase<ILoggingEvent> {
             return number || value instanceof Boolean || value == null ? text : Quotes.around(text);
         }
 
-        /** Quoted text on one line, valid in JSON and in logfmt: what a terminal or a line reader would act on is escaped. */
+        /**
+         * Quotes text so that it is valid in both JSON and logfmt. Escapes the characters that a terminal would
+         * interpret or that would break the line.
+         */
         private static final class Quotes {
             private Quotes() {}
 
@@ -222,7 +229,10 @@ public class LineEncoder extends EncoderBase<ILoggingEvent> {
                 }
             }
 
-            /** Controls, separators of lines, and format characters such as those that turn the direction of writing. */
+            /**
+             * Whether this is a control character, a line or paragraph separator, or a format character such as a text
+             * direction override.
+             */
             private static boolean acts(char c) {
                 return switch (Character.getType(c)) {
                     case Character.CONTROL, Character.LINE_SEPARATOR, Character.PARAGRAPH_SEPARATOR, Character.FORMAT ->

@@ -13,17 +13,20 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sets up logging. There is no shutdown hook: whoever ends the process calls {@link #close()} last. Does nothing where
- * the user names a file of his own by {@code -Dlogback.configurationFile}.
+ * Sets up logging, unless the user names a Logback file with {@code -Dlogback.configurationFile}. There is no shutdown
+ * hook, so a node must call {@link #close()} as its last step.
  */
 public final class LogSetup {
     private static final int QUEUED_LINES = 16_384;
 
     private static final String CONNECTIONS = "io.github.indexercoordinator.store.link";
-    /** Tells with a stack trace of each connection that is given up while it is being opened; who opens it hears it as well. */
+    /**
+     * This logger prints a stack trace for each connection that is abandoned while it is being opened. It is turned
+     * off, because the code that opens the connection receives the same failure.
+     */
     private static final String OPENING = "io.vertx.redis.client.impl.RedisConnectionManager";
 
-    /** These warn on a host without a MAC address or network interfaces, which is harmless. */
+    /** These loggers warn on a host without a MAC address or network interfaces, which is harmless. */
     private static final List<String> INTERFACE_PROBES =
             List.of("io.netty.util.internal.MacAddressUtil", "io.netty.util.NetUtilInitializations");
 
@@ -34,7 +37,9 @@ public final class LogSetup {
         tellOfConnections(Level.DEBUG);
     }
 
-    /** Has a command log nothing of its connections, not even what servers refuse: it prints that itself. */
+    /**
+     * Turns off all logging about connections, including refusals by servers, for a command that prints these itself.
+     */
     public static void tellNothingOfConnections() {
         tellOfConnections(Level.OFF);
     }
@@ -45,11 +50,14 @@ public final class LogSetup {
         }
     }
 
-    /** Before and without anything else: warnings to standard error, for standard output belongs to the command. */
+    /**
+     * Applies the initial setup, which logs warnings and errors to standard error. Standard output is reserved for the
+     * command's own output.
+     */
     static void forCommand(LoggerContext context) {
         ConsoleAppender<ILoggingEvent> console = console(context, "logfmt", StandardStream.ERR);
         context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.WARN);
-        // A command says by itself that a store does not respond, and does not try for ever.
+        // A command reports an unreachable store itself, and does not retry forever.
         context.getLogger(CONNECTIONS).setLevel(Level.ERROR);
         LoginWarning.collectFrom(context);
         INTERFACE_PROBES.forEach(name -> context.getLogger(name).setLevel(Level.ERROR));
@@ -58,7 +66,7 @@ public final class LogSetup {
     }
 
     /**
-     * For a node: to standard output, never making anybody wait.
+     * Sets up a node's logging, which writes to standard output and never blocks the thread that logs.
      *
      * @param format {@code logfmt} or {@code json}
      */
@@ -72,15 +80,15 @@ public final class LogSetup {
             setLevel(level);
             context.getLogger(OPENING).setLevel(Level.OFF);
             INTERFACE_PROBES.forEach(name -> context.getLogger(name).setLevel(Level.ERROR));
-            // Vert.x shows one gauge of its pools twice, of which Micrometer warns at each start.
+            // Vert.x registers one of its pool gauges twice, and Micrometer would warn about that at every start.
             context.getLogger("io.micrometer").setLevel(Level.ERROR);
-            // Netty warns here of each request that a client sends too far ahead: whoever sends thousands would fill
-            // the log.
+            // This logger warns about each request that a client pipelines too far ahead, so one client could flood the
+            // log.
             context.getLogger("io.netty.channel.AbstractChannelHandlerContext").setLevel(Level.ERROR);
         }
     }
 
-    /** Writes what is queued, for at most a second; what is logged after that is lost. */
+    /** Flushes the queued lines for at most a second, and stops logging. Later messages are lost. */
     public static void close() {
         if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
             context.stop();
@@ -95,7 +103,7 @@ public final class LogSetup {
     public static void setLevel(org.slf4j.event.Level level) {
         if (!isLeftToUser() && LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
             context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.convertAnSLF4JLevel(level));
-            // Netty's debug output is about buffers and would bury ours.
+            // Netty's debug output is about buffers and would bury the node's own messages.
             context.getLogger("io.netty").setLevel(level == org.slf4j.event.Level.DEBUG ? Level.INFO : null);
         }
     }
@@ -115,8 +123,8 @@ public final class LogSetup {
     }
 
     /**
-     * Writes on its own thread, so that a stalled reader of the log cannot delay a heartbeat. Entries that do not fit in
-     * the queue are dropped, and their number is logged later. Job output may fill only half of the queue.
+     * Writes on its own thread, so that a stalled reader of the log cannot delay a heartbeat. Entries that do not fit
+     * in the queue are dropped, and their number is logged later. Job output may fill only half of the queue.
      */
     static final class NeverBlockingAppender extends AsyncAppender {
         private final AtomicLong dropped = new AtomicLong();

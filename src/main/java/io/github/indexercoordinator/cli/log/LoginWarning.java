@@ -10,8 +10,9 @@ import java.util.Collection;
 import java.util.Optional;
 
 /**
- * Keeps a refused MySQL login until the command ends. Some commands report it themselves. The others, which
- * have worked without MySQL, then print one warning. The state belongs to the process, like the log. Thread-safe.
+ * Remembers a refused MySQL login until the command ends. Some commands report the refusal themselves. Any other
+ * command has worked without MySQL, and prints one warning at its end. The state is global to the process, like the
+ * log. Thread-safe.
  */
 public final class LoginWarning {
     private static volatile Optional<String> refusal = Optional.empty();
@@ -34,7 +35,9 @@ public final class LoginWarning {
         logger.addAppender(collector);
     }
 
-    /** Records lines that the command has printed, which may be wrapped. */
+    /**
+     * Checks whether the lines that the command prints report the refusal, even if its message is wrapped across them.
+     */
     public static void printed(Collection<String> lines) {
         if (refusal.isPresent()
                 && RefusedLogin.isReportedIn(String.join(" ", lines).replaceAll("\\s+", " "))) {

@@ -41,7 +41,10 @@ public enum StandardStream {
         return logbackTarget;
     }
 
-    /** The variable alone proves nothing: a process whose output is redirected inherits it too. */
+    /**
+     * Whether this file descriptor is connected to journald. {@code JOURNAL_STREAM} alone does not prove that, because
+     * a process whose output is redirected inherits the variable too.
+     */
     private static boolean isJournal(int descriptor) {
         String journal = System.getenv("JOURNAL_STREAM");
         if (journal == null) {

@@ -1,4 +1,4 @@
-/** How log lines look and where they go; set up without any file, unless the user names one. */
+/** The format and destination of log lines. Logging is configured in code, unless the user names a Logback file. */
 @NullMarked
 package io.github.indexercoordinator.cli.log;
 

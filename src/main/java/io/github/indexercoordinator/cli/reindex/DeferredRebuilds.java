@@ -10,15 +10,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The jobs whose last run has met an application lock of another process, and that must not be triggered yet. */
+/**
+ * Tracks the jobs whose last run was deferred because a different process held an application lock. These jobs must not
+ * be triggered again yet.
+ */
 final class DeferredRebuilds {
-    /** Limits the runs if only PHP can see the lock. */
+    /**
+     * How many polls a job waits if no holder is found. This limits how often it runs when only PHP can see the lock.
+     */
     private static final int POLLS_WITHOUT_HOLDER = 15;
 
     private final StoreSession session;
     private final ReindexScope scope;
     private final ReindexProgress progress;
-    /** By job, how many more polls must find no holder. */
+    /** For each job, how many more polls must find no holder before it may run again. */
     private final Map<String, Integer> remainingPolls = new HashMap<>();
 
     private final Set<String> printed = new HashSet<>();
@@ -37,7 +42,7 @@ final class DeferredRebuilds {
         return remainingPolls.containsKey(job);
     }
 
-    /** Says what each job waits for, and forgets those that may run again. */
+    /** Prints what each job waits for, and removes the jobs that may run again. */
     void refresh() throws Exception {
         if (remainingPolls.isEmpty()) {
             return;

@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 /** Refuses a call of {@code reindex} that could not complete. It changes nothing. */
 public record ReindexPreflight(StoreSession session, Configuration configuration) {
 
-    /** The run or {@code exec} that would wait for the call. */
+    /** The run or {@code exec} that has called {@code reindex} and would wait for it. */
     public record Caller(String job, String ownerToken) {}
 
     /**
@@ -72,7 +72,10 @@ public record ReindexPreflight(StoreSession session, Configuration configuration
         return new ReindexScope(shop, all, jobs, nodesPoll(fleet));
     }
 
-    /** A node with a different configuration may lack {@code indexCron}, or may have disabled a job. */
+    /**
+     * Whether the nodes are known to trigger the jobs of invalid indexes themselves. A node with a different
+     * configuration may lack {@code indexCron}, or may have disabled a job.
+     */
     private boolean nodesPoll(FleetSnapshot fleet) {
         return fleet.liveNodes().stream()
                 .allMatch(node -> node.configuration().equals(configuration.hash())
@@ -82,7 +85,10 @@ public record ReindexPreflight(StoreSession session, Configuration configuration
                                 .isPresent());
     }
 
-    /** A node knows this kind of problem only after a successful poll. A missing database, grant or job is critical. */
+    /**
+     * Whether the node has polled Magento's indexes and found no critical setup problem, such as a missing database,
+     * grant or job. A node reports on this kind of problem only after a successful poll.
+     */
     private static boolean hasReadTheIndexes(NodeReport report) {
         String kind = ProblemKind.MAGENTO_SETUP.label();
         if (!report.kinds().contains(kind) || report.unknownKinds().contains(kind)) {
@@ -134,7 +140,10 @@ public record ReindexPreflight(StoreSession session, Configuration configuration
                         + " add --no-wait, or move this command outside");
     }
 
-    /** The caller's own run can take the only place in which a rebuild could run. */
+    /**
+     * Refuses the call if the caller is the only run that {@code maxRuns} allows on the only node that could rebuild an
+     * index.
+     */
     private void checkRunSlots(ReindexScope scope, FleetSnapshot fleet, Caller caller) throws Exception {
         boolean onlyHere = scope.jobsFor(scope.all()).stream()
                 .anyMatch(job -> fleet.liveNodes().stream()
@@ -165,7 +174,7 @@ public record ReindexPreflight(StoreSession session, Configuration configuration
                 scope.all().stream().filter(index -> states.get(index) == Status.SUSPENDED),
                 ExitCode.HELD,
                 "suspended in Magento: %1$s; run bin/magento indexer:set-status valid %1$s");
-        // Once it is invalid, a node would rebuild the index while the other process still writes to it.
+        // If the index were invalidated, a node would rebuild it while the other process still writes to it.
         List<String> foreign = askShop(session, () -> scope.shop().rebuildingWithoutLock(scope.all()));
         Map<String, String> holders = askShop(session, scope.shop()::lockHolders);
         refuse(

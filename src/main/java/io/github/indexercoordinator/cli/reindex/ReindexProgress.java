@@ -36,7 +36,7 @@ public final class ReindexProgress implements CommandOutput {
         this.terminal = terminal;
     }
 
-    /** Prints what has changed since the last states. A fast rebuild starts and ends between two of them. */
+    /** Prints what has changed since the previous call. A fast rebuild can start and end between two calls. */
     synchronized void show(Map<String, Status> states) {
         states.forEach((index, status) -> {
             if (status != Status.VALID && rebuilt.remove(index)) {

@@ -37,26 +37,28 @@ import java.util.stream.Collectors;
  * One call of {@code reindex}, from the invalidation to the exit code. It blocks the command's own thread.
  *
  * <p>An index that is valid after it was invalidated has been rebuilt since, with one exception: a run that was already
- * in progress may have begun the rebuild earlier, or may build a dependent before its source. What such a run leaves
- * valid is invalidated again when it ends.
+ * in progress may have begun the rebuild earlier, or may build a dependent before its source. When such a run ends, the
+ * indexes that it has left valid are invalidated again.
  */
 public final class ReindexSession {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
     private static final Duration WAIT_INTERVAL = Duration.ofSeconds(1);
     private static final Duration FOREVER = Duration.ofDays(3650);
-    /** The shop can invalidate an index during its rebuild, and may never stop doing so. */
+    /** Limits the runs, because the shop can invalidate an index during its rebuild, and may never stop doing so. */
     private static final int MAX_RUNS_PER_JOB = 3;
-    /** Each repair of an overlap takes a run of its own. */
+    /**
+     * The higher limit that applies while overlapping rebuilds are being repaired. Each repair takes a separate run.
+     */
     private static final int MAX_RUNS_WITH_REPAIRS = 20;
 
     private final StoreSession session;
     private final ReindexScope scope;
     private final ReindexProgress progress;
     private final Function<TriggerRequest, Future<Map<String, Verdict>>> triggers;
-    /** By lock, the owner token of a run or {@code exec} that began before the invalidation. */
+    /** For each lock, the owner token of a run or {@code exec} that began before the invalidation. */
     private final Map<String, String> earlierRuns = new LinkedHashMap<>();
 
-    /** By job, the fencing token of the latest run that this call has waited for, but did not start. */
+    /** For each job, the fencing token of the latest run that this call has waited for, but did not start. */
     private final Map<String, Long> followedRuns = new HashMap<>();
 
     private final Map<String, Integer> completedRuns = new HashMap<>();
@@ -102,7 +104,10 @@ public final class ReindexSession {
         return code;
     }
 
-    /** Empty if in doubt, because building an index twice does less harm than not building it. */
+    /**
+     * Returns the jobs that are left to the nodes' polls, each with what it waits for. Empty if that is uncertain,
+     * because building an index twice does less harm than not building it.
+     */
     private Map<String, String> readJobsLeftToPolls(List<String> due) throws Exception {
         if (!scope.nodesPoll()) {
             return Map.of();
@@ -161,7 +166,7 @@ public final class ReindexSession {
         }
     }
 
-    /** Runs the jobs that have work and can start, or else waits a moment. Empty until the call is complete. */
+    /** Runs the jobs that have work and can start, or else waits briefly. Returns empty until the call is complete. */
     private Optional<ExitCode> advance(Optional<String> caller) throws Exception {
         Map<String, Status> states = poll();
         if (states.size() == scope.all().size() && states.values().stream().allMatch(Status.VALID::equals)) {
@@ -171,13 +176,14 @@ public final class ReindexSession {
         List<String> jobs = new ArrayList<>();
         List<IndexerSettings> pending = scope.jobsFor(notValid(states));
         for (IndexerSettings job : pending) {
-            // Read before the cancellations, so that a lock that a cancel has freed cannot restart the rebuild.
+            // Read the locks before the cancellations, so that a lock that a cancellation has freed cannot restart the
+            // rebuild.
             List<LockStatus> locks = readLocks(job.lockNames());
             Optional<String> cancellation = followRunsOfGroup(job);
             if (cancellation.isPresent()) {
                 return fail(ExitCode.LOCK_LOST, cancellation.get());
             }
-            // An extension may read any index before it, also those of other groups.
+            // An extension's indexer may read any earlier index, including those of other groups.
             boolean isEarly =
                     scope.shop().followsCatalog(job.id()) && (pending.indexOf(job) > 0 || !earlierRuns.isEmpty());
             if (isEarly || locks.stream().anyMatch(lock -> lock.holder().isPresent())) {
@@ -210,7 +216,7 @@ public final class ReindexSession {
         return runAndFollow(jobs);
     }
 
-    /** Those of the jobs that must wait for the rebuild of a source or a dependent in a different group. */
+    /** Returns the jobs that must wait for the rebuild of a source or a dependent in a different group. */
     private List<String> waitingAmong(List<String> jobs, Map<String, Status> states, Optional<String> caller)
             throws Exception {
         List<String> unfinished = scope.all().stream()
@@ -241,7 +247,10 @@ public final class ReindexSession {
                 && askShop(session, () -> scope.shop().isRepairDue(scope.all()));
     }
 
-    /** Valid indexes can still be wrong. Empty while a run may be about to record that they are not. */
+    /**
+     * Determines the exit code once all indexes are valid. A valid index can still be wrong after overlapping rebuilds.
+     * Returns empty if such a problem is recorded while a run is in progress, because that run may still clear it.
+     */
     private Optional<ExitCode> conclude() throws Exception {
         boolean isRunning =
                 readLocks(scope.locks()).stream().anyMatch(lock -> lock.holder().isPresent());
@@ -259,7 +268,10 @@ public final class ReindexSession {
         return Optional.of(ExitCode.RUN_FAILED);
     }
 
-    /** Any job of a group can be rebuilding its indexes. Returns a message if such a run has been cancelled. */
+    /**
+     * Tracks the runs of all jobs in this job's group, because any of them can be rebuilding the group's indexes.
+     * Returns a message if such a run has been cancelled.
+     */
     private Optional<String> followRunsOfGroup(IndexerSettings job) throws Exception {
         for (LockStatus lock : readLocks(List.copyOf(scope.shop().rebuiltBy(job.id())))) {
             Optional<String> cancelledBy =
@@ -289,7 +301,10 @@ public final class ReindexSession {
                 .toList();
     }
 
-    /** Empty unless a run has failed. */
+    /**
+     * Triggers the jobs and shows their progress until the runs end. Returns empty unless a run has failed or a job has
+     * been disabled.
+     */
     private Optional<ExitCode> runAndFollow(List<String> jobs) throws Exception {
         CompletableFuture<Map<String, Verdict>> runs = trigger(jobs, Optional.of(FOREVER));
         boolean ended = false;
@@ -299,7 +314,7 @@ public final class ReindexSession {
             try {
                 poll();
                 for (LockStatus lock : readLocks(jobs)) {
-                    // Its queued run or retry would keep the trigger waiting until the job is enabled.
+                    // A disabled job's queued run or retry would keep the trigger waiting until the job is enabled.
                     if (DisabledMark.isSet(lock.ledger()) && lock.state() == LockStatus.State.WAITING) {
                         return failAsDisabled(lock.name());
                     }
@@ -314,7 +329,7 @@ public final class ReindexSession {
                 deferred.add(job);
             }
         });
-        // A run that a node started meanwhile, or a pause, is found by the next look at the locks.
+        // The next poll of the locks finds a pause, or a run that a node has started meanwhile.
         verdicts.values().removeIf(verdict -> verdict.exitCode() == ExitCode.HELD);
         verdicts.keySet().forEach(job -> completedRuns.merge(job, 1, Integer::sum));
         return failureAmong(verdicts);
@@ -329,7 +344,9 @@ public final class ReindexSession {
                 .toCompletableFuture();
     }
 
-    /** The trigger has printed the failures of runs, but not its refusals. */
+    /**
+     * Prints the refusals, and returns the first non-zero exit code. The failures of runs have already been printed.
+     */
     private Optional<ExitCode> failureAmong(Map<String, Verdict> verdicts) {
         verdicts.forEach((job, verdict) -> {
             if (verdict.kind() == Verdict.Kind.REFUSAL) {

@@ -8,9 +8,9 @@ public interface CommandOutput {
     /** Prints lines unchanged. They must be JSON, or already safe for a terminal. */
     void print(Collection<String> lines);
 
-    /** Prints text on standard output, with control characters removed. */
+    /** Prints text on standard output, with color codes removed and control characters escaped. */
     void say(String text);
 
-    /** Prints text on standard error, with control characters removed. */
+    /** Prints text on standard error, with color codes removed and control characters escaped. */
     void note(@Nullable String text);
 }

@@ -20,12 +20,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Help.Ansi.Style;
 
-/** Words the contention for a person. What stands in it comes from outside, so every line is made fit for a terminal. */
+/** Formats the contention report as text. Its content is untrusted, so it is escaped for the terminal. */
 public record ContentionText(JsonObject contention, boolean coloured) {
-    /** Nine of ten of fewer are nobody in particular. */
+    /** The minimum number of skips for which the 90th percentile is meaningful. */
     private static final int MANY = 20;
 
-    /** A line for each indexer; below, the verdicts that ask for something. */
+    /** Returns a table with one row per job, followed by the verdicts that need attention. */
     public List<String> overview() {
         TextTable table = new TextTable(coloured);
         table.head("JOB", "TRIES", "WON", "WAITED", "SKIPPED", "MID-RUN SKIPS", "TYPICAL RUN", "LONGEST", "VERDICT");
@@ -38,7 +38,7 @@ public record ContentionText(JsonObject contention, boolean coloured) {
                         + " is normal: all nodes receive a trigger, one runs the job, and the others skip it.");
             }
         }
-        // An outage hits many at once.
+        // Group the jobs by verdict, because an outage affects many jobs at once.
         Map<String, List<String>> asking = new LinkedHashMap<>();
         indexers()
                 .forEach(indexer -> verdicts(indexer)
@@ -78,7 +78,7 @@ public record ContentionText(JsonObject contention, boolean coloured) {
         return indexer.getLong("skipped") + (share == null ? "" : " (%.0f %%)".formatted(100 * share));
     }
 
-    /** Everything of each indexer. */
+    /** Returns the full details of each job. */
     public List<String> details() {
         List<String> lines = new ArrayList<>();
         indexers().forEach(indexer -> {
@@ -114,7 +114,9 @@ public record ContentionText(JsonObject contention, boolean coloured) {
         return lines;
     }
 
-    /** However many wait, one run is made for them. */
+    /**
+     * Describes the queued triggers and their runs. The counts can differ, because all waiting triggers share one run.
+     */
     private static String waited(JsonObject indexer) {
         long waited = indexer.getLong("queued");
         long begun = indexer.getLong("wonAfterWaiting", 0L);
@@ -148,7 +150,7 @@ public record ContentionText(JsonObject contention, boolean coloured) {
         return all.isEmpty() ? "" : " (" + all + ")";
     }
 
-    /** What is told of runs beside their ends, if they had one. */
+    /** Describes the lost locks and takeovers among the runs; empty if there were none. */
     private static String onTheWay(JsonObject runs) {
         long lost = runs.getLong("lost");
         long takenOver = runs.getLong("takenOver");

@@ -30,7 +30,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
-/** Events as a person reads them, a line each. */
+/** Formats events as human-readable text, one line each. */
 public final class EventText {
     private static final Pattern TIME = Pattern.compile("\\b\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d(\\.\\d+)?Z");
 
@@ -53,7 +53,7 @@ public final class EventText {
         return of(event, "node") + ": " + (indexer.isEmpty() ? "" : indexer + " ");
     }
 
-    /** The line without who it was and about what. */
+    /** Describes the event without its node and job. */
     static String what(JsonObject event) {
         return EventReader.read(event)
                 .map(published -> describe(published.event()))
@@ -93,7 +93,7 @@ public final class EventText {
                 : "started";
     }
 
-    /** Why a trigger was skipped, {@code held by web2, 45 s of its lease left}. */
+    /** Explains why a trigger was skipped, as in {@code held by web2, 45 s of its lease left}. */
     public static String whySkipped(Skipped skipped) {
         if (skipped.reason() == SkipReason.UNAVAILABLE) {
             return "lock store unavailable";
@@ -113,7 +113,7 @@ public final class EventText {
         return OwnerToken.revoked(token) ? "a cancelled run" : token;
     }
 
-    /** How a run ended, which only the whole run can show for a cancelled one. */
+    /** Describes how a run ended. It needs the whole run, because the end event alone does not show a cancellation. */
     public static String outcome(RecordedRun run, Released end) {
         return run.cancellation()
                 .map(cancelled ->
@@ -140,7 +140,7 @@ public final class EventText {
                 + (end.abandoned() ? "; not repeated" : "");
     }
 
-    /** The signal that made a run fail. For other outcomes the signal was our own. */
+    /** The signal that made a run fail. Empty for other outcomes, where the coordinator sent the signal itself. */
     private static Optional<String> signal(Released end) {
         return end.exitCode()
                 .filter(code -> end.outcome().equals(RunOutcome.FAILED))
@@ -162,22 +162,25 @@ public final class EventText {
     private static String time(String timestamp, Function<Instant, String> format) {
         try {
             return format.apply(Instant.parse(timestamp));
-        } catch (DateTimeException strange) { // anybody may publish events
+        } catch (DateTimeException strange) { // any client can publish events, so the timestamp may be invalid
             return timestamp;
         }
     }
 
-    /** A text for people with the times in it as this host has them. */
+    /** Converts the UTC timestamps in a text to this host's time zone. */
     static String local(String text) {
         return TIME.matcher(text).replaceAll(found -> time(found.group(), TimeText::absolute));
     }
 
-    /** A time in whole seconds, rounded up so that what is still to come is never "0 s". */
+    /** Formats a duration in whole seconds, rounded up so that a remaining time never appears as "0 s". */
     static String seconds(Duration time) {
         return Math.floorDiv(time.toMillis() + 999, 1000) + " s";
     }
 
-    /** The line that says best why a run has failed; empty when it has not, or nobody knows. */
+    /**
+     * Returns the end event's detail, or else the signal or output line that best explains a failure. Empty if there is
+     * none.
+     */
     public static String reason(Released end) {
         // The output of an interrupted run does not explain the interruption.
         if (end.detail().isPresent() || !end.failed()) {

@@ -8,11 +8,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Says to a person who holds a lock. */
+/** Describes the holder of a lock in human-readable text. */
 public final class HolderText {
     private HolderText() {}
 
-    /** {@code price is held by web2; its lease ends in 42 s unless it is renewed}. */
+    /** Returns a line such as {@code price is held by web2; its lease expires in 42 s unless it is renewed}. */
     public static String line(Holder holder) {
         if (holder.revoked()) {
             return lock(holder) + " was revoked; it is free " + in(holder);
@@ -23,7 +23,10 @@ public final class HolderText {
                         .orElse("the lock has no expiry, so its owner must delete it");
     }
 
-    /** {@code waiting for price on web2, stock on web1}. Each owner is named once, with its first lock. */
+    /**
+     * Returns a line such as {@code waiting for price on web2, stock on web1}. Each owner is named once, with its first
+     * lock.
+     */
     public static String waitingFor(List<Holder> holders) {
         Map<String, String> byOwner = new LinkedHashMap<>();
         holders.forEach(holder -> byOwner.putIfAbsent(
@@ -36,7 +39,7 @@ public final class HolderText {
         return holder.name().equals(Deployment.LOCK) ? "the lock of exec --all" : holder.name();
     }
 
-    /** {@code ; its run 0123456789abcdef began 18 s ago}; nothing when it has no run. */
+    /** Returns a suffix such as {@code ; its run 0123456789abcdef started 18 s ago}; empty if the holder has no run. */
     public static String run(Holder holder) {
         return holder.runningFor()
                 .map(into ->
@@ -44,7 +47,7 @@ public final class HolderText {
                 .orElse("");
     }
 
-    /** {@code in 42 s}: when the lease ends. */
+    /** Describes when the lease expires, as in {@code in 42 s}. */
     public static String in(Holder holder) {
         return holder.remainingTtl()
                 .map(left -> "in " + EventText.seconds(left))

@@ -9,17 +9,23 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Words what happened around a moment; the skips of one second, of which one trigger is heard by every node, are one line. */
+/**
+ * Formats the events around a moment. Every node receives each trigger, so identical events in the same second, such as
+ * skips, are merged into one line.
+ */
 public final class MomentText {
-    /** A minute's name stands for all of it, and the firing before it may say why. */
+    /**
+     * How far to read before and after the moment. A time such as 03:10 means that whole minute, and the previous
+     * trigger may explain what happened in it.
+     */
     public static final Duration AROUND = Duration.ofMinutes(2);
 
     private MomentText() {}
 
     /**
-     * The lines that describe the events around a moment.
+     * Returns the lines that describe the events around a moment.
      *
-     * @param events the oldest first
+     * @param events ordered oldest first
      */
     public static List<String> lines(Instant moment, List<JsonObject> events) {
         if (events.isEmpty()) {
@@ -35,13 +41,16 @@ public final class MomentText {
                 .toList();
     }
 
-    /** The second and what happened in it, with a place between for who was in it. */
+    /**
+     * Returns the event's time, to the second, and its description. A newline between them marks where the nodes are
+     * inserted.
+     */
     private static String what(JsonObject event) {
         return EventText.at(event) + "\n" + EventText.of(event, "indexer") + " " + EventText.what(event) + into(event);
     }
 
     private static String into(JsonObject event) {
-        // To the second: nodes that hear one trigger differ by milliseconds.
+        // Use whole seconds, because the nodes receive the same trigger milliseconds apart.
         return event.getValue("intoRunMs") instanceof Number into
                 ? ", " + into.longValue() / 1000 + " s into its run"
                 : "";

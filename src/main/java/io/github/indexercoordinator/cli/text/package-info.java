@@ -1,4 +1,4 @@
-/** Formats events, lock holders and times for people. */
+/** Formats events, lock holders and times as human-readable text. */
 @NullMarked
 package io.github.indexercoordinator.cli.text;
 

@@ -13,14 +13,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class AwaitedRun {
     private final String triggerId;
-    /** The smallest fence of a run that answers the trigger. */
+    /** The smallest fencing token of a run that answers the trigger. */
     private Optional<Long> wanted = Optional.empty();
     /** Whether the trigger was seen waiting, so that the next run answers it, whichever id that run carries. */
     private boolean queued;
     /** Whether a newer trigger replaced a retry. The retries of that trigger are not followed. */
     private boolean superseded;
 
-    /** The fence of the run during which the trigger was skipped. Only its repeat can answer the trigger. */
+    /**
+     * The fencing token of the run during which the trigger was skipped. That run cannot answer the trigger, but its
+     * repeat can.
+     */
     private long skippedDuring;
 
     private @Nullable ObservedRun current;
@@ -47,7 +50,7 @@ final class AwaitedRun {
         return queued || current != null;
     }
 
-    /** Returns whether the observation is news about the awaited run. */
+    /** Records an observation, and returns whether it adds information about the awaited run. */
     @CanIgnoreReturnValue
     boolean observe(ObservedRun run) {
         if (verdict().isPresent() || !advances(run)) {
@@ -73,7 +76,8 @@ final class AwaitedRun {
             return named || queued || wanted.equals(Optional.of(run.fence()));
         }
         if (run.fence() < current.fence()) {
-            // With Redlock, the loser of a race may have published a grant with a larger fence than the winner's.
+            // With Redlock, the loser of a race may have published a grant with a larger fencing token than the
+            // winner's.
             return named && run.stage() == Stage.FINAL;
         }
         // An unrelated later run says nothing about a run whose end was missed.

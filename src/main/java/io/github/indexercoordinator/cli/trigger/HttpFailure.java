@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 /**
  * Interprets the failure of a trigger that was sent to one node over HTTP.
  *
- * @param whyOverHttp why Redis was not enough
+ * @param whyOverHttp why the trigger was sent over HTTP instead of only through Redis
  */
 record HttpFailure(String whyOverHttp, Throwable cause) {
     /** A node's refusal, without its advice for HTTP clients. Nodes before 1.2 send the cause only as text. */
@@ -26,7 +26,9 @@ record HttpFailure(String whyOverHttp, Throwable cause) {
         return cause instanceof TriggerRefusal refusal ? refusal.remainingWait() : Optional.empty();
     }
 
-    /** Whether the node has refused the trigger for good. It has not if it is stopping or down. */
+    /**
+     * Whether the node's refusal is final. It is not final if the node is stopping or down, or lets the trigger wait.
+     */
     boolean isFinal() {
         if (cause instanceof TriggerRefusal refusal) {
             return refusal.remainingWait().isEmpty() && !refusal.is(SkipReason.DRAINING);
@@ -46,7 +48,7 @@ record HttpFailure(String whyOverHttp, Throwable cause) {
         return answers.refusal().orElseGet(() -> Verdict.refusal(ExitCode.UNAVAILABLE, explain(answers)));
     }
 
-    /** If the node says why the job did not start, the route that the trigger took is of no interest. */
+    /** Explains the failure. If the node reports why the job did not start, the reason for using HTTP is omitted. */
     private String explain(TriggerAnswers answers) {
         if (cause instanceof TriggerRefusal refusal && refusal.is(SkipReason.UNAVAILABLE)) {
             return storesUnavailable(answers);

@@ -24,7 +24,7 @@ record ObservedRun(long fence, String triggerId, Origin origin, Stage stage, Run
         /** A takeover or handoff. */
         REPEAT,
         RETRY,
-        /** An exec or socket lock, which never answers a trigger. */
+        /** An exec or a named socket lock, which never answers a trigger. */
         OTHER_COMMAND;
 
         static Origin of(RunKind kind, String source, boolean repeat) {
@@ -38,7 +38,7 @@ record ObservedRun(long fence, String triggerId, Origin origin, Stage stage, Run
         }
     }
 
-    /** A run only moves forward through these. */
+    /** The stages of a run, in order. A run never returns to an earlier stage. */
     enum Stage {
         RUNNING,
         AWAITS_REPEAT,

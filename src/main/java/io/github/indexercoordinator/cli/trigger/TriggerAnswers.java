@@ -25,7 +25,10 @@ import java.util.function.Predicate;
 final class TriggerAnswers {
     private final String job;
     private final String triggerId;
-    /** By name, because callers that share a slot also receive the answers to each other's calls. */
+    /**
+     * The nodes that have answered. They are tracked by name, because callers that share a slot also receive the
+     * answers to each other's calls.
+     */
     private final Set<String> answered = new HashSet<>();
 
     private final Map<SkipReason, Skipped> skips = new EnumMap<>(SkipReason.class);
@@ -106,7 +109,8 @@ final class TriggerAnswers {
         return skips.values().stream()
                 .filter(skipped -> among.test(skipped.reason()))
                 .max(Comparator.comparingInt(skipped -> switch (skipped.reason()) {
-                    // A slower node finds the id that a faster one has skipped, and calls it a duplicate.
+                    // These outrank DUPLICATE, because a slower node reports the id that a faster node has skipped as a
+                    // duplicate.
                     case HELD, GIVEN_UP -> 3;
                     case DUPLICATE, UNAVAILABLE -> 2;
                     case PAUSED, DISABLED, DRAINING -> 1;

@@ -31,7 +31,10 @@ public record TriggerReport(CommandOutput command, TriggerRequest request, boole
         print(EventText.line(published.json()));
     }
 
-    /** Cron emails a failure's output, so quiet mode prints it too, unless another attempt follows. */
+    /**
+     * Prints the end of a run's output. Cron emails a failure's output, so quiet mode prints it too, unless another
+     * attempt follows.
+     */
     private void output(Released end) {
         Stream<String> lines =
                 ShortOutput.overwritten(end.outputTail().orElse("")).lines().map(line -> "  " + line);
@@ -73,7 +76,7 @@ public record TriggerReport(CommandOutput command, TriggerRequest request, boole
         });
     }
 
-    /** Whether standard output gets no text. */
+    /** Whether human-readable text is suppressed on standard output. */
     boolean silent() {
         return json || quiet;
     }

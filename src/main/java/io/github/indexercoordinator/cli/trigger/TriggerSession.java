@@ -74,7 +74,7 @@ public final class TriggerSession {
         return verdicts(callerToken).compose(this::exitCode);
     }
 
-    /** Does the same, but completes with the result for each job, and leaves it to the caller to report refusals. */
+    /** Like {@link #run}, but completes with the result for each job. The caller must report refusals. */
     public Future<Map<String, Verdict>> verdicts(Optional<String> callerToken) {
         return callerToken
                 .filter(token -> request.waits())
@@ -92,7 +92,7 @@ public final class TriggerSession {
                 .eventually(transport::close);
     }
 
-    /** Never fails. */
+    /** Finds the jobs that are blocked by a lock that this owner token holds. Never fails. */
     private Future<?> findLocksOf(String token) {
         List<Future<?>> reads = new ArrayList<>();
         for (String job : request.indexers()) {
@@ -110,7 +110,10 @@ public final class TriggerSession {
         return Future.join(reads).otherwiseEmpty();
     }
 
-    /** Never fails. */
+    /**
+     * Lets the jobs start even if a deployment is waiting for the caller. Skips the jobs that the caller blocks. Never
+     * fails.
+     */
     private Future<?> markAwaited() {
         return Future.join(request.indexers().stream()
                         .filter(job -> !heldByCaller.containsKey(job))
@@ -119,7 +122,10 @@ public final class TriggerSession {
                 .otherwiseEmpty();
     }
 
-    /** A job that the caller blocks is still triggered, so that it runs afterwards. */
+    /**
+     * Creates the wait for one job. A job that the caller blocks is triggered without waiting for its run, so that it
+     * runs after the caller has ended.
+     */
     private void prepareWait(String job) {
         TriggerRequest own = heldByCaller.containsKey(job)
                 ? new TriggerRequest(request.indexers(), request.id(), Optional.empty(), request.onlyInvalid())
@@ -187,7 +193,9 @@ public final class TriggerSession {
                 });
     }
 
-    /** The first non-zero code counts. Refusals become one line, in which jobs with the same cause are grouped. */
+    /**
+     * Returns the first non-zero exit code. If there are refusals, fails with one line that groups the jobs by cause.
+     */
     private Future<ExitCode> exitCode(Map<String, Verdict> verdicts) {
         ExitCode code = verdicts.values().stream()
                 .map(Verdict::exitCode)
@@ -248,7 +256,8 @@ public final class TriggerSession {
             Duration once = requireNonNull(configuration.indexers().get(job))
                     .heartbeat()
                     .plus(configuration.redis().commandTimeout());
-            // Such a node may wait twice. Only a caller that waits for the run anyway is kept that long.
+            // An older node may wait this long twice. Only a caller that waits for the run anyway allows time for both
+            // waits.
             return once.multipliedBy(request.waits() ? 2 : 1).plus(RECOVERY_MARGIN);
         }
     }

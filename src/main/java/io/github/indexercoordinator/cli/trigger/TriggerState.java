@@ -16,13 +16,13 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What a job's ledger says about one trigger.
+ * The state of one trigger according to its job's ledger.
  *
  * @param last the job's newest run; empty if there is none
  * @param previous the last completed job run, if a newer run or lock has replaced it and its outcome is still known
  * @param locked whether the job's lock is held
- * @param wanted the smallest fence of a run that answers the trigger; empty if the ledger does not know the trigger,
- *     or if it was read through a node
+ * @param wanted the smallest fencing token of a run that answers the trigger; empty if the trigger is not in the
+ *     ledger, or if the state was read through a node
  * @param done whether such a run has completed
  * @param skipped whether the trigger was skipped during another trigger's run
  * @param waitedForLastRun whether the trigger was waiting when the newest run started, whichever id that run carries

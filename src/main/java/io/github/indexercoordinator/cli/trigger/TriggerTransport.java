@@ -112,7 +112,7 @@ final class TriggerTransport {
                 : Future.failedFuture("the locks are in the node's memory");
     }
 
-    /** Lets the job start although a deployment is waiting for this command's caller. */
+    /** Lets the job start even if a deployment is waiting for this command's caller. */
     Future<?> markAwaited(String job) {
         return status(job).compose(read -> AwaitedByRun.mark(servers().stores().operations(), job));
     }

@@ -32,15 +32,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class TriggerWait {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
-    /** Longer than a healthy node takes to answer, or to repeat a run whose lock is free. */
+    /**
+     * How long to wait without progress. It is longer than a healthy node takes to answer, or to repeat a run whose
+     * lock is free.
+     */
     private static final Duration SILENCE = Duration.ofSeconds(10);
-    /** After a store has lost a queued trigger, a node that remembers it stores it again within about one TTL. */
+    /**
+     * How long to wait for a queued trigger that a store has lost. A node that remembers the trigger stores it again
+     * within about one TTL.
+     */
     private static final Duration RESTORE_TIME = Duration.ofMinutes(5);
 
     private static final Verdict COVERED =
             Verdict.result(ExitCode.HELD, "skipped: another run has covered this trigger");
 
-    /** The fleet, as far as this trigger and job are concerned. */
+    /** Access to the fleet for this trigger and job. */
     interface Source {
         /** Reads the ledger; fails if it is unreachable. */
         Future<TriggerState> state();
@@ -49,9 +55,9 @@ final class TriggerWait {
         Future<History.Page> history(TriggerState state);
 
         /**
-         * Sends the trigger to one node over HTTP. Completes with its decision, if it made one in time.
+         * Sends the trigger to one node over HTTP. Completes with the node's decision, if it made one in time.
          *
-         * @param reason why Redis was not enough
+         * @param reason why the trigger is sent over HTTP instead of only through Redis
          */
         Future<Optional<JsonObject>> askNode(String reason);
 
@@ -80,7 +86,10 @@ final class TriggerWait {
     private boolean requestInFlight;
     /** Whether the ledger has shown the trigger. */
     private boolean stored;
-    /** Set once the node has let the trigger wait for a lock store: until when, by the boot clock. */
+    /**
+     * The boot clock time until which the node lets the trigger wait for a lock store; null unless the node has done
+     * so.
+     */
     private @Nullable Duration storeWaitEnd;
 
     /** @param listener receives the events that concern this trigger */
@@ -104,7 +113,7 @@ final class TriggerWait {
         lastProgress = clock.now();
     }
 
-    /** Never fails. */
+    /** Completes with the result of the trigger. Never fails. */
     Future<Verdict> verdict() {
         return verdict.future();
     }
@@ -141,7 +150,10 @@ final class TriggerWait {
                 });
     }
 
-    /** A call that waits for a lock store also outlasts a restart of its node. */
+    /**
+     * Whether to keep waiting after a failed HTTP request. A call that waits for a lock store also waits through a
+     * restart of its node.
+     */
     private boolean keepsWaitingAfter(HttpFailure failure) {
         if (request.waitsForStore()) {
             failure.remainingWait().ifPresent(this::waitForStore);
@@ -176,7 +188,7 @@ final class TriggerWait {
         polls.start();
     }
 
-    /** Takes any event of the fleet. */
+    /** Handles an event of the fleet, and ignores it if it does not concern this trigger. */
     void onEvent(PublishedEvent published) {
         CoordinatorEvent event = published.event();
         if (decided() || !event.indexer().map(job::equals).orElse(true)) {
@@ -208,7 +220,10 @@ final class TriggerWait {
         }
     }
 
-    /** A loser of the race can answer first. Its skip alone would read as if an older run had blocked the trigger. */
+    /**
+     * Whether to wait for the answer of the node that won the race. A losing node can answer first, and its skip alone
+     * would read as if an older run had blocked the trigger.
+     */
     private boolean awaitsWinner() {
         return answers.skippedAs(SkipReason.HELD) && !run.following() && expectsMoreAnswers();
     }
@@ -269,7 +284,8 @@ final class TriggerWait {
         if (!skipped) {
             state.wanted().ifPresent(state.done() ? run::wants : run::queued);
         }
-        // A finished run with our id may stem from an earlier use of that id, which the nodes no longer remember.
+        // A finished run with this trigger's id may stem from an earlier use of that id, which the nodes no longer
+        // remember.
         Optional<ObservedRun> last = state.last()
                 .filter(newest ->
                         state.accepted() || run.following() || !newest.outcome().isRecorded());
@@ -331,7 +347,8 @@ final class TriggerWait {
                 skip(state).ifPresent(this::decide);
             }
         } else if (state.isPresent() && !stored) {
-            // A node stores no id whose run had both started and ended by the time of its decision.
+            // A node does not store the id if the run that covers it has both started and ended before the node
+            // decides.
             decide(COVERED);
         } else if (state.isPresent()) {
             decide(
@@ -345,7 +362,10 @@ final class TriggerWait {
         }
     }
 
-    /** The ledger shows a skip whose event was lost, or that an earlier call with this id received. */
+    /**
+     * Returns the result for a skipped trigger. It also checks the ledger, which shows a skip whose event was lost or
+     * went to an earlier call with this id.
+     */
     private Optional<Verdict> skip(Optional<TriggerState> state) {
         return answers.skip().or(() -> state.filter(TriggerState::skipped).map(skipped -> COVERED));
     }
@@ -358,7 +378,8 @@ final class TriggerWait {
         }
         Optional<Verdict> refusal = answers.refusal();
         if (whyNodeWasAsked == null && request.waitsForStore() && answers.skippedAs(SkipReason.UNAVAILABLE)) {
-            askNode("a lock store is unavailable"); // An older node lets no call wait, but the local one may.
+            // An older node never lets a call wait for a store, but the local node may.
+            askNode("a lock store is unavailable");
         } else if (refusal.isPresent() || whyNodeWasAsked != null) {
             decide(refusal.orElseGet(
                     () -> Verdict.refusal(ExitCode.UNAVAILABLE, unanswered(limit) + "; the job may not run")));

@@ -8,7 +8,7 @@ import io.github.indexercoordinator.cli.client.ExitCode;
  * @param message the explanation, without the job's name
  */
 public record Verdict(ExitCode exitCode, Kind kind, String message) {
-    /** The run has left its rebuild for later. */
+    /** The result of a run that has postponed its rebuild. */
     public static final Verdict DEFERRED = result(ExitCode.HELD, "deferred");
 
     /** Determines where the message is printed. */
