@@ -26,7 +26,7 @@ final class RuntimeSbom {
         Files.writeString(Path.of(arguments[1]), sbom.encodePrettily() + "\n");
     }
 
-    /** The component's users take over its dependencies. */
+    /** Removes a component. The components that depended on it inherit its dependencies. */
     private static void remove(JsonObject sbom, JsonObject component) {
         String ref = component.getString("bom-ref");
         JsonArray dependencies = sbom.getJsonArray("dependencies");
