@@ -17,15 +17,24 @@ import org.yaml.snakeyaml.nodes.Node;
  * them. They pass the same checks as a file, but no text is parsed as YAML or searched for variables. Immutable.
  */
 public final class CodeSettings {
-    /** The {@link Configuration#file} of a configuration without one. Relative paths start at the working directory. */
+    /**
+     * The {@link Configuration#file} of a configuration that has no file. Its relative paths are resolved against the
+     * working directory.
+     */
     public static final Path NO_FILE = Path.of("EmbeddedNode.builder()");
 
     public static final CodeSettings NONE = new CodeSettings(List.of(), List.of());
 
-    /** Like a variable, code has no lines and takes precedence over a file. */
+    /**
+     * The location of all settings given in code. Like an environment variable, it has no line number and takes
+     * precedence over a file.
+     */
     private static final Place PLACE = Place.variable(NO_FILE.toString());
 
-    /** Job names may contain dots, and the names of their keys do not. */
+    /**
+     * Splits a job's key into section, job name and setting. A job name may contain dots, but a setting's name does
+     * not.
+     */
     private static final Pattern JOB_KEY = Pattern.compile("(?is)(jobs|indexers)\\.(.*)\\.([^.]*)");
 
     private final List<Node> assignments;
@@ -37,7 +46,7 @@ public final class CodeSettings {
     }
 
     /**
-     * Adds a value, which replaces an earlier one.
+     * Returns a copy with this value, which replaces any earlier value of the key.
      *
      * @throws IllegalArgumentException if no setting takes a value of this Java type
      */
@@ -48,7 +57,7 @@ public final class CodeSettings {
         return new CodeSettings(append(assignments, JavaValues.at(names, value)), handlers);
     }
 
-    /** Adds a job that inherits no command. */
+    /** Returns a copy that declares a job for a Java handler. The job inherits no command. */
     public CodeSettings withHandler(String job) {
         Node declaration = JavaValues.at(List.of(Schema.JOBS, job), Map.of());
         return new CodeSettings(append(assignments, declaration), append(handlers, job));
@@ -75,7 +84,7 @@ public final class CodeSettings {
         return own;
     }
 
-    /** Lays the result of {@link #read} over the files' values. */
+    /** Overrides the files' values with the result of {@link #read}. */
     void overlay(Document own, Document files) {
         own.indexers().forEach(files.indexers()::putIfAbsent);
         files.values().putAll(own.values());
@@ -88,7 +97,10 @@ public final class CodeSettings {
         }
     }
 
-    /** Otherwise a misspelled name in a key would define a job with the built-in Magento command. */
+    /**
+     * Rejects a job that is declared only in code and has nothing to run. Otherwise a misspelled name in a key would
+     * define a job with the built-in Magento command.
+     */
     static void checkJobs(Document document, Values values) {
         document.indexers().forEach((job, place) -> {
             if (place.equals(PLACE)

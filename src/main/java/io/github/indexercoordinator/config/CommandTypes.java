@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What a process is started with. */
+/** The value types of commands and their environment variables. */
 final class CommandTypes {
 
     private static final Pattern VARIABLE_NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
@@ -23,7 +23,7 @@ final class CommandTypes {
         return new ValueType<>(ValueType.Form.JSON_LIST, CommandTypes::command, String::valueOf);
     }
 
-    /** The same, a shell line, or an empty list for a job without a command of its own. */
+    /** A job's command: a program and its arguments, a shell line, or an empty list for a job without a command. */
     static ValueType<List<String>> jobCommand() {
         return new ValueType<>(ValueType.Form.JSON_LIST, CommandTypes::jobCommand, String::valueOf);
     }
@@ -39,7 +39,7 @@ final class CommandTypes {
         return given instanceof Given.Items list && list.items().isEmpty() ? List.of() : command(given);
     }
 
-    /** Variables for a command: names and texts. The texts may be secret, so only the names are shown. */
+    /** A command's environment variables. The values may be secret, so only the names are shown. */
     static ValueType<Map<String, String>> variables() {
         return new ValueType<>(
                 ValueType.Form.JSON_MAP,
@@ -79,7 +79,10 @@ final class CommandTypes {
         return map.entries();
     }
 
-    /** With a path of folders that do not exist nothing starts, and no program says why. */
+    /**
+     * Rejects an unexpanded {@code $NAME} in PATH. It would name a directory that does not exist, and commands would
+     * fail to start without a useful error.
+     */
     private static void checkPath(String path) throws UnfitException {
         Matcher bare = BARE_REFERENCE.matcher(path);
         if (bare.find()) {

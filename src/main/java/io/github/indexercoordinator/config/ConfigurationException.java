@@ -31,9 +31,9 @@ public final class ConfigurationException extends Exception {
     }
 
     /**
-     * {@return what could be read, if only included files are invalid} Its lock stores are complete, because an included
-     * file cannot configure one. Jobs may be missing or have wrong settings, so it must not be used to run jobs or to
-     * select all of them.
+     * {@return what could be read, if only included files are invalid} Its lock stores are complete, because an
+     * included file cannot configure one. Jobs may be missing or have wrong settings, so it must not be used to run
+     * jobs or to select all of them.
      */
     public Optional<Configuration> remainder() {
         return remainder;

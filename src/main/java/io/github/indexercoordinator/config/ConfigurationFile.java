@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The configuration file: which it is, and its text.
+ * The path and text of a configuration file.
  *
  * @param path absolute
  * @param operators the {@link OperatorGroup}, if the file belongs to it
@@ -33,8 +33,9 @@ record ConfigurationFile(Path path, String text, Optional<GroupPrincipal> operat
     }
 
     /**
-     * The file named by the user, else by the environment, else the first that exists among the usual places. The working directory is none
-     * of these: whoever can write there would be obeyed by everybody who types a command.
+     * Reads the file that the user names, or else the one that the environment names, or else the first that exists in
+     * the default locations. The working directory is not searched, because a user with write access to it could then
+     * control the commands that other users run there.
      */
     static ConfigurationFile find(
             @Nullable Path named, Map<String, String> environment, Path workingDirectory, List<Path> elsewhere)
@@ -46,12 +47,15 @@ record ConfigurationFile(Path path, String text, Optional<GroupPrincipal> operat
         return readMain(variable.isEmpty() ? search(elsewhere, workingDirectory) : workingDirectory.resolve(variable));
     }
 
-    /** A pipe has no time limit, because its writer may be waiting for a passphrase. */
+    /** Reads the main file. Reading from a pipe has no timeout, because its writer may be waiting for a passphrase. */
     private static ConfigurationFile readMain(Path path) throws ConfigurationException {
         return withinLimit(path, () -> Files.isRegularFile(path)) ? withinLimit(path, () -> read(path)) : read(path);
     }
 
-    /** Fails the whole load if the path, or the glob, does not respond. */
+    /**
+     * Runs a file operation with a timeout. The whole load fails if the file system of the path or glob does not
+     * respond.
+     */
     static <T> T withinLimit(Object path, FileAccess.Work<T, ConfigurationException> work)
             throws ConfigurationException {
         try {
@@ -61,7 +65,9 @@ record ConfigurationFile(Path path, String text, Optional<GroupPrincipal> operat
         }
     }
 
-    /** Unlike the main file, an included one cannot be a pipe: a glob could match one by accident, and block the load. */
+    /**
+     * Unlike the main file, an included one cannot be a pipe: a glob could match one by accident, and block the load.
+     */
     static ConfigurationFile readIncluded(Path path) throws ConfigurationException {
         if (Files.exists(path) && !Files.isRegularFile(path)) {
             throw fault(path + ": is not a regular file; change include so that it matches only files");
@@ -69,7 +75,7 @@ record ConfigurationFile(Path path, String text, Optional<GroupPrincipal> operat
         return read(path);
     }
 
-    /** The directory at which relative paths start. */
+    /** The directory against which relative paths are resolved. */
     Path folder() {
         Path folder = path.toAbsolutePath().getParent();
         return folder == null ? path : folder;
@@ -128,7 +134,7 @@ record ConfigurationFile(Path path, String text, Optional<GroupPrincipal> operat
         }
     }
 
-    /** Says who can read the file. If a closed directory hides the file, says who can read that directory. */
+    /** Returns advice on who can read the file or, if an inaccessible directory hides the file, that directory. */
     private static String whoCan(Path path) {
         try {
             PosixFileAttributes file = Files.readAttributes(path, PosixFileAttributes.class);

@@ -109,7 +109,7 @@ public final class ConfigurationLoader implements ConfigurationSource {
      * Loads the configuration for running a node.
      *
      * @param file relative to the working directory; null to search the default locations
-     * @throws ConfigurationException if there is none, or with every fault in it
+     * @throws ConfigurationException if there is no file, or it is invalid; the exception lists every fault
      */
     @Override
     public Configuration load(@Nullable Path file) throws ConfigurationException {

@@ -11,7 +11,7 @@ public interface ConfigurationSource {
      *
      * @param file null to search the default locations
      * @return the validated configuration
-     * @throws ConfigurationException if there is none, or it cannot be used
+     * @throws ConfigurationException if there is no file, or it is invalid
      */
     Configuration load(@Nullable Path file) throws ConfigurationException;
 

@@ -47,7 +47,7 @@ public final class ConfigurationYaml {
             String path = prefix + name;
             if (path.equals(Schema.LOCK_EARLY_TAKEOVER.path())
                     && !configuration.settings().isGiven(Schema.LOCK_EARLY_TAKEOVER)) {
-                continue; // Neither value means the same as the missing key. Each job shows its own.
+                continue; // Omitting the key differs from both true and false. Each job shows its effective value.
             }
             EffectiveSettings.Setting setting =
                     configuration.settings().byPath().get(path);

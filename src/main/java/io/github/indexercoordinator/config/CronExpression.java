@@ -28,7 +28,10 @@ import java.util.stream.Stream;
 public final class CronExpression {
     private static final Pattern BLANKS = Pattern.compile("[\\s\\h]+");
 
-    /** Six fields with a ? where Spring and Quartz have the hour or the month, so the first is not seconds. */
+    /**
+     * Matches an AWS schedule: six fields, with a ? where Spring and Quartz have the hour or the month. Its first field
+     * is not seconds.
+     */
     private static final Pattern AWS_FIELDS = Pattern.compile("(\\S+ ){2}(\\? \\S+ \\S+|\\S+ \\S+ \\?) [\\d*]\\S*");
 
     private static final Pattern QUARTZ_WEEKDAY = Pattern.compile("(?<![/#0-9])0?[1-7](?![0-9])");
@@ -55,7 +58,10 @@ public final class CronExpression {
         this.interval = interval;
     }
 
-    /** One expression, a list, or the empty text for none. A list of one is shown, and so hashed, like its only item. */
+    /**
+     * The value type of a schedule: one expression, a list, or the empty string for none. A list with one item is
+     * shown, and therefore hashed, like that item.
+     */
     static ValueType<List<CronExpression>> type() {
         return new ValueType<>(
                 ValueType.Form.SCALAR,
@@ -80,7 +86,10 @@ public final class CronExpression {
         return List.copyOf(all);
     }
 
-    /** Beyond cron's syntax, version 0.1.0 accepted alternatives of whole expressions (||) and of fields (|). */
+    /**
+     * Parses an expression. Also accepts alternatives of whole expressions (||) and of fields (|), as version 0.1.0
+     * did.
+     */
     static CronExpression parse(String text) throws UnfitException {
         Matcher every = EVERY.matcher(text);
         if (every.matches()) {
@@ -132,7 +141,7 @@ public final class CronExpression {
                 return interval;
             }
         } catch (UnfitException malformed) {
-            // Its advice is meant for limits, which can be turned off.
+            // The parser's message is meant for limits, which can be turned off, so the message below replaces it.
         }
         throw new UnfitException("@every needs a duration in whole seconds, from 5s to "
                 + Durations.show(Durations.LONGEST) + ", such as \"@every 10s\" or \"@every 90m\"");
@@ -171,7 +180,7 @@ public final class CronExpression {
                         : "");
     }
 
-    /** How the days of a Spring or Quartz expression change without its seconds and year. */
+    /** Explains how a Spring or Quartz expression would select different days if its seconds and year were removed. */
     private static String explainOtherDays(String[] fields) {
         String explanation = "";
         if (!fields[3].equals("*") && !fields[5].equals("*")) {
@@ -185,7 +194,7 @@ public final class CronExpression {
         return explanation;
     }
 
-    /** The expression that has the same times as one of Spring or Quartz, if there is one. */
+    /** Converts a Spring or Quartz expression to one with the same times. Empty if there is no equivalent. */
     private static Optional<String> withoutSeconds(String[] fields) {
         if (fields.length != 6 && !(fields.length == 7 && fields[6].equals("*"))) {
             return Optional.empty();
@@ -212,7 +221,10 @@ public final class CronExpression {
         }
     }
 
-    /** If this looks like Quartz with numbered weekdays: the same expression with the names of Quartz's days. */
+    /**
+     * If this looks like a Quartz expression with numbered weekdays, returns it with the names of the days that Quartz
+     * would select.
+     */
     Optional<String> withQuartzWeekdays() {
         String[] fields = text.split(" ", -1);
         if (!text.contains("?") || fields.length != CronField.values().length) {
@@ -233,7 +245,7 @@ public final class CronExpression {
         return interval;
     }
 
-    /** The first matching time after the given one. An interval takes both as UTC. */
+    /** The first matching time after the given one. For {@code @every}, the argument and the result are in UTC. */
     LocalDateTime next(LocalDateTime after) {
         if (interval.isPresent()) {
             long length = interval.get().toSeconds();
@@ -246,7 +258,7 @@ public final class CronExpression {
                 .orElseThrow();
     }
 
-    /** Whether it describes an interval instead of times of day. */
+    /** Whether the expression describes an interval instead of times of day. */
     boolean everyHour() {
         return interval.isPresent() || alternatives.get(0).everyHour();
     }

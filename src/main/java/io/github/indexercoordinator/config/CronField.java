@@ -24,10 +24,10 @@ enum CronField {
     private static final Pattern NTH_WEEKDAY = Pattern.compile("(?i)(?<day>\\w+?)(?:#(?<nth>\\d{1,9})|L)");
     private static final Pattern UNSUPPORTED_DAY = Pattern.compile("(?i)L(W|-\\d+)|\\d+[LW]");
 
-    /** Among the values of {@link #DAY}, the last day of the month. */
+    /** The value of {@link #DAY} that stands for the last day of the month. */
     static final int LAST_DAY = 32;
 
-    /** The place of a month's last weekday of its kind, for {@link #nthWeekday}. */
+    /** The {@code nth} argument of {@link #nthWeekday} that selects the last such weekday of a month, as in FRIL. */
     static final int LAST = 6;
 
     private final int min;
@@ -65,7 +65,7 @@ enum CronField {
         }
     }
 
-    /** Among the values of {@link #WEEKDAY}, the nth of a month. Monday is 1, and Sunday 7. */
+    /** The value of {@link #WEEKDAY} that stands for the nth such weekday of a month. Monday is 1, and Sunday is 7. */
     static int nthWeekday(int nth, int weekday) {
         return 8 * nth + weekday;
     }

@@ -100,7 +100,10 @@ record CronHabitWarnings(Values values, IndexerSettings job) {
         }
     }
 
-    /** Inserts the job's own paths. Other variables become references to those of the node. */
+    /**
+     * Expands {@code ~} and {@code $NAME} for a suggested correction. A job variable that holds a simple path is
+     * replaced by its value. Any other variable becomes a reference to the node's environment.
+     */
     private String expanded(String value) {
         return EXPANSION.matcher(value).replaceAll(found -> {
             String name = found.group(1) == null ? "HOME" : found.group(1);

@@ -130,7 +130,7 @@ final class CronPattern {
                 && calendarCycle().anyMatch(date -> matchesEitherDay(date) != matchesBothDays(date));
     }
 
-    /** Whether it describes an interval instead of times of day. */
+    /** Whether the pattern describes an interval instead of times of day. */
     boolean everyHour() {
         return hour.startsWithStar();
     }

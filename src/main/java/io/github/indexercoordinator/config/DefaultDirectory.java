@@ -10,7 +10,9 @@ import java.util.stream.Collectors;
 public final class DefaultDirectory {
     private DefaultDirectory() {}
 
-    /** Reads the file system, so it is not part of loading a configuration. */
+    /**
+     * Returns a warning if such jobs exist. This reads the file system, so it is not part of loading a configuration.
+     */
     public static Optional<String> warning(Configuration configuration) {
         return warning(configuration, Path.of(Schema.DIRECTORY_OF_INDEXER.standard()));
     }

@@ -3,11 +3,16 @@ package io.github.indexercoordinator.config;
 import io.github.indexercoordinator.config.RedisSettings.Topology;
 import java.util.Optional;
 
-/** Notices a file without a Redis address. Many servers run Redis as a cache, so the default seems to work. */
+/**
+ * Warns about a configuration file without a Redis address. Many servers run Redis as a cache, so the default address
+ * can seem to work although the nodes share no locks.
+ */
 public final class DefaultRedis {
     private DefaultRedis() {}
 
-    /** For a node's start, {@code config check} and {@code doctor}. Commands that cron runs must not print it. */
+    /**
+     * The warning for node startup, {@code config check} and {@code doctor}. Commands that cron runs must not print it.
+     */
     public static Optional<String> warning(Configuration configuration) {
         if (configuration.redis().topology() == Topology.NONE
                 || configuration.settings().files().isEmpty()

@@ -5,14 +5,14 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** Digests of texts, as names for them. */
+/** Computes message digests of strings, for use as identifiers. */
 public final class Digest {
     private Digest() {}
 
     /**
-     * In hex digits.
+     * Returns the digest of the text's UTF-8 bytes in hexadecimal.
      *
-     * @param algorithm {@code SHA-256}, or another that every Java has
+     * @param algorithm {@code SHA-256}, or another algorithm that every JVM supports
      */
     public static String hex(String algorithm, String text) {
         try {

@@ -8,12 +8,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What file and environment give, not yet typed.
+ * The raw values from the files and the environment, before they are converted to their types.
  *
- * @param file the whole file, to name where no line fits
+ * @param file the location to report for a fault that belongs to no line
  * @param values by path
- * @param indexers by id, in the order of the file
- * @param found what no person wrote: paths of values, and ids of indexers
+ * @param indexers the location of each job by name, in the order of the file
+ * @param found the key paths and job names that {@link MagentoReader} has added and that the configuration hash omits
  * @param inherited the paths of job values that come from the {@code defaults} of an included file
  */
 record Document(

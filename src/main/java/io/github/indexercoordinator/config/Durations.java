@@ -16,7 +16,7 @@ public final class Durations {
 
     private Durations() {}
 
-    /** Converts seconds with a fraction, to the millisecond. */
+    /** Converts fractional seconds to a duration, truncated to milliseconds. */
     public static Duration ofSeconds(double seconds) {
         return Duration.ofMillis((long) (1000 * seconds));
     }
@@ -68,7 +68,10 @@ public final class Durations {
                 "must be a number with a unit (ms, s, m, h, d) such as 30s, not " + Types.quote(text));
     }
 
-    /** In the largest unit of which there are at least two, so {@code 60s} and {@code 24h} stay what they were. */
+    /**
+     * Formats a duration in the largest unit that divides it evenly at least twice, so {@code 60s} and {@code 24h} are
+     * printed unchanged.
+     */
     public static String show(Duration duration) {
         long millis = duration.toMillis();
         if (millis % 1000 != 0) {

@@ -3,11 +3,11 @@ package io.github.indexercoordinator.config;
 import java.util.Locale;
 import java.util.stream.IntStream;
 
-/** In how many letters two names differ: Levenshtein's distance, by the row-wise algorithm of Wagner and Fischer. */
+/** Computes the Levenshtein distance between two names, with the row-wise Wagner-Fischer algorithm. */
 public final class EditDistance {
     private EditDistance() {}
 
-    /** The distance, blind to case, '_' and '-'. Takes time in proportion to the product of the lengths. */
+    /** Returns the distance, ignoring case, '_' and '-'. Takes time proportional to the product of the lengths. */
     public static int between(String written, String known) {
         String a = plain(written);
         String b = plain(known);

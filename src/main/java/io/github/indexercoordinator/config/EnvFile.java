@@ -20,8 +20,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads the {@code NAME=value} lines of a job's {@code envFile}. Nothing is expanded or executed. Errors give the line's
- * number and never its text, which may be a secret.
+ * Reads the {@code NAME=value} lines of a job's {@code envFile}. Nothing is expanded or executed. Errors give the
+ * line's number and never its text, which may be a secret.
  */
 public final class EnvFile {
     private static final Pattern IGNORED =
@@ -34,7 +34,7 @@ public final class EnvFile {
 
     private static final Pattern SEVERAL = Pattern.compile("export\\h++\\w++=[^\\s'\"]*+\\h++\\w++=");
 
-    /** Linux passes no longer variable to a process. */
+    /** Linux limits each environment variable to 128 KiB, including the = and the terminating NUL. */
     private static final int MAX_BYTES = 128 * 1024 - 2;
 
     private static final Pattern REFERENCE = Pattern.compile("(?<!\\\\)\\$\\{");
@@ -56,10 +56,10 @@ public final class EnvFile {
     }
 
     /**
-     * What a job's env files contain.
+     * The contents of a job's env files.
      *
-     * @param variables those of all files, where later ones win
-     * @param warnings about values that an application would read differently; they contain no value
+     * @param variables the variables of all files; a later definition overrides an earlier one
+     * @param warnings about values that an application would read differently; they never contain a value
      */
     public record Content(Map<String, String> variables, List<String> warnings) {}
 
@@ -89,7 +89,10 @@ public final class EnvFile {
         return new Content(variables, warnings);
     }
 
-    /** False if its file system does not respond, because a warning is no reason to fail a run. */
+    /**
+     * Whether the file exists. Returns false if its file system does not respond, so that a check for a warning cannot
+     * fail a run.
+     */
     private static boolean exists(Path file) {
         return FileAccess.to(file)
                 .start(() -> Files.exists(file))
@@ -165,7 +168,9 @@ public final class EnvFile {
         }
     }
 
-    /** A backslash has its meaning in a shell only where that is needed to read the quotes as a shell does. */
+    /**
+     * Reads a value. Backslash escapes are interpreted only where that is needed to read quoted text as a shell does.
+     */
     private String value() throws IOException {
         if (skip(SINGLE_QUOTED)) {
             return match.group(1).replace("'\\''", "'").replace("'\"'\"'", "'");

@@ -47,7 +47,7 @@ public final class EnvPhpFollower {
         this.clock = clock;
     }
 
-    /** Empty without Magento, or if the configuration turns MySQL off. */
+    /** Creates a follower. Empty without Magento, or if the configuration turns MySQL off. */
     public static Optional<EnvPhpFollower> of(LiveConfiguration live, InstantSource clock) {
         boolean usesMysql = live.current().mysql().isPresent();
         return live.current()
@@ -61,7 +61,7 @@ public final class EnvPhpFollower {
         return imported.found().settings();
     }
 
-    /** The result of the checks so far. Does not block. */
+    /** The change that {@link #check} has found, if any. Does not block. */
     public Optional<Change> change() {
         return change;
     }
@@ -93,7 +93,7 @@ public final class EnvPhpFollower {
         report();
     }
 
-    /** Magento's commands use the new password even if the node does not. */
+    /** Masks a changed password in output, because Magento's commands use it even if the node does not. */
     private void maskNewPassword(Database database) {
         Secret original = imported.found().database().map(Database::password).orElse(Secret.NONE);
         if (!database.password().equals(original)) {

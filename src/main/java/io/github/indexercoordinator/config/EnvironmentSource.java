@@ -15,7 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Lays environment variables over what the file gives. */
+/** Overrides the file's values with environment variables. */
 final class EnvironmentSource {
     private final Document document;
     private final Faults faults;
@@ -88,7 +88,7 @@ final class EnvironmentSource {
         }
     }
 
-    /** Numbers and booleans as they stand; fails on null and on what holds others. */
+    /** Converts a JSON string, number or boolean to text. Throws for null, an array or an object. */
     private static String textOf(Object value) {
         return value instanceof Number || value instanceof Boolean ? value.toString() : (String) requireNonNull(value);
     }

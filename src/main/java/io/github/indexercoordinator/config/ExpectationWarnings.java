@@ -10,7 +10,10 @@ import java.util.stream.Stream;
 
 /** Warns about an {@code expectEvery} or {@code expectSchedule} that the job's own schedule cannot meet. */
 record ExpectationWarnings(Values values) {
-    /** A Friday, so that the first slots include a night and a weekend. Fixed, so that all nodes warn alike. */
+    /**
+     * A Friday, so that the first slots include a night and a weekend. The date is fixed so that all nodes give the
+     * same warnings.
+     */
     private static final Instant START = Instant.parse("2027-01-01T00:00:00Z");
 
     private static final Duration SPAN = Duration.ofDays(366);
@@ -42,7 +45,10 @@ record ExpectationWarnings(Values values) {
         });
     }
 
-    /** Measured in local time, because the overdue rule allows for daylight saving changes. */
+    /**
+     * Finds a gap between slots that exceeds the limit. Gaps are measured in local time, because the overdue rule
+     * allows for daylight saving changes.
+     */
     private static Optional<Duration> gapLongerThan(Duration limit, Timetable schedule) {
         return slots(schedule)
                 .map(slot -> schedule.schedules().stream()

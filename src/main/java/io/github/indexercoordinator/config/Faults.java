@@ -43,7 +43,10 @@ final class Faults {
         add(cause.placeOr(place), path, String.valueOf(cause.getMessage()));
     }
 
-    /** These faults are listed first, because they can cause others. */
+    /**
+     * Adds the errors of included files that could not be read. They are listed first, because they can cause other
+     * errors.
+     */
     void addUnreadIncludes(ConfigurationException cause) {
         cause.faults().forEach(fault -> unreadIncludes.add(escape(fault)));
     }
@@ -54,7 +57,7 @@ final class Faults {
         warnings.add(new Warning(warning.kind(), warning.path(), message, escape(warning.correction())));
     }
 
-    /** The shell of a line may be set by a later key, another file or a variable. */
+    /** Defers a check of a shell line, because a later key, another file or a variable may set its shell. */
     void checkOnceShellIsKnown(Given line, Consumer<Shell> check) {
         lineChecks.merge(line, check, Consumer::andThen);
     }
@@ -71,7 +74,7 @@ final class Faults {
         warnings.addAll(others);
     }
 
-    /** Makes messages name this job's keys as the file does. */
+    /** Makes messages show this job's keys under {@code jobs}, as the file has them, instead of {@code indexers}. */
     void showUnderJobs(String job) {
         underJobs.add(Schema.INDEXERS + "." + job);
     }
@@ -94,7 +97,11 @@ final class Faults {
         return faults.isEmpty() && unreadIncludes.isEmpty();
     }
 
-    /** @param partial what could be read despite the faults; its secrets are masked in them */
+    /**
+     * Throws if any error was added.
+     *
+     * @param partial what could be read despite the errors; its secrets are masked in the messages
+     */
     void throwIfAny(Configuration partial) throws ConfigurationException {
         if (!isEmpty()) {
             Redactor redactor = new Redactor(partial, Map.of());
@@ -107,7 +114,10 @@ final class Faults {
         }
     }
 
-    /** The main file's {@code after} may name a job that is missing only because its file is invalid. */
+    /**
+     * Whether all errors come from included files. Errors in {@code after} count as such, because the main file may
+     * name a job that is missing only because its file is invalid.
+     */
     private boolean areCausedByIncludes(Configuration partial) {
         List<String> included = partial.settings().sources().stream()
                 .skip(1)
@@ -119,7 +129,10 @@ final class Faults {
                 && faults.stream().allMatch(isIncluded.or(fault -> fault.path().endsWith("." + Schema.AFTER.name())));
     }
 
-    /** A warning may show a corrected command, which can contain any of the configuration's secrets. */
+    /**
+     * Masks secrets in the warnings. A warning may show a corrected command, which can contain any of the
+     * configuration's secrets.
+     */
     static Configuration withMaskedWarnings(Configuration configuration) {
         List<Warning> all = configuration.settings().warnings();
         if (all.stream().allMatch(warning -> warning.correction().isEmpty())) {
@@ -131,7 +144,9 @@ final class Faults {
                 .toList());
     }
 
-    /** Only quoted input is masked: a password such as "redis" must not destroy the message. */
+    /**
+     * Formats an error. Only quoted input is masked, so that a password such as "redis" does not garble the message.
+     */
     private String line(Fault fault, Redactor redactor, List<Substitution.Reference> references) {
         boolean usesSecret = references.stream()
                 .anyMatch(reference -> reference.path().equals(fault.path())
@@ -141,7 +156,7 @@ final class Faults {
         return escape(fault.place() + ": " + (fault.path().isEmpty() ? "" : asWritten(fault.path()) + ": ") + text);
     }
 
-    /** Names and values come from outside: none may break the line or colour the terminal. */
+    /** Escapes control characters, so that an untrusted name or value cannot break the line or control the terminal. */
     private static String escape(String text) {
         return CONTROL.matcher(text)
                 .replaceAll(

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.Set;
 
 /**
- * What a configuration has taken from Magento's {@code env.php}, and how to read that again.
+ * The database settings that a configuration took from Magento's {@code env.php}, and the means to read them again.
  *
  * @param root the shop's directory; symlinks are not resolved
  * @param found the installation when the configuration was loaded

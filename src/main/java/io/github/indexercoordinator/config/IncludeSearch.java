@@ -26,8 +26,8 @@ record IncludeSearch(Values values) {
     private static final String KEY = Schema.INCLUDE.path();
 
     /**
-     * The files of each glob, sorted by name. Each is read once, and the main file is never included. Failures are noted
-     * as faults and not thrown, so that an operator can still stop a job.
+     * The files of each glob, sorted by name. Each is read once, and the main file is never included. Failures are
+     * noted as faults and not thrown, so that an operator can still stop a job.
      */
     List<ConfigurationFile> read(ConfigurationFile main) {
         List<ConfigurationFile> files = new ArrayList<>();
@@ -85,7 +85,8 @@ record IncludeSearch(Values values) {
     }
 
     private List<Path> expandWithinLimit(Path folder, String glob) throws ConfigurationException {
-        // On Windows, a Path cannot contain a wildcard. The rest must be one, or the glob would match nothing.
+        // Rejects an invalid path, which would silently match nothing. Wildcards are removed first, because a Path on
+        // Windows cannot contain them.
         var unused = Path.of(glob.replaceAll("[*?]", ""));
         String beforeWildcard = WILDCARD.split(glob, 2)[0];
         int end = beforeWildcard.replace(File.separatorChar, '/').lastIndexOf('/') + 1;

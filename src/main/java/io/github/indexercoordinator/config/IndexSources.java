@@ -61,7 +61,10 @@ public final class IndexSources {
         return rebuilds.keySet();
     }
 
-    /** False if the shop's declarations could not be read, which the configuration reports separately. */
+    /**
+     * Whether the shop definitely has no such index. False if its declarations could not be read, which the
+     * configuration reports separately.
+     */
     boolean isKnownToLack(String index) {
         return declared && !rebuilds.containsKey(index);
     }
@@ -93,7 +96,10 @@ public final class IndexSources {
         return namedIn(words);
     }
 
-    /** The same, and those that the job has the nodes rebuild with the {@code reindex} command. */
+    /**
+     * Like {@link #rebuiltBy}, but also covers a job that asks the nodes to rebuild indexes with the coordinator's
+     * {@code reindex} command.
+     */
     Set<String> causedBy(IndexerSettings job) {
         List<String> words = wordsOf(job);
         boolean callsReindex = words.contains("reindex")
@@ -101,7 +107,7 @@ public final class IndexSources {
         return callsReindex ? namedIn(words) : rebuiltBy(job);
     }
 
-    /** The command may be a shell line. */
+    /** Splits the job's command into words, even if it is a shell line. */
     private static List<String> wordsOf(IndexerSettings job) {
         return List.of(String.join(" ", job.command()).split("[\\s;&|'\"]+", -1));
     }

@@ -44,7 +44,10 @@ public record IndexerSettings(
     /** The placeholder in a command for the bundled PHP script that updates Magento's views. */
     public static final String UPDATE_VIEWS = "update-views.php";
 
-    /** The word in a command that stands for the script that runs extensions' jobs of Magento's index group. */
+    /**
+     * The placeholder in a command for the bundled PHP script that runs the jobs that extensions add to Magento's index
+     * group.
+     */
     public static final String EXTENSION_JOBS = "extension-jobs.php";
 
     private static final String GROUP = "group.";
@@ -190,7 +193,7 @@ public record IndexerSettings(
         return command.contains(UPDATE_VIEWS);
     }
 
-    /** {@return whether it runs the jobs that extensions add to Magento's index group} */
+    /** {@return whether the job runs the cron jobs that extensions add to Magento's index group} */
     public boolean runsExtensionJobs() {
         return command.contains(EXTENSION_JOBS);
     }

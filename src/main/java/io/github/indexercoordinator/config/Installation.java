@@ -10,11 +10,11 @@ import java.util.Optional;
  *
  * @param settings the path of its {@code env.php}
  * @param database empty if its settings are incomplete
- * @param tablePrefix may be empty
+ * @param tablePrefix the prefix of its table names; may be empty
  * @param redis the Redis databases that it uses
- * @param command the words that start its command line in its directory
+ * @param command the program and arguments that start its CLI from its root directory
  * @param groups the group of each discovered indexer, in Magento's order; empty if discovery was not requested
- * @param reindexes by id, what a run of an indexer reindexes
+ * @param reindexes by indexer, all indexers that its {@code indexer:reindex} rebuilds
  * @param views the view id of each declared indexer
  * @param warnings messages for the operator
  */
@@ -35,10 +35,10 @@ public record Installation(
                     + " Run as the node's user with the environment variables that env.php reads,"
                     + " or set mysql.uri (\"\" for no database)";
 
-    /** Starts each warning that says that this user sees fewer indexers than the installation may have. */
+    /** The prefix of each warning that this user may not see all of the installation's indexers. */
     public static final String UNREADABLE = "magento.discover: this user cannot read ";
 
-    /** Starts the warning that says that this user could not run Magento. */
+    /** The prefix of the warning that this user could not run Magento. */
     public static final String NOT_LISTED = "magento.discover: cannot list Magento's indexers";
 
     /** The warning for an {@code env.php} that has no database for this user, but may have one for the node's user. */
@@ -50,11 +50,11 @@ public record Installation(
      *
      * @param settings the path of its {@code env.php}
      * @param database empty if its settings are incomplete
-     * @param tablePrefix may be empty
+     * @param tablePrefix the prefix of its table names; may be empty
      * @param redis the Redis databases that it uses
-     * @param command the words that start its command line in its directory
+     * @param command the program and arguments that start its CLI from its root directory
      * @param groups the group of each discovered indexer, in Magento's order; empty if discovery was not requested
-     * @param reindexes by id, what a run of an indexer reindexes
+     * @param reindexes by indexer, all indexers that its {@code indexer:reindex} rebuilds
      * @param warnings messages for the operator
      */
     public Installation(
@@ -82,7 +82,10 @@ public record Installation(
             return host.startsWith("/");
         }
 
-        /** Unlike the node, PHP takes {@code localhost} for its default socket, even with a port. */
+        /**
+         * Whether PHP connects through a Unix socket. Unlike the node, PHP uses its default socket for
+         * {@code localhost}, even with a port.
+         */
         boolean phpUsesSocket() {
             return usesSocket() || host.matches("(?i)localhost(:.*)?");
         }

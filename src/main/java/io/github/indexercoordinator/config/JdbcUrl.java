@@ -6,12 +6,18 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Explains why a driver's URL is no {@code mysql.uri}. Its options are never dropped, because some require TLS. */
+/**
+ * Explains why a JDBC or similar driver URL is not a valid {@code mysql.uri}. Such a URL is rejected instead of
+ * converted, because ignoring its options could turn off TLS.
+ */
 final class JdbcUrl {
 
     static final String GENERAL_FORM = "USER@HOST:3306/DATABASE";
 
-    /** With any further @, a part of the password could pass for the host or the database. */
+    /**
+     * Matches a URL whose user, host and database are safe to print. With a further @, part of the password could be
+     * mistaken for the host or the database.
+     */
     private static final Pattern QUOTABLE = Pattern.compile("[A-Za-z2:]+://(?:(?<user>[\\w.-]+)(?::[^@/?]*)?@)?"
             + "(?<database>[\\w.-]+(?::\\d+)?/[\\w.$-]+)(?:\\?[^@]*)?");
 
@@ -21,7 +27,10 @@ final class JdbcUrl {
 
     private JdbcUrl() {}
 
-    /** Empty unless the refused text looks like a driver's URL. The message never has the password. */
+    /**
+     * Returns the explanation, or empty if the rejected text does not look like a driver URL. The message never
+     * contains the password.
+     */
     static Optional<String> explain(String refused) {
         String url = refused.strip();
         String lower = url.toLowerCase(Locale.ROOT);

@@ -71,7 +71,10 @@ record JobDependencies(Values values, Map<String, IndexerSettings> jobs, IndexSo
 
     private record Step(String job, Iterator<String> parents) {}
 
-    /** An index stands for the jobs that always rebuild it. */
+    /**
+     * Creates the search step for a job. An index in {@code after} counts as a dependency on each job that always
+     * rebuilds it.
+     */
     private static Step step(IndexerSettings job, Map<String, List<String>> rebuilders) {
         Set<String> parents = new LinkedHashSet<>(IndexSources.jobsBefore(job));
         IndexSources.indexesBefore(job).forEach(index -> parents.addAll(rebuilders.getOrDefault(index, List.of())));

@@ -103,7 +103,8 @@ public record JobPolicy(
     /**
      * The policy of an enabled job without schedule lists, a description, env files or early takeover.
      *
-     * @param waitForChildren how long child processes may continue under the lock after the main process exits by itself
+     * @param waitForChildren how long child processes may continue under the lock after the main process exits by
+     *     itself
      * @param onInterrupt whether an interrupted run is repeated
      * @param retries the delay before each further attempt after a failure
      * @param catchUp the maximum age of a missed schedule slot that is still run; zero disables catch-up
@@ -151,7 +152,8 @@ public record JobPolicy(
     /**
      * A policy with the default {@code maskFile}, {@code warnOnOutput} and {@code failures}.
      *
-     * @param waitForChildren how long child processes may continue under the lock after the main process exits by itself
+     * @param waitForChildren how long child processes may continue under the lock after the main process exits by
+     *     itself
      * @param onInterrupt whether an interrupted run is repeated
      * @param retries the delay before each further attempt after a failure
      * @param catchUp the maximum age of a missed schedule slot that is still run; zero disables catch-up

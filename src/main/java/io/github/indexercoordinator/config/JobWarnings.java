@@ -49,7 +49,10 @@ record JobWarnings(Values values, Substitution substitution, String node) {
         }
     }
 
-    /** Inherited settings cause no warning, because {@code defaults} are meant for the other jobs. */
+    /**
+     * Warns about settings that have no effect on a job without a command. Inherited settings cause no warning, because
+     * {@code defaults} are meant for the other jobs.
+     */
     private void checkWithoutCommand(IndexerSettings job, String path) {
         String id = job.id();
         if (NodeProfile.isStartedByNodes(job) || setsOtherThan(id, Schema.RETRIES, List.of())) {
@@ -132,7 +135,7 @@ record JobWarnings(Values values, Substitution substitution, String node) {
         }
     }
 
-    /** The variables that a shell line sets, and a few other words. */
+    /** The names of the variables that a shell line sets. The result may also contain other words. */
     private static Set<String> assignedIn(String line) {
         return ASSIGNMENT
                 .matcher(line)

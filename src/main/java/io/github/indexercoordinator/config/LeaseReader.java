@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.stream.Stream;
 
 /**
- * The terms of leases, of all and of one indexer. A heartbeat that nobody wrote is never longer than a third of the ttl,
- * so whoever shortens the ttl alone is right.
+ * Reads and validates the lease settings, both the global ones and each job's. The default heartbeat is capped at a
+ * third of the TTL, so that shortening only the TTL does not make the heartbeat invalid.
  */
 record LeaseReader(Values values, SlowestStore slowest) {
     LockSettings lock() {
@@ -18,7 +18,7 @@ record LeaseReader(Values values, SlowestStore slowest) {
         return new LockSettings(values.get(Schema.LOCK_KEY_PREFIX), ttl, heartbeat, minInterval, killGrace);
     }
 
-    /** The terms of one indexer, in the shape of all indexers' terms. */
+    /** The lease settings of one job, with {@code lock} as their defaults. */
     LockSettings of(String indexer, LockSettings lock) {
         Duration ttl = values.of(indexer, Schema.TTL_OF_INDEXER, lock.ttl());
         Duration heartbeat = values.of(indexer, Schema.HEARTBEAT, withinThird(wishedHeartbeat(lock), ttl));
@@ -31,7 +31,10 @@ record LeaseReader(Values values, SlowestStore slowest) {
         return new LockSettings(lock.keyPrefix(), ttl, heartbeat, minInterval, killGrace);
     }
 
-    /** A heartbeat that was only cut to a short common ttl grows back with an indexer's longer one. */
+    /**
+     * The heartbeat before it is capped. A default that was capped by a short global TTL is restored for a job with a
+     * longer TTL.
+     */
     private Duration wishedHeartbeat(LockSettings lock) {
         return values.has(Schema.LOCK_HEARTBEAT.path()) ? lock.heartbeat() : Schema.LOCK_HEARTBEAT.standard();
     }
@@ -62,7 +65,9 @@ record LeaseReader(Values values, SlowestStore slowest) {
         }
     }
 
-    /** The key that somebody wrote; the others are defaults, which go together. */
+    /**
+     * The key to name in the error: one that was set explicitly, because the defaults are consistent with each other.
+     */
     private String blamed(String section) {
         return Stream.of(section + "ttl", section + "killGrace", section + "heartbeat", slowest.key())
                 .filter(values::has)

@@ -8,88 +8,94 @@ import java.time.Duration;
  * table, and says what happens beyond each limit. A test compares the two, and checks that each limit has a test.
  */
 public final class Limits {
-    /** HTTP connections; each may keep a body in memory, and a file handle. */
+    /** Open HTTP connections. Each uses a file descriptor, and may hold a request body in memory. */
     public static final int CONNECTIONS = 400;
-    /** For a request's head, and again for its body, however busily they drip in. */
+    /** The time to receive a request's headers, and again its body, even if data keeps arriving. */
     public static final Duration REQUEST_TIME = Duration.ofSeconds(10);
-    /** One indexer, an id and a source; or a pause and its reason. */
+    /**
+     * The size of a request body, which holds little more than a job name and a trigger id, or the reason for a pause.
+     */
     public static final int BODY_BYTES = 4 << 10;
-    /** Answers that clients have not read yet, all together. */
+    /** The total size of the responses that clients have not read yet. */
     public static final int UNREAD_BYTES = 16 << 20;
 
     public static final int EVENT_READERS = 100;
-    /** In one answer. */
+    /** Events in one history response. */
     public static final int HISTORY_EVENTS = 1_000;
-    /** Reading it takes megabytes. */
+    /** Concurrent history requests. Each can use megabytes of memory. */
     public static final int HISTORY_READERS = 2;
 
     public static final int HISTORY_WAITING = 100;
-    /** How far back one can ask who was skipped. */
+    /** How far back a contention report can reach. */
     public static final Duration CONTENTION_TIME = Duration.ofDays(31);
 
-    /** Programs that are connected to ask for locks. */
+    /** Clients connected to the local socket. */
     public static final int DOOR_CONNECTIONS = 1_000;
-    /** Names that they hold, as people are shown them. */
+    /** Named socket locks that are listed for operators. */
     public static final int DOOR_LOCKS_SHOWN = 200;
-    /** What one of them holds at a time. */
+    /** Locks that one client of the local socket can hold at a time. */
     public static final int DOOR_NAMES = 20;
-    /** A name that a program has chosen, in printable ASCII characters. */
+    /** The length of a named socket lock's name, in printable ASCII characters. */
     public static final int LOCK_NAME_CHARACTERS = 128;
-    /** What one of them says. */
+    /** The size of one request on the local socket. */
     public static final int DOOR_LINE_BYTES = 4 << 10;
-    /** And says before it has had the answer. */
+    /** Unanswered requests of one client of the local socket. */
     public static final int DOOR_LINES = 50;
 
-    /** A message on a channel of Redis. */
+    /** The size of a message on a Redis channel. */
     public static final int MESSAGE_BYTES = 64 << 10;
 
     public static final int TRIGGER_ID_CHARACTERS = 128;
-    /** How far the clocks of those may be ahead who ask for a slot of the schedule. */
+    /** How far in the future a requested slot may be, to allow for a caller whose clock is ahead. */
     public static final Duration SLOT_AHEAD = Duration.ofMinutes(2);
-    /** Decided at a time, of one source: a heartbeat of their indexers waits behind no more. */
+    /**
+     * Triggers from one source that are decided concurrently. This bounds the work that can delay a job's heartbeat.
+     */
     public static final int TRIGGERS_AT_ONCE = 50;
-    /** Waiting for that, for one indexer. */
+    /** Triggers of one job that are waiting for a decision. */
     public static final int TRIGGERS_OF_ONE = 1_000;
-    /** And for all. */
+    /** Triggers of all jobs that are waiting for a decision. */
     public static final int TRIGGERS = 20_000;
 
-    /** An event in the history. */
+    /** The size of an event in the history. */
     public static final int EVENT_BYTES = 8 << 10;
-    /** Its fields, and the entries of lists in them, together. */
+    /** The total number of fields and list items in a stored event. */
     public static final int EVENT_PARTS = 200;
-    /** Remembered by a node. */
+    /** Events that a node keeps in memory. */
     public static final int EVENTS = 1_000;
 
     public static final int EVENTS_CHARACTERS = 1_000_000;
-    /** What a lock store remembers of an indexer; {@code lua/read-ledger.lua} and {@code schema.sql} have it too. */
+    /**
+     * The size of a job's ledger in a lock store. {@code lua/read-ledger.lua} and {@code schema.sql} repeat this value.
+     */
     public static final int LEDGER_BYTES = 16_000;
     /** The value of a shared record, which must fit the ledger's MySQL column together with its envelope. */
     public static final int RECORD_BYTES = 15_000;
-    /** Of a lock's owner, as it is shown; {@code lua/store.lua} has it too. */
+    /** The displayed length of a lock's owner. {@code lua/store.lua} repeats this value. */
     public static final int OWNER_CHARACTERS = 200;
 
-    /** A line of a command's output. */
+    /** The length of a line of a command's output. */
     public static final int LINE_CHARACTERS = 8_192;
-    /** What is kept of a run's output. */
+    /** The output of one run that is kept in memory. */
     public static final int OUTPUT_BYTES = 64 << 10;
-    /** For how many runs. */
+    /** Finished runs whose output is kept in memory. */
     public static final int OUTPUTS = 100;
 
-    /** Output of all runs that waits for the disk. */
+    /** The output of all runs that is waiting to be written to disk. */
     public static final int OUTPUT_BUFFER_BYTES = 16 << 20;
 
     /** Files of stored runs and their output. */
     public static final int OUTPUT_FILES = 20_000;
 
-    /** Full output in one response. */
+    /** The part of a run's full output that one response contains. */
     public static final int OUTPUT_CHUNK_BYTES = 256 << 10;
 
     public static final int CONFIGURATION_BYTES = 1 << 20;
-    /** A file that another user may have written, and what Magento or PHP answer. */
+    /** The size of a file that another user may have written, or of a response from Magento or PHP. */
     public static final int FILE_BYTES = UntrustedFile.MAX_BYTES;
-    /** For PHP to work out a file. */
+    /** The time for PHP to evaluate a file such as {@code env.php}. */
     public static final Duration PHP_TIME = Duration.ofSeconds(5);
-    /** For Magento to name its indexers: a cold start takes seconds, and longer on a machine under load. */
+    /** The time for Magento to list its indexers. A cold start takes seconds, and longer on a busy machine. */
     public static final Duration MAGENTO_TIME = Duration.ofSeconds(30);
 
     private Limits() {}

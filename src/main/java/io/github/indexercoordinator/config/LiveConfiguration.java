@@ -29,7 +29,7 @@ public final class LiveConfiguration {
         redactor = new Redactor(initial, System.getenv());
     }
 
-    /** {@return what masks the secrets of every configuration that this node has used} */
+    /** {@return the redactor that masks the secrets of every configuration that this node has used} */
     public Redactor redactor() {
         return redactor;
     }

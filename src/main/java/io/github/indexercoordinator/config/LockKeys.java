@@ -12,16 +12,16 @@ public record LockKeys(String namespace, String prefix) {
     private static final String CHOSEN = "app_lock:";
 
     /**
-     * {@return the name of an application lock, which cannot be that of a job or group}
+     * {@return the full name of a named socket lock, which cannot collide with that of a job or group}
      *
-     * @param name the name that a program has chosen
+     * @param name the name that a program has chosen through the local socket
      */
     public static String chosen(String name) {
         return CHOSEN + name;
     }
 
     /**
-     * {@return whether this is an application lock, whose data is deleted soon after its release}
+     * {@return whether this is a named socket lock, whose data is deleted soon after its release}
      *
      * @param lock the lock's name
      */
@@ -30,7 +30,7 @@ public record LockKeys(String namespace, String prefix) {
     }
 
     /**
-     * {@return the name of the application lock with this key; empty for the key of a job or group}
+     * {@return the full name of the named socket lock with this key; empty for the key of a job or group}
      *
      * @param key a key in a store
      */

@@ -23,7 +23,7 @@ public record MailUriOption(ServerUri server, String name) {
     private static final Pattern ADDRESS = Pattern.compile("(?is)(?<server>smtps?://(?:.*@)?"
             + "(?:[\\w.-]+|\\[[^]]+])(?::[0-9]+)?)/?\\?(?:.*?[&;])??(?<name>" + NAMES + ")(?:\\[\\w*])?=.*");
 
-    /** A known option that follows a complete host. */
+    /** Finds a known option that follows a complete host in this address. */
     public static Optional<MailUriOption> in(String address) {
         Matcher parts = ADDRESS.matcher(address.strip());
         if (!parts.matches()) {
@@ -41,7 +41,9 @@ public record MailUriOption(ServerUri server, String name) {
         }
     }
 
-    /** As with {@code cron:123} or {@code cron:p@ss}. */
+    /**
+     * Whether the apparent server could instead be the start of a login, as in {@code cron:123} or {@code cron:p@ss}.
+     */
     private static boolean mayBeStartOfLogin(ServerUri server) {
         boolean isPlainWord = server.host().matches("(?!localhost$)[\\w-]+");
         return isPlainWord && (server.user().isEmpty() || server.port() < 0);

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /**
  * Finds the secrets in a job's {@code maskFile}. The dialects of dotenv, Compose, systemd and INI files disagree about
- * comments, escapes and references, so every reading of a value counts.
+ * comments, escapes and references, so every possible interpretation of a value is masked.
  */
 public final class MaskFile {
     private static final Pattern IGNORED = Pattern.compile(
@@ -35,7 +35,7 @@ public final class MaskFile {
     private static final Pattern REST_OF_LINE = Pattern.compile("[^\\n]*+\\n");
     private static final Pattern REFERENCE = Pattern.compile("\\$(?:\\{([\\w.]++)(?::?-([^}]*+))?}|(\\w++))");
 
-    /** References can double a value's length with each line. */
+    /** Limits the expansion of references, which can double a value's length with each line. */
     private static final int MAX_EXPANDED_LENGTH = 8_192;
 
     private static final int MAX_PLACES = 5;
@@ -67,7 +67,7 @@ public final class MaskFile {
         return secrets;
     }
 
-    /** About the files and lines that could not be read. They contain no text of a file. */
+    /** Warnings about the files and lines that could not be read. They never quote a file's contents. */
     public List<String> warnings() {
         return warnings;
     }
@@ -77,7 +77,7 @@ public final class MaskFile {
         return denied;
     }
 
-    /** A file with the first of these line numbers, such as {@code .env:3, 7}. */
+    /** Formats a file with the first few of these line numbers, such as {@code .env:3, 7}. */
     static String places(Path file, List<Integer> lines) {
         return lines.stream().limit(MAX_PLACES).map(String::valueOf).collect(Collectors.joining(", ", file + ":", ""))
                 + (lines.size() > MAX_PLACES ? " and " + (lines.size() - MAX_PLACES) + " more lines" : "");
@@ -128,7 +128,7 @@ public final class MaskFile {
         return match;
     }
 
-    /** The most common reading comes first. */
+    /** The possible interpretations of a quoted value, with the most common one first. */
     private static List<String> ofQuoted(String written) {
         return List.of(
                 written.replaceAll("\\\\([\"\\\\$`])", "$1"),

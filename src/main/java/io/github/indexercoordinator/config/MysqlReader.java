@@ -4,12 +4,15 @@ import io.github.indexercoordinator.config.RedisSettings.Topology;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** The section {@code mysql}, with the contradictions it can hold. Without it there is no MySQL. */
+/** Reads the {@code mysql} section and reports contradictory settings. Without {@code mysql.uri}, MySQL is not used. */
 record MysqlReader(Values values, NamedFiles files) {
     private static final String SECTION = "mysql.";
     private static final String KEY = "{key}";
 
-    /** What Magento calls its own locks, after the database's name: a command would wait for a lock that its parent holds. */
+    /**
+     * Matches the names of Magento's own locks, which follow the database name. If the node used such a name, a command
+     * would wait for a lock that its own node holds.
+     */
     private static final Pattern MAGENTO = Pattern.compile("(.*\\|)?(indexer_lock_|INDEXER|MVIEW|CRON_).*");
 
     Optional<MysqlSettings> read(boolean uriFromEnvPhp) {
@@ -47,7 +50,7 @@ record MysqlReader(Values values, NamedFiles files) {
     private void checkAbsent() {
         Schema.keys().stream()
                 .map(Key::path)
-                // An empty address stands there for whoever wants none, though his Magento has one.
+                // An empty mysql.uri is allowed: it turns MySQL off even though Magento has a database.
                 .filter(path -> path.startsWith(SECTION) && !path.equals(Schema.MYSQL_URI.path()))
                 .filter(path -> values.has(path) && values.sound(Schema.MYSQL_URI.path()))
                 .findFirst()

@@ -3,16 +3,16 @@ package io.github.indexercoordinator.config;
 import java.time.Duration;
 
 /**
- * How MySQL or MariaDB is reached.
+ * The settings of the MySQL or MariaDB lock store.
  *
  * @param uri of the form {@code mysql[s]://user[:password]@host[:port]/database}
  * @param password used if the URI has none
  * @param tls the TLS settings
- * @param getLock whether GET_LOCK is taken beside the lease row
- * @param lockName GET_LOCK's name, with {@code {database}} and {@code {key}} to be filled in
+ * @param getLock whether a GET_LOCK lock is taken in addition to the lease row
+ * @param lockName the template of the GET_LOCK name, with the placeholders {@code {database}} and {@code {key}}
  * @param table the table of the lease rows
- * @param commandTimeout how long one statement may take before it counts as unanswered
- * @param required whether no run starts without a lease in this store
+ * @param commandTimeout the timeout of one statement
+ * @param required whether a run needs a lease in this store to start
  * @param requiredByMagento whether this is the database from {@code env.php} and {@code mysql.required} is not set; see
  *     {@link Configuration#requiresMysqlLease}
  */
@@ -32,11 +32,11 @@ public record MysqlSettings(
      * @param uri of the form {@code mysql[s]://user[:password]@host[:port]/database}
      * @param password used if the URI has none
      * @param tls the TLS settings
-     * @param getLock whether GET_LOCK is taken beside the lease row
-     * @param lockName GET_LOCK's name, with {@code {database}} and {@code {key}} to be filled in
+     * @param getLock whether a GET_LOCK lock is taken in addition to the lease row
+     * @param lockName the template of the GET_LOCK name, with the placeholders {@code {database}} and {@code {key}}
      * @param table the table of the lease rows
-     * @param commandTimeout how long one statement may take before it counts as unanswered
-     * @param required whether no run starts without a lease in this store
+     * @param commandTimeout the timeout of one statement
+     * @param required whether a run needs a lease in this store to start
      */
     public MysqlSettings(
             String uri,

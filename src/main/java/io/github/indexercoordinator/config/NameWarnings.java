@@ -10,7 +10,10 @@ import java.util.Optional;
 /** Warns about the names of jobs and groups that are valid but probably mean something else. */
 record NameWarnings(Values values) {
 
-    /** Group names are compared exactly, so two spellings do not exclude each other. */
+    /**
+     * Warns about group names that differ only in case or a final period. Names are compared exactly, so jobs with
+     * different spellings would not exclude each other.
+     */
     void checkGroups(Iterable<String> jobs) {
         Map<String, String> spellings =
                 new HashMap<>(Map.of(IndexerReader.ALL, IndexerReader.ALL, IndexerReader.NONE, IndexerReader.NONE));

@@ -8,14 +8,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Files that the configuration names. A relative path starts at the folder of the configuration file. */
+/**
+ * Resolves and checks the files that the configuration names. A relative path is resolved against the directory of the
+ * configuration file.
+ */
 record NamedFiles(Values values, Path folder) {
-    /** The absolute path, which must be of a readable file; empty if the key is. */
+    /**
+     * Returns the absolute path of the file that the key names, or the empty string if it names none. Reports a fault
+     * if the file is not readable.
+     */
     String path(Key<String> key) {
         return path(key, values.get(key));
     }
 
-    /** The same for a path that is only a part of the key's value. */
+    /** Like {@link #path(Key)}, for a path that is only part of the key's value. */
     String path(Key<?> key, String given) {
         if (given.isEmpty()) {
             return "";
@@ -33,7 +39,7 @@ record NamedFiles(Values values, Path folder) {
         return path.toString();
     }
 
-    /** The files for a connection. */
+    /** Reads the TLS settings of a connection, and checks their files. */
     TlsSettings tls(Key<String> ca, Key<String> certificate, Key<String> key, Key<Boolean> verifyHost) {
         TlsSettings tls = new TlsSettings(path(ca), path(certificate), path(key), values.get(verifyHost));
         if (tls.certificate().isEmpty() != tls.key().isEmpty()) {
@@ -42,7 +48,10 @@ record NamedFiles(Values values, Path folder) {
         return tls;
     }
 
-    /** A secret written in its place or in a file of its own. The environment is stronger than the file. */
+    /**
+     * Reads a secret that is given directly or in a separate file. If both keys are set, one from an environment
+     * variable overrides one from the configuration file; any other combination is a fault.
+     */
     Secret secret(Key<String> inPlace, Key<String> inFile) {
         String written = values.get(inPlace);
         String file = values.get(inFile);
@@ -76,7 +85,10 @@ record NamedFiles(Values values, Path folder) {
         }
     }
 
-    /** The name of a missing file is withheld if it could be the secret that belongs in the file. */
+    /**
+     * Describes why a file cannot be used. The name of a missing file is withheld if it could be the secret that
+     * belongs in the file.
+     */
     private String describe(Key<?> key, String given, Path path, Exception cause) {
         try {
             return FileAccess.to(path).call(() -> mayBeSecret(key, given, path))

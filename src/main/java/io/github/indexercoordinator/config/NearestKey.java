@@ -8,9 +8,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** What somebody who wrote an unknown key may have meant. */
+/** Suggests what the user may have meant by an unknown key. */
 final class NearestKey {
-    /** Words that other tools use, by the key that has their meaning here. */
+    /** For each key, the names that other tools use for the same setting. */
     private static final Map<String, List<String>> SYNONYMS = Map.of(
             "scheduleZone", List.of("timezone", "tz", "zone", "crontz"),
             "uris", List.of("host", "hosts", "port", "url", "urls", "address", "db", "database"),
@@ -58,7 +58,10 @@ final class NearestKey {
                 .findFirst();
     }
 
-    /** The nearest of these words or paths, compared by their last part. */
+    /**
+     * The known word or path that is most similar to the name, if one is close enough. Paths are compared by their last
+     * part.
+     */
     static Optional<String> nearest(String name, Stream<String> known) {
         return known.filter(it -> EditDistance.between(name, last(it)) <= Math.max(1, (name.length() + 1) / 3))
                 .min(Comparator.comparingInt(it -> EditDistance.between(name, last(it))));

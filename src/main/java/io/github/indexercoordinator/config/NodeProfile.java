@@ -6,12 +6,13 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What decides whether a node may run a job: its name, for the job's {@code nodes} setting, and its Java handlers.
+ * The properties that decide whether a node may run a job: its name, which the job's {@code nodes} setting must match,
+ * and its Java handlers.
  *
  * @param handlers the jobs for which the node has a handler
  */
 public record NodeProfile(String name, Set<String> handlers) {
-    /** Stands for handlers that are not known. Such a node may have any. */
+    /** The handlers of a node whose handlers are unknown. Such a node is assumed to have one for every job. */
     public static final Set<String> ANY_HANDLER = Set.of("*");
 
     /** Explains why a trigger was skipped by every node. */
@@ -67,8 +68,8 @@ public record NodeProfile(String name, Set<String> handlers) {
     }
 
     /**
-     * Whether nodes start the job without a trigger. Its {@code retries} do not count: they may come from {@code defaults}, and
-     * never repeat an {@code exec}.
+     * Whether nodes start the job without a trigger. Its {@code retries} do not count: they may come from
+     * {@code defaults}, and never repeat an {@code exec}.
      */
     public static boolean isStartedByNodes(IndexerSettings job) {
         return job.schedule().isPresent() || !job.policy().after().isEmpty();

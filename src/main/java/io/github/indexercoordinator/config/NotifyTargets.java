@@ -54,7 +54,10 @@ final class NotifyTargets {
         return new NotifySettings.Mail(mail.uri(), mail.from(), mail.to(), mail.tls(), ca, mail.helo(), mail.filter());
     }
 
-    /** A misspelled name would keep a job's problems from their target. */
+    /**
+     * Warns about a target's job filter that matches no job. With a misspelled name, the target would miss that job's
+     * problems.
+     */
     static void warnOfUnknownJobs(Values values, Set<String> jobs) {
         values.get(Schema.NOTIFY_TARGETS).stream()
                 .flatMap(target -> target.filter().jobs().stream())
@@ -65,7 +68,10 @@ final class NotifyTargets {
                         "jobs: " + Types.quote(glob) + " matches no job; correct or remove it"));
     }
 
-    /** A warning instead of an error, so that the jobs and the other targets keep working. */
+    /**
+     * Warns about options in a mail target's URI. They are not an error, so that the jobs and the other targets keep
+     * working.
+     */
     static void warnOfMailOptions(Values values) {
         for (NotifySettings.Target target : values.get(Schema.NOTIFY_TARGETS)) {
             if (target instanceof NotifySettings.Mail mail) {

@@ -24,20 +24,23 @@ import java.util.stream.Stream;
 public final class Redactor {
     static final String MASK = "***";
 
-    /** Masking shorter values would destroy ordinary words. */
+    /** The minimum length of a masked secret. Masking shorter values would garble ordinary words. */
     private static final int MIN_LENGTH = 4;
-    /** Longer patterns could overflow the stack of the regex engine. */
+    /**
+     * The maximum length of a secret that is also matched in percent-encoded form. Longer patterns could overflow the
+     * stack of the regex engine.
+     */
     private static final int MAX_ENCODED_LENGTH = 256;
 
     private static final Pattern ELLIPSIS = Pattern.compile("\\.{3,}+|…");
     private static final int MAX_CUT_LENGTH = 128;
 
-    /** Three bytes, each as {@code %XX}. */
+    /** The length of one percent-encoded character: up to three bytes, each as {@code %XX}. */
     private static final int MAX_ESCAPE_LENGTH = 9;
 
     /**
-     * A URL that may still be in its login. Only the text before and after a password shows that it is one. The
-     * lookbehind is slow, so it is tried only at a final colon.
+     * Matches the end of a text that may stop inside a URL's login. A password is recognizable only from the text both
+     * before and after it. The lookbehind is slow, so it is tried only at a final colon.
      */
     private static final Pattern UNFINISHED_LOGIN =
             Pattern.compile(":(?:(?=\\z)(?<=(?:http|ftp|mysql|redis|smtp|amqp)s?:)"
@@ -54,7 +57,10 @@ public final class Redactor {
 
     private final Set<String> secrets = ConcurrentHashMap.newKeySet();
     private final Map<String, Pattern> encodings = new ConcurrentHashMap<>();
-    /** Shared with the copies, so that a run in progress masks them too. */
+    /**
+     * Credentials that appeared without a reload. The set is shared with this redactor's copies, so that a run in
+     * progress masks them too.
+     */
     private volatile Set<String> laterCredentials = ConcurrentHashMap.newKeySet();
 
     private volatile List<Secret> credentials = List.of();
@@ -66,10 +72,13 @@ public final class Redactor {
         add(configuration);
     }
 
-    /** Knows no secrets yet. */
+    /** Creates a redactor with no known secrets. */
     public Redactor() {}
 
-    /** A copy that also masks the secrets in these variables, so that those of one run are forgotten with it. */
+    /**
+     * Returns a copy that also masks the secrets in these variables. Using a copy lets one run's secrets be discarded
+     * when the run ends.
+     */
     public Redactor with(Map<String, String> variables) {
         return withSecrets(variables.entrySet().stream()
                 .flatMap(variable -> SecretRules.inVariable(variable.getKey(), variable.getValue()).stream())
@@ -103,7 +112,9 @@ public final class Redactor {
         SecretRules.inCommand(arguments).forEach(this::remember);
     }
 
-    /** Output arrives line by line, so each line of a secret counts as a secret. */
+    /**
+     * Adds a secret and its encoded forms. Output arrives line by line, so each line of a secret counts as a secret.
+     */
     private void remember(String secret) {
         Stream.of(secret, percentDecoded(secret), secret.replace("\\n", "\n"))
                 .flatMap(String::lines)
@@ -113,7 +124,10 @@ public final class Redactor {
                 .forEach(secrets::add);
     }
 
-    /** PHP's json_encode also escapes slashes and non-ASCII characters, unless its flags turn that off. */
+    /**
+     * The secret and its JSON-escaped forms. PHP's json_encode also escapes slashes and non-ASCII characters, unless
+     * its flags turn that off.
+     */
     private static Stream<String> withJsonForms(String secret) {
         String json = secret.replace("\\", "\\\\").replace("\"", "\\\"");
         String ascii = json.chars()
@@ -130,8 +144,8 @@ public final class Redactor {
     }
 
     /**
-     * The length of the longest start of an unfinished line that can be masked without knowing the rest. What follows
-     * it could still become a secret.
+     * Returns the length of the longest prefix of an unfinished line that can be masked without knowing the rest. The
+     * text after that prefix could still turn out to be a secret.
      */
     public int maskableLength(String unfinished) {
         BitSet hidden = findSecrets(unfinished);
@@ -152,7 +166,10 @@ public final class Redactor {
         return length;
     }
 
-    /** Where the text ends in the first part of this secret; its length if it does not. */
+    /**
+     * If the text ends with the beginning of this secret, returns the index where that starts. Otherwise returns the
+     * text's length.
+     */
     private int startOfUnfinished(String secret, String text) {
         boolean mayBeEncoded = secret.length() <= MAX_ENCODED_LENGTH && (text.contains("%") || text.contains("+"));
         Optional<Matcher> encoded = mayBeEncoded
@@ -208,7 +225,10 @@ public final class Redactor {
         return hidden;
     }
 
-    /** A stack trace shows the start of a long argument, such as PHP's {@code 'fifteen-letters...'}. */
+    /**
+     * Marks truncated secrets that end at this index. A stack trace shows the start of a long argument, such as PHP's
+     * {@code 'fifteen-letters...'}.
+     */
     private void hideCutSecrets(String text, int end, BitSet hidden) {
         for (int start = Math.max(0, end - MAX_CUT_LENGTH); start <= end - MIN_LENGTH; start++) {
             if (start == 0 || !Character.isLetterOrDigit(text.charAt(start - 1))) {

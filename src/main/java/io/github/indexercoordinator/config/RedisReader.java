@@ -4,7 +4,7 @@ import io.github.indexercoordinator.config.RedisSettings.Sentinel;
 import io.github.indexercoordinator.config.RedisSettings.Topology;
 import java.util.List;
 
-/** The section {@code redis}, with the contradictions it can hold. */
+/** Reads the {@code redis} section and reports contradictory settings. */
 record RedisReader(Values values, NamedFiles files) {
     RedisSettings read() {
         TlsSettings tls = files.tls(

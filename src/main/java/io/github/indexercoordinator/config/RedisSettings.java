@@ -4,17 +4,18 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * How Redis is reached.
+ * The settings of the Redis lock store.
  *
  * @param topology the kind of servers
- * @param uris of the form {@code redis[s]://host:port/db}; a login in a URI overrides the separate one
+ * @param uris of the form {@code redis[s]://host:port/db}; a login in a URI overrides {@code username} and
+ *     {@code password}
  * @param username the ACL user; may be empty
  * @param password the user's password
  * @param tls the TLS settings
  * @param sentinel used only with {@link Topology#SENTINEL}
- * @param commandTimeout how long one command may take before it counts as unanswered
- * @param required whether no run starts without a lease in this store
- * @param waitAfterStart whether no lock is granted for one TTL after Redis has restarted without its data
+ * @param commandTimeout the timeout of one command
+ * @param required whether a run needs a lease in this store to start
+ * @param waitAfterStart whether to grant no locks for one TTL after Redis has restarted without its data
  */
 public record RedisSettings(
         Topology topology,
@@ -30,13 +31,14 @@ public record RedisSettings(
      * Settings with {@code waitAfterStart} off.
      *
      * @param topology the kind of servers
-     * @param uris of the form {@code redis[s]://host:port/db}; a login in a URI overrides the separate one
+     * @param uris of the form {@code redis[s]://host:port/db}; a login in a URI overrides {@code username} and
+     *     {@code password}
      * @param username the ACL user; may be empty
      * @param password the user's password
      * @param tls the TLS settings
      * @param sentinel used only with {@link Topology#SENTINEL}
-     * @param commandTimeout how long one command may take before it counts as unanswered
-     * @param required whether no run starts without a lease in this store
+     * @param commandTimeout the timeout of one command
+     * @param required whether a run needs a lease in this store to start
      */
     public RedisSettings(
             Topology topology,

@@ -65,7 +65,7 @@ public record ReloadPlan(Configuration configuration, List<String> restartRequir
         refuseUnknownDatabase(active, loaded);
         restartRequired.removeIf(path ->
                 active.settings().isLeftToEnvPhp(path) && loaded.settings().isLeftToEnvPhp(path));
-        // Writing the default changes no value, but it stops Magento's jobs from requiring MySQL.
+        // Setting mysql.required to its default changes no value, but it stops Magento's jobs from requiring MySQL.
         if (active.mysql().isPresent() == loaded.mysql().isPresent()
                 && isRequiredByMagento(active) != isRequiredByMagento(loaded)
                 && restartRequired.stream().noneMatch(path -> path.startsWith("mysql."))) {
@@ -81,7 +81,10 @@ public record ReloadPlan(Configuration configuration, List<String> restartRequir
         return configuration.mysql().filter(MysqlSettings::requiredByMagento).isPresent();
     }
 
-    /** The defaults of Magento's jobs depend on the database, so applying this would turn off early takeover. */
+    /**
+     * Rejects a reload if {@code env.php} no longer names a database. The defaults of Magento's jobs depend on the
+     * database, so the reload would turn off early takeover.
+     */
     private static void refuseUnknownDatabase(Configuration active, Configuration loaded)
             throws ConfigurationException {
         String uri = Schema.MYSQL_URI.path();
@@ -93,7 +96,10 @@ public record ReloadPlan(Configuration configuration, List<String> restartRequir
         }
     }
 
-    /** Such a file is usually being written, or its disk is full. Applying it would remove its jobs. */
+    /**
+     * Rejects a reload if a file has become empty, which would remove its jobs. Such a file is usually still being
+     * written, or its disk is full.
+     */
     private static void refuseEmptiedFiles(EffectiveSettings active, EffectiveSettings loaded)
             throws ConfigurationException {
         for (ConfigurationFile file : loaded.sources()) {
@@ -108,7 +114,10 @@ public record ReloadPlan(Configuration configuration, List<String> restartRequir
         }
     }
 
-    /** A deployment may be replacing the directory, or its mount may be gone. That must not remove its jobs. */
+    /**
+     * Rejects a reload if a directory of included files has disappeared, which would remove its jobs. A deployment may
+     * be replacing the directory, or its file system may be unmounted.
+     */
     private static void refuseMissingDirectories(EffectiveSettings active, EffectiveSettings loaded)
             throws ConfigurationException {
         for (Path directory : loaded.missingIncludes()) {

@@ -7,7 +7,7 @@ import java.util.Optional;
 public final class ReservedSubjects {
     private ReservedSubjects() {}
 
-    /** What the name stands for apart from a job; empty if it is free. */
+    /** Describes the subject other than a job that has this name; empty if the name is not reserved. */
     public static Optional<String> meaning(String name, Configuration configuration) {
         return meaning(name, configuration.node(), configuration.magento());
     }

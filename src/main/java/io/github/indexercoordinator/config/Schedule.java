@@ -20,7 +20,8 @@ import java.util.stream.IntStream;
  * @param zone the time zone of the expression; {@code @every} ignores it
  */
 public record Schedule(CronExpression expression, ZoneId zone) {
-    // Clocks are set back by less; how far back the first of two passings can begin.
+    // Clocks are never set back by more than this. The search starts this much earlier, so that it finds the second
+    // occurrence of a repeated local time.
     private static final int LONGEST_REPETITION_HOURS = 3;
 
     /**

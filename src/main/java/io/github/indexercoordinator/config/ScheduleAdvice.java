@@ -14,7 +14,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Finds what the author of five valid cron fields cannot have meant, and the form that they probably wanted. */
+/**
+ * Detects valid cron expressions that are almost certainly mistakes, and suggests the form that the author probably
+ * wanted.
+ */
 record ScheduleAdvice(CronPattern pattern) {
 
     private static final Pattern STEP = Pattern.compile("/(\\d+)");
@@ -24,7 +27,7 @@ record ScheduleAdvice(CronPattern pattern) {
 
     List<String> warnings() {
         List<String> warnings = new ArrayList<>();
-        // Where cron differs, the schedule has a warning already.
+        // If cron would select different days, the schedule already has a warning about that.
         if (pattern.restrictsBothDays() && !pattern.cronSelectsDifferentDays()) {
             adviceForWeek()
                     .ifPresent(advice -> warnings.add(
@@ -48,7 +51,10 @@ record ScheduleAdvice(CronPattern pattern) {
         return warnings;
     }
 
-    /** A range of hours, as in {@code * 9-17}, shows that the author meant a period rather than a time. */
+    /**
+     * Whether the hour field has no plain range. A range, as in {@code * 9-17}, shows that the author meant a period
+     * rather than a time.
+     */
     private boolean selectsSingleHours() {
         return Stream.of(pattern.text(CronField.HOUR).split(",", -1)).noneMatch(RANGE.asMatchPredicate());
     }

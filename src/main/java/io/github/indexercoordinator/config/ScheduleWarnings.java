@@ -44,7 +44,10 @@ record ScheduleWarnings(Values values, ZoneId hostZone) {
                                 + " write " + key.name() + ": \"" + corrected + "\", or else replace ? with *"));
     }
 
-    /** One warning covers all jobs, because one line corrects them all. */
+    /**
+     * Warns about schedules that default to UTC on a server in a different time zone. One warning covers all jobs,
+     * because one line corrects them all.
+     */
     private void checkZone(Collection<IndexerSettings> jobs) {
         List<String> paths = jobs.stream()
                 .filter(job -> !values.has(values.origin(job.id(), Schema.SCHEDULE_ZONE)))

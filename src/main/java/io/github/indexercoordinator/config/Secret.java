@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class Secret {
-    /** No secret: the empty one. */
+    /** The empty secret, which means that none is set. */
     public static final Secret NONE = new Secret("");
 
     private static final int LONGEST = 4096;
@@ -32,9 +32,9 @@ public final class Secret {
     }
 
     /**
-     * The one in a file, without its byte order mark, line ending and blank lines.
+     * Reads a secret from a file, without the byte order mark, the final line ending and blank lines.
      *
-     * @throws Unreadable if there is none
+     * @throws Unreadable if the file cannot be read, is empty, is too long or is not valid UTF-8
      */
     Secret(Path file) throws Unreadable {
         this.file = file;
@@ -81,7 +81,7 @@ public final class Secret {
         return value;
     }
 
-    /** Gives the new value to everything that holds this secret. */
+    /** Changes the value in place, so that everything that holds this secret uses the new one. */
     void replaceWith(Secret next) {
         value = next.value;
     }

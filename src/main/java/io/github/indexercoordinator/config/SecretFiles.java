@@ -30,7 +30,10 @@ public final class SecretFiles {
 
     private SecretFiles() {}
 
-    /** Includes a configuration file only if a secret is written in it, as opposed to a variable or env.php. */
+    /**
+     * Returns the files that contain secrets. A configuration file counts only if a secret is written in it, as opposed
+     * to coming from a variable or env.php.
+     */
     public static Set<Path> of(Configuration configuration) {
         Set<Path> files = new LinkedHashSet<>();
         try {

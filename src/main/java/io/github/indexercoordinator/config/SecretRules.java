@@ -33,7 +33,10 @@ final class SecretRules {
     private static final String SHELL_WORD = "['\"]?(?<value>(?<=')[^']+|(?<=\")[^\"]+|[^\\s'\"]*[^\\s'\";])";
     private static final String HEADER_VALUE = "(?:(?i:bearer|basic|token|\\w*key) )?(?<value>[^\\s'\"]+)";
 
-    /** Their value is a secret if their name suggests one. Lookaheads also find an assignment within a value. */
+    /**
+     * Patterns of name-value pairs, whose value is a secret if the name suggests one. The lookahead lets an assignment
+     * inside a value be found too.
+     */
     private static final List<Pattern> NAMED_VALUES = compile(
             "(?<![\\w?&-])(?<name>[\\w-]++)=(?=" + SHELL_WORD + ")",
             "[?&;](?<name>[\\w-]++)=(?<value>[^\\s'\"&;]+)",
@@ -42,12 +45,12 @@ final class SecretRules {
             "(?:-H|--header)[ =]?['\"]?(?<name>[\\w-]++): *" + HEADER_VALUE,
             "(?<![\\w-])(?<name>(?i:x-[\\w-]++|authorization)): *" + HEADER_VALUE);
 
-    /** JSON may escape the slashes. */
+    /** The {@code ://} of a URL, whose slashes JSON may escape. */
     private static final String END_OF_SCHEME = ":(?://|\\\\/\\\\/)";
 
     /**
-     * The first lookahead tells a port from a password, which may contain unescaped punctuation. The second stops at
-     * the next URL, which keeps the time linear in the length of an output line.
+     * Matches a URL's password. The first lookahead distinguishes a port from a password, which may contain unescaped
+     * punctuation. The second stops at the next URL, which keeps the time linear in the length of an output line.
      */
     private static final Pattern URL_PASSWORD =
             Pattern.compile(END_OF_SCHEME + "[^\\s/:\\[\"',]*+:(?!\\d{1,5}\\\\?[/?\"',])" + "(?<value>(?:(?!"
@@ -56,7 +59,10 @@ final class SecretRules {
     private static final Pattern URL_USER =
             Pattern.compile(END_OF_SCHEME + "(?<value>[^\\s/\\\\:@?#\\[\"'<>,]{8,}+)(?=(?::[^\\s/@\"]*+)?@)");
 
-    /** Up to three words, such as shop_reader2. Any other user of eight or more characters may be an API key. */
+    /**
+     * A user name of up to three words, such as shop_reader2. Any other user name of eight or more characters may be an
+     * API key.
+     */
     private static final Pattern ORDINARY_USER = Pattern.compile(
             "[A-Za-z][a-z]{0,12}\\d{0,2}(?:(?:[._-][A-Za-z]|[A-Z](?=[a-z]{2}))[a-z]{0,12}\\d{0,2}){0,2}");
 
@@ -65,11 +71,14 @@ final class SecretRules {
             "https?://(?:hooks\\.[\\w.-]+|hc-ping\\.com|[^\\s'\"]*?/(?:web)?hooks?)/(?<value>[^\\s'\"]{12,})",
             "(?i:bearer) (?<value>[^\\s'\"]+)",
             "\\bcurl\\b[^|;]*? (?:-u|--user)[ =]?['\"]?[^\\s:]*:(?<value>[^\\s'\"]+)",
-            // Not the options of a later command, or those in "find /backup/mysql -print".
+            // Excludes the options of a later command, and those in "find /backup/mysql -print".
             "\\b(?:mysql|mariadb)(?:(?!&&)[^|;])*? -p(?!(?:rint[0f]?|rune|ath|erm)(?![^\\s;|]))" + SHELL_WORD,
             "\\b(?:redis-cli\\b[^|;]*? -a|sshpass -p) ?" + SHELL_WORD);
 
-    /** YAML appends a line that is indented too far to the value above it. */
+    /**
+     * Matches a secret setting inside a different setting's value. YAML appends a line that is indented too far to the
+     * value above it.
+     */
     private static final Pattern FOLDED_SETTING = Pattern.compile("\\s(?i:password|token|ping)[:= ](?<value>.+)");
 
     private SecretRules() {}
@@ -98,7 +107,7 @@ final class SecretRules {
                         || PASSWORD_NAME.matcher(name).matches());
     }
 
-    /** The whole value if its name suggests a secret, and any secrets within it. */
+    /** The secrets in a variable: the whole value if the name suggests a secret, and any secrets within the value. */
     static List<String> inVariable(String name, String value) {
         List<String> secrets = new ArrayList<>(inCommand(List.of(value)));
         if (isSecret(name, value)) {
@@ -115,12 +124,12 @@ final class SecretRules {
         return spansInCommand(arguments).stream().map(span -> span.in(line)).toList();
     }
 
-    /** Secrets that ended up in a setting that holds none, such as a user name. */
+    /** Secrets that ended up in a setting that should hold none, such as a user name. */
     static List<String> inPlainSetting(String value) {
         return spans(FOLDED_SETTING, value).stream().map(span -> span.in(value)).toList();
     }
 
-    /** The passwords of all URLs, and the users that may be keys. */
+    /** The positions of the passwords of all URLs, and of the user names that may be API keys. */
     static List<Span> urlLogins(String text) {
         if (!text.contains("@")) {
             return List.of();
@@ -132,7 +141,7 @@ final class SecretRules {
         return found;
     }
 
-    /** Positions refer to the arguments joined by single spaces. */
+    /** The positions of the secrets in a command. They refer to the arguments joined by single spaces. */
     static List<Span> spansInCommand(List<String> arguments) {
         String line = String.join(" ", arguments);
         List<Span> found = new ArrayList<>(urlLogins(line));

@@ -4,9 +4,10 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The store whose answer may take longest, and so decides how much of a lease a silent one may use up.
+ * The lock store with the longest command timeout. That timeout is how much of a lease can be lost waiting for a store
+ * that does not respond.
  *
- * @param key where its time is set
+ * @param key the path of the setting that holds the timeout
  */
 record SlowestStore(String key, Duration commandTimeout) {
     static SlowestStore of(RedisSettings redis, Optional<MysqlSettings> mysql) {

@@ -8,7 +8,7 @@ public final class StandardIndexers {
     /** The group of the catalog indexers that depend on each other. */
     public static final String CATALOG_GROUP = "catalog";
 
-    /** The indexers of products and categories, whether or not they are in that group. */
+    /** The indexers of products and categories, whether or not they are in {@link #CATALOG_GROUP}. */
     public static final Set<String> CATALOG = Set.of(
             "catalog_category_flat",
             "catalog_category_product",

@@ -5,10 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * How the addresses of a store are written. A user and a password may stand in one, so no message shows it whole.
+ * Validates and normalizes the URIs of one kind of lock store. A URI may contain a user and a password, so no message
+ * shows it in full.
  *
  * @param scheme without the {@code s} that stands for TLS
- * @param expected says it to a user
+ * @param expected the error message that shows the expected form
  */
 record StoreUri(String scheme, String expected) {
     static final StoreUri REDIS = new StoreUri("redis", "must be like redis://host:6379/0, or rediss:// for TLS");

@@ -10,7 +10,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Replaces references to environment variables as a shell does: an empty variable takes the default, if there is one. */
+/**
+ * Replaces references to environment variables as a shell does: an empty variable takes the default, if there is one.
+ */
 final class Substitution {
     private static final Pattern REFERENCE =
             Pattern.compile("\\$\\$\\{|\\$\\{(?:(?<name>[A-Za-z_][A-Za-z0-9_]*)(?::-(?<default>[^}]*))?})?");

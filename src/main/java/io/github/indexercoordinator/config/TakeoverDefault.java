@@ -15,14 +15,14 @@ import java.util.stream.Stream;
  * @param root the shop's directory; empty if the default is false for all jobs
  */
 record TakeoverDefault(Optional<Path> root) {
-    /** A PHP binary and its options, joined by NUL, which no argument contains. */
+    /** Matches a PHP binary and its options. The words are joined by NUL, which no argument contains. */
     private static final Pattern PLAIN_PHP = Pattern.compile("([^\0]*/)?php[0-9.]*(\0(-[cd]\0?[^\0]+|-[fn]))*+");
 
     /**
-     * Decides what applies to all jobs.
+     * Evaluates the conditions that are the same for all jobs.
      *
      * @param root empty unless {@code mysql.uri} comes from this shop's {@code env.php}
-     * @param commands those of all jobs
+     * @param commands the commands of all jobs
      */
     static TakeoverDefault of(Optional<Path> root, Collection<List<String>> commands) {
         // An indexer's runs also start scripts with the words that precede update-views.php.
@@ -34,7 +34,7 @@ record TakeoverDefault(Optional<Path> root) {
 
     boolean isOnFor(
             String job, List<String> command, String directory, Map<String, String> variables, List<String> envFiles) {
-        // Another directory or these variables can select another database.
+        // A different directory, an env file or a MAGENTO_DC_ variable can select a different database.
         return root.filter(shop -> directory.equals(shop.toString()) || directory.equals(shop + "/"))
                 .filter(shop -> envFiles.isEmpty()
                         && variables.keySet().stream().noneMatch(name -> name.startsWith("MAGENTO_DC_")))

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** The times of one or more schedules in the same zone. A time that several of them have counts once. */
+/** The combined times of one or more schedules in the same zone. A time that is in several schedules counts once. */
 public record Timetable(List<Schedule> schedules) {
     private static final Duration MIN_GRACE = Duration.ofMinutes(1);
     private static final Duration MAX_GRACE = Duration.ofMinutes(5);
@@ -32,7 +32,7 @@ public record Timetable(List<Schedule> schedules) {
         return expectedOf(job).or(() -> of(job));
     }
 
-    /** One cron expression. */
+    /** Parses a single cron expression. */
     public static Timetable parse(String expression, ZoneId zone) throws UnfitException {
         return new Timetable(List.of(new Schedule(CronExpression.parse(expression), zone)));
     }
@@ -62,7 +62,7 @@ public record Timetable(List<Schedule> schedules) {
         return graceFor(Duration.between(slot, next(slot)));
     }
 
-    /** The same for a slot that is this long before the next one. */
+    /** Like {@link #graceAfter}, for a slot that the next one follows after this interval. */
     public static Duration graceFor(Duration interval) {
         return Collections.max(List.of(MIN_GRACE, Collections.min(List.of(interval, MAX_GRACE))));
     }
@@ -76,7 +76,9 @@ public record Timetable(List<Schedule> schedules) {
         return schedules.get(0).zone();
     }
 
-    /** The expressions, for people and for stored keys. A single one is unchanged. */
+    /**
+     * The expressions joined by semicolons, for display and for stored keys. A single expression is returned unchanged.
+     */
     public String expression() {
         return schedules.stream()
                 .map(schedule -> schedule.expression().toString())

@@ -5,14 +5,14 @@ package io.github.indexercoordinator.config;
  *
  * @param ca a PEM file of certificates to trust; empty for those of the system and the JVM
  * @param certificate a PEM file with the client certificate; empty for none
- * @param key its private key
- * @param verifyHost whether the certificate must name the host
+ * @param key the file with the client certificate's private key
+ * @param verifyHost whether the server's certificate must match its host name
  */
 public record TlsSettings(String ca, String certificate, String key, boolean verifyHost) {
     /** The defaults. */
     public static final TlsSettings STANDARD = new TlsSettings("", "", "", true);
 
-    /** Whether any file is named. */
+    /** Whether a CA, certificate or key file is configured. */
     boolean hasFiles() {
         return !(ca + certificate + key).isEmpty();
     }

@@ -17,7 +17,9 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The types of this configuration. {@code 010} is not a number, because it could be octal. */
+/**
+ * The value types of the configuration's keys. {@code 010} is rejected as a number, because it could be meant as octal.
+ */
 final class Types {
     private static final int SHOWN = 60;
     private static final Pattern WHOLE = Pattern.compile("0|[1-9][0-9]{0,8}");
@@ -35,7 +37,7 @@ final class Types {
         return text().where(text -> compiled.matcher(text).matches(), requirement);
     }
 
-    /** Text that no message shows. */
+    /** Text that is masked in all messages. */
     static ValueType<String> secret() {
         return new ValueType<>(ValueType.Form.SCALAR, given -> text().read(given), text -> "***");
     }
@@ -44,7 +46,7 @@ final class Types {
         return ValueType.scalar(Durations::read, Durations::show);
     }
 
-    /** A duration, or the word {@code auto}, which is read as empty. */
+    /** A value of the given type, or the word {@code auto}, which is read as empty. */
     static <T> ValueType<Optional<T>> orAutomatic(ValueType<T> type) {
         return new ValueType<>(
                 type.form(),
@@ -103,7 +105,7 @@ final class Types {
         return new ValueType<>(ValueType.Form.COMMA_SEPARATED, Types::items, shown);
     }
 
-    /** One name, or a list of some; kept in the order of the alphabet, each once. */
+    /** One group name or a list of them. The result is sorted and has no duplicates. */
     static ValueType<List<String>> groups(String pattern) {
         return new ValueType<>(ValueType.Form.COMMA_SEPARATED, Types::names, String::valueOf)
                 .where(

@@ -7,11 +7,11 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * What a key may hold.
+ * The type of a key's value: how it is parsed, validated and displayed.
  *
- * @param form how an environment variable writes it
- * @param reading makes the value of what was given
- * @param shown how a message shows a value; must not show secrets
+ * @param form how the value is written in an environment variable
+ * @param reading converts the raw value
+ * @param shown formats a value for messages; must not show secrets
  */
 record ValueType<T>(Form form, Reading<T> reading, Function<T, String> shown) {
     /** How a value is written in an environment variable. */
@@ -23,7 +23,7 @@ record ValueType<T>(Form form, Reading<T> reading, Function<T, String> shown) {
         JSON_TREE
     }
 
-    /** Makes a value of what was given. */
+    /** Converts a raw value to its type. */
     @FunctionalInterface
     interface Reading<T> {
         T read(Given given) throws UnfitException;
@@ -37,7 +37,10 @@ record ValueType<T>(Form form, Reading<T> reading, Function<T, String> shown) {
         return shown.apply(value);
     }
 
-    /** This type, but only values for which {@code holds}; the requirement completes "must …". */
+    /**
+     * Restricts this type to the values that satisfy {@code holds}. The requirement completes the error message "must
+     * …".
+     */
     ValueType<T> where(Predicate<T> holds, String requirement) {
         return new ValueType<>(
                 form,

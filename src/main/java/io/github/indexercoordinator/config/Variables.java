@@ -10,9 +10,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Which environment variables are keys, which belong to others, and which are mistakes. */
+/**
+ * Maps {@code COORDINATOR_*} environment variables to keys, and detects those that are misspelled or meant for
+ * something else.
+ */
 final class Variables {
-    /** Names the file, and so stands in none. */
+    /** The variable that names the configuration file. It has no corresponding key. */
     static final String FILE = Schema.VARIABLE_PREFIX + "CONFIG";
 
     private static final String KUBERNETES = "tcp://";
@@ -22,7 +25,10 @@ final class Variables {
 
     private Variables() {}
 
-    /** The variables of all keys; more than one target where ids differ in '.', '-' and '_' or case only. */
+    /**
+     * Maps each variable name to the keys that it sets. A name has several targets if job names differ only in case or
+     * in '.', '-' and '_'.
+     */
     static Map<String, List<Target>> known(Collection<String> indexers) {
         Map<String, List<Target>> known = new LinkedHashMap<>();
         for (Key<?> key : Schema.keys()) {
@@ -41,14 +47,16 @@ final class Variables {
         return Map.of(key.variable(), List.of(new Target(key, key.path())));
     }
 
-    /** * Whether this value is not meant for the key: Kubernetes announces a service named like us, and the command line
-     * takes the URL of a node from the variable that otherwise names this node.
+    /**
+     * Whether this value is not meant for the key. Kubernetes sets {@code COORDINATOR_*} variables to {@code tcp://}
+     * addresses for a service named {@code coordinator}. The CLI also accepts a node's URL in {@code COORDINATOR_NODE},
+     * which otherwise holds this node's name.
      */
     static boolean isForeign(String name, String value) {
         return value.startsWith(KUBERNETES) || (name.equals(Schema.NODE.variable()) && value.contains("://"));
     }
 
-    /** A warning if there are variables with our prefix that nobody reads. */
+    /** A warning if any {@code COORDINATOR_*} variable neither sets a key nor is referenced in a file. */
     static Optional<String> warning(Map<String, String> environment, Set<String> known, Set<String> referenced) {
         Set<String> unread = new TreeSet<>();
         environment.forEach((name, value) -> {

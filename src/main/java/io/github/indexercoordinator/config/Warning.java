@@ -11,11 +11,14 @@ import java.util.function.Predicate;
  * @param correction follows the message; it may contain secrets, and is masked in {@link Configuration#warnings()}
  */
 public record Warning(Kind kind, String path, String message, String correction) {
-    /** Ends each remedy that moves the locks, because nodes with different stores do not exclude each other. */
+    /**
+     * The suffix of any advice that moves the locks to a different store. Nodes with different stores do not exclude
+     * each other.
+     */
     public static final String STOP_NODES_FIRST =
             "; stop all nodes before you change the lock stores (docs/reference/operations.md)";
 
-    /** The first four are reported by a Magento {@link Installation}. */
+    /** What a warning is about. The first four kinds are reported by a Magento {@link Installation}. */
     public enum Kind {
         UNREADABLE_MAGENTO_FILE,
         INDEXERS_NOT_LISTED,
@@ -26,7 +29,10 @@ public record Warning(Kind kind, String path, String message, String correction)
         OTHER
     }
 
-    /** {@link Installation} is a released type with plain strings, whose public prefixes encode the kind. */
+    /**
+     * Maps message prefixes to kinds. {@link Installation} is a supported public type whose warnings are plain strings,
+     * so only their prefixes identify the kind.
+     */
     private static final Map<String, Kind> INSTALLATION_PREFIXES = Map.of(
             Installation.UNREADABLE, Kind.UNREADABLE_MAGENTO_FILE,
             Installation.NOT_LISTED, Kind.INDEXERS_NOT_LISTED,
@@ -47,7 +53,7 @@ public record Warning(Kind kind, String path, String message, String correction)
         return in(configuration, kind, path -> true);
     }
 
-    /** The messages of one kind about some paths. */
+    /** The messages of one kind whose paths match the predicate. */
     public static List<String> in(Configuration configuration, Kind kind, Predicate<String> paths) {
         return configuration.settings().warnings().stream()
                 .filter(warning -> warning.kind == kind && paths.test(warning.path))

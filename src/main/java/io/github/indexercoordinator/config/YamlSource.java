@@ -22,8 +22,8 @@ import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 
 /**
- * Walks the YAML text along the schema. Nothing is constructed, and never deeper than the schema, so neither tags nor
- * nested aliases can do harm.
+ * Reads YAML into a {@link Document}, guided by the schema. It constructs no objects and descends no deeper than the
+ * schema, so neither tags nor nested aliases can do harm.
  */
 final class YamlSource {
     private final Document document;
@@ -56,7 +56,10 @@ final class YamlSource {
         read(text);
     }
 
-    /** Reads values that are literal, and may add to a job or replace a value that was read before. */
+    /**
+     * Reads settings given in Java code. Their values are literal, and may add to a job or replace a value that was
+     * read before.
+     */
     void readFromCode(Node root) {
         fromCode = true;
         section(root, "", "");
@@ -121,7 +124,10 @@ final class YamlSource {
         }
     }
 
-    /** Valid names are unchanged. An invalid one may be a key that ran into its value, or a part of a value. */
+    /**
+     * The name of a key as messages may show it. A valid name is unchanged. An invalid one is shortened or hidden,
+     * because it may include a secret value or be part of one.
+     */
     private static String displayName(String name, NodeTuple entry, String section) {
         String word = name.split("[:=\\h]", 2)[0];
         // In { password: a,b }, YAML reads b as a key without a value.

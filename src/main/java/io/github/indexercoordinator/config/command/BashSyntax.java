@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Recognizes syntax that only Bash understands. A POSIX shell often carries on without it. */
+/** Recognizes syntax that only Bash understands. A POSIX shell often continues instead of failing on it. */
 final class BashSyntax {
     private static final Set<String> COMMANDS = Set.of(
             "source",
@@ -26,7 +26,7 @@ final class BashSyntax {
     private static final Pattern BEFORE_COMMAND = Pattern.compile("if|then|elif|else|while|until|do|!|\\{|\\w+=.*");
     private static final Pattern QUOTED = Pattern.compile("(?s)\\\\.|'[^']*+'|(\"(?:[^\"\\\\]++|\\\\.)*+\")");
 
-    /** The name is shown instead of the text, which could be a secret. */
+    /** A Bash construct. Warnings show its name instead of the matched text, which could be a secret. */
     private record Form(String name, Pattern pattern, boolean worksInDoubleQuotes) {
         Form(String name, String pattern) {
             this(name, Pattern.compile(pattern), name.startsWith("${"));
@@ -58,7 +58,7 @@ final class BashSyntax {
 
     private BashSyntax() {}
 
-    /** The name of the first such construct in a line. */
+    /** The name of the first Bash-only construct found in a line. */
     static Optional<String> in(String line) {
         List<Token> tokens = ShellScanner.scan(line).stream()
                 .filter(token -> token.kind() != Kind.COMMENT && token.kind() != Kind.UNCLOSED)

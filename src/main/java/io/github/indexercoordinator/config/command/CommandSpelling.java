@@ -21,7 +21,10 @@ public final class CommandSpelling {
             "starts with a crontab's user column, but a job always runs as the node's user";
     static final String INTERPRETER = "(\\S*/)?(php[\\d.]*|python[\\d.]*|node|perl|ruby|(ba|da|z)?sh)";
 
-    /** Keeps the time to load a file linear. A longer command is generated or a script, and rarely mistyped. */
+    /**
+     * Longer commands are not checked, which keeps the time to load a file linear. They are usually generated or
+     * scripts, and rarely mistyped.
+     */
     static final int MAX_LENGTH = 2000;
 
     private final List<String> causes = new ArrayList<>();
@@ -61,7 +64,7 @@ public final class CommandSpelling {
         yaml = new YamlSpelling(fileLines, causes);
     }
 
-    /** Empty if the command looks right. */
+    /** Checks a command. Returns its correction, or empty if it looks right. */
     public static Optional<Correction> correction(Node command, Shell shell, List<String> fileLines) {
         if (command instanceof ScalarNode line && line.getValue().length() <= MAX_LENGTH) {
             return new CommandSpelling(fileLines).checkLine(line, shell);

@@ -15,7 +15,10 @@ import java.util.regex.Pattern;
  */
 public record CommandWarnings(
         List<Integer> successCodes, Optional<String> defaultChildWait, UnaryOperator<String> quote) {
-    /** Follows advice to use {@code shell: bash} for its syntax, because that also stops at the first failure. */
+    /**
+     * Appended to advice to use {@code shell: bash} for Bash syntax, because that setting also stops the line at its
+     * first failure.
+     */
     public static final String PLAIN_BASH = "; to continue after a failed command, write command: [bash, -c, 'LINE']";
 
     static final String GUIDE = " (see docs/reference/crontab-lines.md)";
@@ -131,7 +134,10 @@ public record CommandWarnings(
                 && TIME_LIMIT.matcher(text).find();
     }
 
-    /** The {@code shell} setting does not change a list. */
+    /**
+     * Advice on how to run the command with Bash. The {@code shell} setting has no effect on a command that is written
+     * as a list.
+     */
     private static String useBash(List<String> command) {
         boolean mayBeLine = Shell.SH.command(command.get(command.size() - 1)).equals(command);
         return "write " + (mayBeLine ? "shell: bash, or for a list" : "command")
@@ -156,7 +162,7 @@ public record CommandWarnings(
         return isGrep(last) && !isQuietGrep(last) && !successCodes.contains(1);
     }
 
-    /** A quiet grep is no filter: it is there to decide the exit code. */
+    /** Whether the command is a quiet grep, whose purpose is to decide the exit code and not to filter output. */
     static boolean isQuietGrep(List<String> words) {
         return isGrep(words) && first(words, QUIET).isPresent();
     }
@@ -172,7 +178,7 @@ public record CommandWarnings(
         return words.stream().map(CommandWarnings::program).anyMatch("flock"::equals);
     }
 
-    /** The first argument that only a shell would interpret, but that no shell gets to see. */
+    /** Warns about the first argument that contains shell syntax but is not passed to a shell. */
     private Optional<String> unusedShellSyntax(List<String> command, Optional<String> line) {
         Optional<String> operator = first(command, OPERATOR);
         if (operator.isPresent()) {
@@ -191,7 +197,7 @@ public record CommandWarnings(
                     i > 0 && INTERPRETS_VALUE.matcher(command.get(i - 1)).matches();
             if (!interpreted
                     && (EXPANSION.matcher(word).matches() || GLOB.matcher(word).matches())) {
-                // The argument is not quoted, because it could be a password that contains a $.
+                // The warning does not show the argument, because it could be a password that contains a $.
                 return Optional.of((i == 0 ? "the program's name" : "argument " + i)
                         + " is passed as written, with its $, ~, *, ` or ;" + USE_SHELL);
             }

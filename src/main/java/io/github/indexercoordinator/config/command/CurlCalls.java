@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Finds a {@code curl} that does a command's work, but exits 0 on an HTTP error. Pings and alerts are not work. */
+/**
+ * Finds a {@code curl} call that does a command's main work, but exits 0 on an HTTP error. Calls that only send a ping
+ * or an alert are ignored.
+ */
 public final class CurlCalls {
     /** The address of a service that expects a ping for each run. */
     public static final Pattern MONITORING_URL =
@@ -27,7 +30,10 @@ public final class CurlCalls {
 
     private static final Pattern TAKES_VALUE = Pattern.compile(FLAGS + "[AbcCdDeEFHmoPQrtTuUwxXyYz]");
 
-    /** A file or a variable may have the option, and other protocols report their errors anyway. */
+    /**
+     * Arguments that make the warning unnecessary: an explicit choice about {@code --fail}, a config file or variable
+     * that may contain that option, {@code --version}, or a protocol whose errors curl always reports.
+     */
     private static final Pattern NEEDS_NO_ADVICE = Pattern.compile("(?s)" + FLAGS + "[fKV].*"
             + "|--(fail|fail-with-body|no-fail|config|version)|\\$\\{?\\w*(OPTS|OPTIONS|ARGS|FLAGS)}?"
             + "|(s?ftps?|scp|file|(smtp|imap|pop3|smb)s?)://.*");
@@ -46,7 +52,7 @@ public final class CurlCalls {
             return words.stream().findFirst().map(CommandWarnings::program).orElse("");
         }
 
-        /** Empty unless this runs curl, directly or through a wrapper. */
+        /** The arguments of curl. Empty unless this call runs curl, directly or through a wrapper. */
         List<String> curlArguments() {
             List<String> arguments = words.stream()
                     .dropWhile(CURL.asMatchPredicate().negate())
@@ -67,7 +73,10 @@ public final class CurlCalls {
         }
     }
 
-    /** Says how to make the command fail on an HTTP error. It quotes nothing, because URLs often contain keys. */
+    /**
+     * A warning that explains how to make the command fail on an HTTP error. It quotes no argument, because URLs often
+     * contain keys.
+     */
     public static Optional<String> warning(List<String> command) {
         List<Call> calls = new ArrayList<>();
         add(calls, new Call(command, /* readsPipe= */ false), 0);

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * condition, in a statement with {@code ||}, and if the line examines {@code $?}. Substitutions are not searched.
  */
 final class HiddenFailures {
-    /** Their failure is of no interest, or ends the shell anyway. */
+    /** Commands whose failure does not matter, or makes the shell exit anyway. */
     private static final Set<String> HARMLESS = Set.of(
             "echo",
             "printf",
@@ -68,7 +68,7 @@ final class HiddenFailures {
     private boolean errexit;
     private boolean pipefail;
 
-    /** The position of the last statement that only the option {@code -e} keeps from hiding a failure. */
+    /** The position of the last statement that would hide an earlier failure without the option {@code -e}. */
     private int lastGuarded = -1;
 
     private HiddenFailures(String line, int depth) {
@@ -78,7 +78,7 @@ final class HiddenFailures {
                 .toList();
     }
 
-    /** The first cause in a command that starts a shell with a line. */
+    /** The first cause of a hidden failure. The command must start a shell with a line. */
     static Optional<Cause> in(List<String> command) {
         return in(command, 0);
     }
@@ -95,14 +95,17 @@ final class HiddenFailures {
                 || ShellLine.endsInBackground(line)) {
             search.found.removeIf(Cause.BACKGROUND::equals);
         }
-        // The line saves an exit code, cleans up, and then decides by itself.
+        // The line saves an exit code, cleans up, and then handles that code itself.
         if (line.contains("=$?") && search.tokens.stream().anyMatch(token -> token.is("exit", "[", "[[", "test"))) {
             search.found.removeIf(Cause.NEXT_COMMAND::equals);
         }
         return search.found.stream().findFirst();
     }
 
-    /** Options that are turned off again stay on here, because that is a deliberate choice. */
+    /**
+     * Records the shell options that these words turn on. Turning one off again is ignored, because that is a
+     * deliberate choice.
+     */
     private void setOptions(List<String> words) {
         errexit |= words.stream().anyMatch(word -> word.matches("-[a-zA-Z]*e[a-zA-Z]*|errexit"));
         pipefail |= words.contains("pipefail");

@@ -19,7 +19,10 @@ record ListSpelling(List<Word> words, List<String> causes) {
 
     private static final Pattern OPTION = Pattern.compile("--?[A-Za-z][\\w-]*");
     private static final Pattern OPTION_WITH_VALUE = Pattern.compile("(?s)(.*\\s)?-(\\S*=\\S+|[A-Za-z]\\d[\\d,]*)");
-    /** A path with a space, such as {@code /opt/my app/run}, does not start like this. */
+    /**
+     * Matches a program that is followed by its arguments, but not a path with a space, such as
+     * {@code /opt/my app/run}.
+     */
     private static final Pattern PROGRAM_WITH_ARGUMENTS = Pattern.compile(
             "([\\w.-]+|" + CommandSpelling.INTERPRETER + "|" + SCRIPT + "|\\S*bin/[\\w.-]+) " + PLAIN_WORDS);
 
@@ -74,7 +77,10 @@ record ListSpelling(List<Word> words, List<String> causes) {
         }
     }
 
-    /** The first word after the line becomes {@code $0}, and the others {@code $1} and so on. */
+    /**
+     * Corrects the words after the shell line at this index. The shell takes the first as {@code $0}, and the others as
+     * {@code $1} and so on.
+     */
     void correctShellArguments(int index) {
         Word line = words.get(index);
         List<Word> after = words.subList(index + 1, words.size());
@@ -100,7 +106,10 @@ record ListSpelling(List<Word> words, List<String> causes) {
         }
     }
 
-    /** A word in quotes stays one argument. An unquoted one was probably written as a part of the line. */
+    /**
+     * Formats a word for appending to the shell line. A quoted word stays one argument. An unquoted word was probably
+     * meant as part of the line, and is left as it is.
+     */
     private static String inShellLine(Word word) {
         return word.isUnquoted() || word.text().matches("[\\w./=+:,-]+")
                 ? word.text()

@@ -32,7 +32,7 @@ public final class Redirections {
     /** The streams that the finished commands of the current group write to. */
     private int written;
 
-    /** Those of a group that has just ended, before its own redirections. */
+    /** The streams that the group that has just ended writes to, before its own redirections apply. */
     private int ofClosedGroup;
 
     private Redirections(int depth) {

@@ -5,8 +5,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Recognizes the schedulers that lose work as a job: they run only the tasks of the current minute, start them in the
- * background, or never exit. Those that catch up on missed tasks, as in WordPress and TYPO3, can be jobs.
+ * Recognizes application schedulers that lose work if they run as a job: they run only the tasks of the current minute,
+ * start them in the background, or never exit. Those that catch up on missed tasks, as in WordPress and TYPO3, can be
+ * jobs.
  */
 public final class Schedulers {
     private static final List<Task> TASKS = List.of(
@@ -26,7 +27,10 @@ public final class Schedulers {
 
     private Schedulers() {}
 
-    /** A word that starts a scheduler if it follows a certain console. */
+    /**
+     * A subcommand ({@code name}) that starts a scheduler if the command also names a matching program
+     * ({@code console}).
+     */
     private record Task(Pattern console, Pattern name) {
         Task(String console, String name) {
             this(Pattern.compile(console), Pattern.compile(name));

@@ -37,17 +37,20 @@ public final class ShellLine {
 
     private ShellLine() {}
 
-    /** A program's name alone runs without a shell. */
+    /** Whether this text needs a shell. A bare program name or path runs without one. */
     public static boolean isShellLine(String text) {
         return !text.isBlank() && !PROGRAM.matcher(text).matches();
     }
 
-    /** Whether a program's name or path is that of a shell with this syntax. */
+    /** Whether a program's name or path is that of a Bourne-style shell, such as sh, bash or zsh. */
     public static boolean isShell(String program) {
         return SHELL.matcher(program).matches();
     }
 
-    /** The program that a job's shell line starts first, if only its name decides which file that is. */
+    /**
+     * The program that a job's shell line starts first. Empty unless the first word is a literal name or path that is
+     * not a shell built-in.
+     */
     public static Optional<String> firstProgram(List<String> command) {
         String line = in(command).orElse("");
         if (Stream.of(Shell.values()).noneMatch(shell -> shell.command(line).equals(command))
@@ -65,7 +68,10 @@ public final class ShellLine {
         return index.isPresent() ? Optional.of(command.get(index.getAsInt())) : Optional.empty();
     }
 
-    /** The position of that line: the first word that follows a shell's options, if they include {@code -c}. */
+    /**
+     * The index of the shell line in a command: the first word that follows a shell's options, if they include
+     * {@code -c}.
+     */
     static OptionalInt indexIn(List<String> command) {
         boolean shell = false;
         boolean takesLine = false;

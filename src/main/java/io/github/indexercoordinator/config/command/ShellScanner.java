@@ -12,7 +12,7 @@ public final class ShellScanner {
     private static final Pattern REDIRECTION = Pattern.compile("[0-9&]?(<<<|<<-?|>>|[<>][&|>]?)(?!\\()[ \\t]*");
     private static final Pattern OPERATOR = Pattern.compile("&&|\\|[|&]?|;;?|[&()\\n]");
 
-    /** These two can contain a single apostrophe. */
+    /** This pattern and the next match text that can contain an unpaired apostrophe. */
     private static final Pattern BASH_STRING = Pattern.compile("\\$'(?:[^'\\\\]++|\\\\.)*+'");
 
     private static final Pattern SIMPLE_EXPANSION = Pattern.compile("\\$\\{[^\"${}]*+}");
@@ -22,7 +22,7 @@ public final class ShellScanner {
     private final Deque<String> hereDocuments = new ArrayDeque<>();
     private int at;
 
-    /** A redirection includes its target. An unclosed word extends to the end of the line. */
+    /** The kind of a token. A redirection includes its target. An unclosed word extends to the end of the line. */
     public enum Kind {
         WORD,
         REDIRECTION,

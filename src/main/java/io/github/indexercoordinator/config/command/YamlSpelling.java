@@ -20,7 +20,10 @@ record YamlSpelling(List<String> fileLines, List<String> causes) {
     private static final Pattern CONTINUATION_LINE = Pattern.compile("[-&|;<>)}].*|\\d>.*");
     private static final Pattern COMMENT = Pattern.compile("\\h+#.*");
 
-    /** YAML reads a leading {@code !} as a tag. Without it, a shell line has the opposite result. */
+    /**
+     * Restores a leading {@code !}, which YAML reads as a tag. Without the {@code !}, a shell line has the opposite
+     * result.
+     */
     Word restoreNegation(Word word) {
         Mark start = word.node().getStartMark();
         return fileLine(start.getLine()).startsWith("! ", start.getColumn())
@@ -28,7 +31,10 @@ record YamlSpelling(List<String> fileLines, List<String> causes) {
                 : word;
     }
 
-    /** An ordinary comment has a space after its {@code #}, and does not start inside quotes. */
+    /**
+     * Restores the part of a command that YAML took for a comment. A comment counts as intentional if it has a space
+     * after its {@code #} and does not start inside quotes.
+     */
     Word restoreYamlComment(Word word) {
         String line = fileLine(word.node().getEndMark().getLine());
         int column = word.node().getEndMark().getColumn();
@@ -54,7 +60,10 @@ record YamlSpelling(List<String> fileLines, List<String> causes) {
         return index < fileLines.size() ? fileLines.get(index) : "";
     }
 
-    /** Only a block that starts with {@code |} keeps its line breaks. */
+    /**
+     * Separates commands on consecutive lines that YAML has folded into one. Only a block that starts with {@code |}
+     * keeps its line breaks.
+     */
     Word separateFoldedLines(Word word) {
         String text = word.text();
         String previous = "";
@@ -86,7 +95,10 @@ record YamlSpelling(List<String> fileLines, List<String> causes) {
                 : line.substring(start).strip();
     }
 
-    /** Empty if the second line looks like a continuation of the first, for which folding is right. */
+    /**
+     * Joins two lines as the author probably intended. Empty if the second looks like a continuation of the first, for
+     * which YAML's folding is right.
+     */
     private static Optional<String> correctedJoin(String first, String second) {
         if (first.endsWith("\\")) {
             return Optional.of(first.substring(0, first.length() - 1).strip() + " " + second);

@@ -6,17 +6,19 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Finds the tests that decide whether the work of a line runs. */
+/** Finds the conditions in a crontab line: the tests that decide whether its main command runs. */
 final class Conditions {
     private static final Pattern TEST =
             Pattern.compile("test|\\[+|[efzp]?grep|pidof|ps|kill|ping6?|nc|mountpoint|findmnt"
                     + "|cmp|diff|expr|which|type|command|ls|stat|pg_isready");
 
-    /** The name of an application's script or task that answers a question. */
+    /** The name of an application's script or task that tests a condition, such as {@code is-leader}. */
     private static final Pattern QUESTION = Pattern.compile("(?i)(is|if|on|only|should|can|has)[-_].*"
             + "|(.*[-_])?(leader|primary)|(is|check)[-_]?(master|leader|primary|active)|(master|leader)[-_]?check");
 
-    /** Such a script or task may also be the work itself. */
+    /**
+     * The name of a script or task that may be either a test or the line's main command, such as {@code check-feed}.
+     */
     private static final Pattern CHECK = Pattern.compile("(check|test)[-_].*|.*[-_]check");
 
     /** A client's argument that only asks whether a server is up. */
@@ -43,7 +45,7 @@ final class Conditions {
         return textOfConditions().matches("(?s).*\\b(date|cal)\\b.*");
     }
 
-    /** As {@code alert} in {@code work || alert}. */
+    /** Whether the step handles the failure of the previous one, as {@code alert} does in {@code work || alert}. */
     boolean handlesError(int at) {
         return at > 0
                 && steps.get(at - 1).next().equals("||")
@@ -51,7 +53,10 @@ final class Conditions {
                 && !isTest(at - 1);
     }
 
-    /** Includes the steps before the last condition, which may set the variables that it tests. */
+    /**
+     * The text of the conditions. It includes the assignments before the last condition, which may set the variables
+     * that are tested.
+     */
     private String textOfConditions() {
         return IntStream.rangeClosed(0, lastCondition())
                 .filter(at -> isPartOfTest(at) || steps.get(at).path().matches("|export"))
@@ -85,7 +90,7 @@ final class Conditions {
         if (!step.next().matches("&&|\\|\\|")) {
             return steps.get(at + 1).prefix().contains("then");
         }
-        // Any program is a test if it decides whether the line ends quietly before its work.
+        // Any program counts as a test if it decides whether the line exits early, before its main command.
         Step following = steps.get(at + 1);
         boolean endsQuietly = following.words().equals(List.of("exit", "0"))
                 || (following.path().equals("exit") && step.next().equals("&&"));
@@ -109,7 +114,10 @@ final class Conditions {
         return checks && decidesMoreThanAReport(at);
     }
 
-    /** A check that is followed only by a monitoring ping or an alert is the line's work. */
+    /**
+     * Whether the check controls more than a monitoring ping or an alert. If not, the check itself is the line's main
+     * command.
+     */
     private boolean decidesMoreThanAReport(int check) {
         boolean reachesPastSemicolon =
                 steps.stream().skip(check).anyMatch(step -> step.path().equals("exit") || blocksOpenedBy(step) > 0);
@@ -119,7 +127,10 @@ final class Conditions {
                 .anyMatch(at -> !steps.get(at - 1).next().equals("||") || !Programs.maySendAlert(steps.get(at)));
     }
 
-    /** In {@code [ -f env ] && . env; work}, the test guards only a preparation. */
+    /**
+     * Whether the test decides if the line's main command runs. In {@code [ -f env ] && . env; work}, it guards only a
+     * preparatory step.
+     */
     private boolean guardsWork(int test) {
         boolean isChained = steps.get(test).next().matches("&&|\\|\\|");
         int openBlocks = isChained ? 0 : 1;
@@ -134,7 +145,7 @@ final class Conditions {
                 break;
             }
         }
-        // Without any other work, a step such as ". job.sh" or "echo > FILE" is the work.
+        // If the line has no other main command, a step such as ". job.sh" or "echo > FILE" counts as one.
         return test + 1 < steps.size()
                 && IntStream.range(0, steps.size())
                         .noneMatch(at -> Programs.isWork(steps.get(at)) && !isPartOfTest(at));

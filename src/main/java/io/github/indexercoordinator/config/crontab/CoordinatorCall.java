@@ -91,7 +91,10 @@ public record CoordinatorCall(
         return PROGRAM.matcher(step.path()).matches();
     }
 
-    /** {@link Step} does not split the line of a shell that contains an {@code exec}. */
+    /**
+     * Replaces a shell call by the steps of its line. {@link Step} does not split a shell's line if it contains the
+     * coordinator's {@code exec}.
+     */
     private static Stream<Step> withoutOuterShell(Step step) {
         List<String> words =
                 Stream.concat(step.prefix().stream(), step.words().stream()).toList();

@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Rewrites a crontab's command for a job. Each step applies only where the program cannot notice a difference. */
+/** Rewrites a crontab's command for a job. Each rewrite applies only where the program cannot notice a difference. */
 final class CronCommand {
     private static final Pattern BEFORE_INPUT = Pattern.compile("(?s)(?:[^\\\\%]++|\\\\.?)*+");
     private static final Pattern DISCARDS_OUTPUT = Pattern.compile("[12&]?>>?\\s*/dev/null");
@@ -47,7 +47,7 @@ final class CronCommand {
         directory = variables.getOrDefault("HOME", "/");
         line = withoutEnding(line);
         boolean hasRecipient = !variables.getOrDefault("MAILTO", "").isBlank();
-        // Output that the line keeps out of the mail must not cause a warning either.
+        // Output that the line redirects away from cron's mail must not trigger warnOnOutput either.
         boolean mayBeMailed = hasRecipient && Redirections.reachesCaller(line);
         if (!mayBeMailed) {
             keepOutput();
@@ -62,7 +62,7 @@ final class CronCommand {
         return mailed;
     }
 
-    /** The shell line without its input. */
+    /** The shell line, without the standard input that follows the first {@code %}. */
     String line() {
         return line;
     }
@@ -72,7 +72,7 @@ final class CronCommand {
         return expand(line, variables);
     }
 
-    /** Replaces only the variables whose value cannot change the syntax. */
+    /** Expands the variables in a text, except for those whose value could change the shell syntax. */
     static String expand(String text, Map<String, String> variables) {
         return VARIABLE.matcher(text).replaceAll(found -> {
             return Matcher.quoteReplacement(valueOf(found.group(), variables)
@@ -118,7 +118,7 @@ final class CronCommand {
             return line;
         }
         String input = writtenInput.substring(1).replaceAll("(?<!\\\\)%", "\n").replace("\\%", "%");
-        // Cron decides on the final line break by the last character that is not a backslash.
+        // To decide whether to append a line break, cron checks the last character that is not a backslash.
         String last = input.replaceFirst("\\\\+\\z", "");
         input += last.isEmpty() || last.endsWith("\n") ? "" : "\n";
         Optional<String> delimiter = delimiterFor(input);
@@ -130,14 +130,20 @@ final class CronCommand {
                 + (compound ? "( " + line + " )" : line);
     }
 
-    /** Dash drops a non-ASCII byte from a line that starts like the delimiter, so the first character must differ. */
+    /**
+     * Chooses a here-document delimiter whose first character starts no line of the input. Dash drops a non-ASCII byte
+     * from a line that starts like the delimiter.
+     */
     private static Optional<String> delimiterFor(String input) {
         return Stream.of("END", "INPUT", "_END_")
                 .filter(word -> input.lines().noneMatch(text -> text.strip().startsWith(word.substring(0, 1))))
                 .findFirst();
     }
 
-    /** The command for a crontab, such that all of it runs on only one server, and in the foreground. */
+    /**
+     * The crontab command with the {@code exec} prefix, arranged so that all of it runs on only one server and in the
+     * foreground.
+     */
     String prefixed(String job) {
         String text = ShellLine.withPosixRedirections(withoutEnding(written));
         boolean simple = text.matches("[\\w./-]*/[\\w./-]+( [\\w./ =:,@+-]*)?");
@@ -145,7 +151,7 @@ final class CronCommand {
                 + writtenInput;
     }
 
-    /** Uses no backslash, which cron would interpret. */
+    /** Quotes text for a shell without adding backslashes, which cron would interpret. */
     static String quoted(String text) {
         return "'" + text.replace("'", "'\"'\"'") + "'";
     }
@@ -189,7 +195,10 @@ final class CronCommand {
                 || WRITES_CONTAINER_LOG.matcher(token.text()).matches();
     }
 
-    /** A line that uses the directory's name keeps its {@code cd}, which preserves symbolic links in {@code $PWD}. */
+    /**
+     * Turns a leading {@code cd DIR &&} into the job's directory. A line that uses the directory's name keeps its
+     * {@code cd}, which preserves symbolic links in {@code $PWD}.
+     */
     private void moveDirectory() {
         List<Token> tokens = tokens();
         if (tokens.size() > 3
@@ -236,7 +245,7 @@ final class CronCommand {
         Token next = tokens.get(at + 1);
         boolean afterCd = before.matches("(?s).*\\bcd\\b.*")
                 && !literal(tokens.get(at)).orElse("").startsWith("/");
-        // With true, flock only tests a lock that something else takes.
+        // "flock FILE true" only tests a lock that a different process takes, so it is kept.
         if (file.isPresent() && !afterCd && !next.is("true", "/bin/true")) {
             flock = Optional.of(new Flock(file.get(), waits));
             Optional<String> inner =

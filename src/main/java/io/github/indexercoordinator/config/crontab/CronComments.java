@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Follows the comments of a crontab, which describe the next entry or name the tool that has written it. */
+/** Tracks the comments of a crontab, which describe the next entry or name the tool that generated it. */
 final class CronComments {
     private static final Pattern MARKS_ENTRY =
             Pattern.compile("(?i)(?:Ansible|Puppet Name|Chef Name|SALT_CRON_IDENTIFIER):\\s*(.*)");
@@ -16,7 +16,10 @@ final class CronComments {
             + "|do not edit(?! this file - edit the master)|MAGENTO START");
     private static final Pattern ENDS_BLOCK = Pattern.compile("(?i)^end\\b.*\\b(generated|managed)\\b|MAGENTO END");
 
-    /** A disabled line or variable, the legend of the columns, or a possible secret. */
+    /**
+     * Matches a comment that is not a description: a disabled line or variable, the legend of the columns, or a
+     * possible secret.
+     */
     private static final Pattern NO_DESCRIPTION = Pattern.compile("^[\\d*@]\\S*\\s.*[*/]|=|\\|\\s|\\* \\*"
             + "|(?i:\\bdom\\b|day of (the )?(week|month)|\\b(pass(w\\w*|phrase)?|pwd?|login|key)\\b|\\b(account|user(name)?)\\b.*[:/]|secret|token|credential)"
             + "|\\p{Alpha}\\d++\\p{Alpha}++\\d|\\p{Alpha}{3}\\d\\d");
@@ -43,7 +46,10 @@ final class CronComments {
         }
     }
 
-    /** Call it for each line that is not a comment, after reading the results for an entry. */
+    /**
+     * Discards the comments collected for the next entry. Call this for each line that is not a comment, after reading
+     * the results for that line.
+     */
     void separate() {
         adjacent.clear();
         marked = false;

@@ -11,34 +11,35 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What the local cron gives to its commands, apart from the crontab's own variables.
+ * The environment that the local cron gives to its commands, apart from the crontab's own variables.
  *
  * @param path applies if the crontab sets no {@code PATH}
  * @param systemVariables the names in {@code /etc/environment}; empty if this user cannot read that file
- * @param worksAsEnvFile whether a job would get the same values from that file, although the syntax differs
+ * @param worksAsEnvFile whether that file would give the same values as a job's {@code envFile}, although the syntax
+ *     differs
  */
 public record CronEnvironment(
         String path, Optional<List<String>> systemVariables, boolean worksAsEnvFile, PamUmask umask) {
     private static final String CLASSIC_PATH = "/usr/bin:/bin";
 
-    /** Debian 12 as installed. */
+    /** The environment of a default Debian 12 installation. */
     public static final CronEnvironment PLAIN =
             new CronEnvironment(CLASSIC_PATH, Optional.of(List.of()), /* worksAsEnvFile= */ false, PamUmask.UNUSED);
 
     private static final String SERVICE_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-    /** Some versions of cron search these too. The order is that of cronie 1.7. */
+    /** Additional directories that some versions of cron search, in the order of cronie 1.7. */
     private static final List<String> FURTHER_DIRECTORIES =
             List.of("/usr/sbin", "/sbin", "/usr/local/sbin", "/usr/local/bin", "/snap/bin");
 
-    /** In the order in which they override each other. */
+    /** The systemd unit files of cron, with the highest precedence first. */
     private static final List<String> UNIT_FILES = List.of(
             "etc/systemd/system/cron.service.d/override.conf",
             "etc/systemd/system/cron.service",
             "usr/lib/systemd/system/cron.service",
             "lib/systemd/system/cron.service");
 
-    /** Reads the settings for cronie's PAM service, or without one, those for Debian's cron. */
+    /** Reads the settings of cronie's PAM service or, if {@code cronieService} is empty, those of Debian's cron. */
     static CronEnvironment of(SystemFiles files, Optional<String> cronieService) {
         Optional<Map<String, String>> variables = readVariables(files);
         String path = CLASSIC_PATH;
@@ -52,7 +53,10 @@ public record CronEnvironment(
                 PamUmask.of(cronieService.orElse("cron"), files));
     }
 
-    /** Cron's path and then the other standard directories, so that a crontab from a different system loses none. */
+    /**
+     * The PATH of imported jobs: cron's, followed by the other standard directories, so that a crontab from a different
+     * system still finds its programs.
+     */
     String pathOfJobs() {
         List<String> directories = new ArrayList<>(List.of(path.split(":", -1)));
         directories.addAll(FURTHER_DIRECTORIES.stream()
@@ -71,7 +75,10 @@ public record CronEnvironment(
         }
     }
 
-    /** Since 22.04, Ubuntu starts cron with {@code -P}, so that its commands get the path from PAM. */
+    /**
+     * Whether cron's commands get their PATH from PAM. Since 22.04, Ubuntu starts cron with {@code -P}, which has that
+     * effect.
+     */
     private static boolean inheritsPath(SystemFiles files) {
         Optional<String> command = UNIT_FILES.stream()
                 .flatMap(unit -> files.settings(unit).stream())
@@ -83,7 +90,10 @@ public record CronEnvironment(
         return files.settings("etc/os-release").stream().anyMatch(line -> line.matches("ID(_LIKE)?=.*ubuntu.*"));
     }
 
-    /** PAM does not expand an entry such as {@code $PATH}, so cron finds nothing in it. A job would refuse it. */
+    /**
+     * Removes the PATH entries that contain a variable, which a job's {@code env} would reject. PAM does not expand an
+     * entry such as {@code $PATH}, so cron finds nothing in it anyway.
+     */
     private static String withoutVariables(String path) {
         return Stream.of(path.split(":", -1))
                 .filter(directory -> !directory.contains("$"))

@@ -13,9 +13,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What an import assumes about the server, because a crontab does not say it.
+ * The facts about the server that an import must assume, because a crontab does not state them.
  *
- * @param user who runs the import, and is taken as the owner of a crontab without a user column
+ * @param user the user who runs the import, and is assumed to own a crontab without a user column
  * @param homes the home directories by user
  * @param isCronie true for cronie, and false for Debian's cron
  */
@@ -28,7 +28,7 @@ public record CronHost(
         return of(Path.of("/"), environment);
     }
 
-    /** The system whose files are in this directory. */
+    /** Reads the settings of the system whose root directory is {@code root}. */
     static CronHost of(Path root, Map<String, String> environment) throws IOException {
         SystemFiles files = new SystemFiles(root);
         Map<String, String> homes = new HashMap<>(Map.of(NODE_USER, "/var/www"));

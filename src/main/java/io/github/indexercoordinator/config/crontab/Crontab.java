@@ -27,7 +27,10 @@ public final class Crontab {
     private static final List<String> FIELDS = List.of("minute", "hour", "day", "month", "weekday");
     private static final int MAX_COMMAND_BYTES = 998;
 
-    /** Bounds the memory: each entry has a copy of the variables above it, and costs as much as 50 of them. */
+    /**
+     * Bounds the memory for one crontab, counted in variables. Each entry has a copy of the variables above it, and
+     * itself counts as 50.
+     */
     private static final int MAX_COST = 500_000;
 
     private static final int ENTRY_COST = 50;
@@ -56,9 +59,9 @@ public final class Crontab {
      *
      * @param user the user column; empty in a user's crontab
      * @param command as written, with its {@code %} signs
-     * @param variables those that are set above it
-     * @param description the comment above it, or the empty text
-     * @param generated whether a comment says that a tool has written it
+     * @param variables the variables that are set above the entry
+     * @param description the comment above the entry, or the empty string
+     * @param generated whether a comment says that a tool generated the entry
      */
     public record Entry(
             String times,
@@ -106,7 +109,10 @@ public final class Crontab {
         return lines;
     }
 
-    /** Cron also removes trailing spaces inside the quotes, and a second pair of quotes. */
+    /**
+     * The value of a variable as cron reads it. Cron also removes trailing spaces inside the quotes, and a second pair
+     * of quotes.
+     */
     private static String value(Matcher variable) {
         return Stream.of(3, 4, 5)
                 .map(variable::group)
@@ -152,7 +158,9 @@ public final class Crontab {
                 comments.isGenerated());
     }
 
-    /** Checks each value alone, because cron accepts ranges and dates that never match. */
+    /**
+     * Validates a time field. Each value is checked separately, because cron accepts ranges and dates that never match.
+     */
     private static void checkField(int index, String field) throws UnfitException {
         if (!Stream.of(field.split(",", -1)).allMatch(ELEMENT.asMatchPredicate())) {
             throw new UnfitException(

@@ -30,7 +30,7 @@ public final class CrontabFile {
     }
 
     /**
-     * Blocks for a limited time.
+     * Reads the lines of a crontab file. Blocks for a limited time.
      *
      * @param hasUserColumn implied for the system's crontabs
      */
@@ -51,7 +51,7 @@ public final class CrontabFile {
                 ? reasonInName()
                 : FileAccess.to(file).call(this::reasonInAccess);
         if (ofFile.isPresent()) {
-            // Text that is no crontab at all, such as a README, is no error here.
+            // An ignored file need not be a crontab (it may be a README), so its syntax errors are not reported.
             return lines.stream()
                     .map(line -> line.ignored("Cron ignores this file, because " + ofFile.get())
                             .withoutError())

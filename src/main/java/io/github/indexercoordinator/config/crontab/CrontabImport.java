@@ -97,7 +97,9 @@ public final class CrontabImport {
         return translations.values().stream().filter(each -> each.kind == kind).toList();
     }
 
-    /** A lock file can be replaced by a group only if all of its users join that group. */
+    /**
+     * Replaces each shared lock file by a group. That is possible only if all lines that use the file join the group.
+     */
     private void groupByLockFile() {
         Map<String, List<Translation>> users = new LinkedHashMap<>();
         translations
@@ -155,7 +157,7 @@ public final class CrontabImport {
         return all;
     }
 
-    /** Returns the variables that all jobs share. */
+    /** Writes the header and {@code defaults}, and returns the variables that all jobs share. */
     private Map<String, String> writeDefaults() {
         List<Translation> jobs = ofKind(Kind.JOB);
         Map<String, String> shared = new TreeMap<>(jobs.isEmpty() ? Map.of() : jobs.get(0).variables);
@@ -224,7 +226,10 @@ public final class CrontabImport {
         }
     }
 
-    /** Escapes references to variables, which are meant for the shell and not for the loader. */
+    /**
+     * Writes a key and its value. References to variables are escaped, because they are meant for the shell and not for
+     * the loader.
+     */
     private void write(String key, Object value) {
         yaml.dump(Map.of(key, value)).replace("${", "$${").lines().forEach(line -> add("  " + line));
     }
@@ -234,7 +239,10 @@ public final class CrontabImport {
         bytes += line.getBytes(StandardCharsets.UTF_8).length + 1;
     }
 
-    /** YAML would end the comment at any of Unicode's line breaks. */
+    /**
+     * Writes a comment. Control characters and Unicode line breaks are replaced, because YAML would end the comment at
+     * a line break.
+     */
     private void comment(String indent, String text) {
         add((indent + "# " + text.replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}\\p{Cn}&&[^\\t]]", "?")).stripTrailing());
     }

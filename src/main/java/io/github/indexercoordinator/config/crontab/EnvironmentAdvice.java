@@ -7,7 +7,10 @@ import java.util.Optional;
 /** Says how the environment of imported jobs differs from the one that the local cron gives to their lines. */
 record EnvironmentAdvice(List<Crontab.Entry> jobs, CronHost host) {
 
-    /** Names no value from {@code /etc/environment} but the path, because the others may be secrets. */
+    /**
+     * The lines of advice. They show no value from {@code /etc/environment} except PATH, because the others may be
+     * secrets.
+     */
     List<String> lines() {
         List<String> lines = new ArrayList<>();
         if (jobs.stream().anyMatch(job -> !job.variables().containsKey("PATH"))) {

@@ -38,7 +38,7 @@ public record Invocation(String program, List<String> arguments) {
         return all(Step.of(command.expandedLine()), command.directory(), variables);
     }
 
-    /** One for each step. */
+    /** Returns one invocation for each step. */
     static List<Invocation> all(List<Step> steps, String start, Map<String, String> variables) {
         List<Invocation> calls = new ArrayList<>();
         List<String> directories = directories(steps, start, variables);
@@ -75,7 +75,10 @@ public record Invocation(String program, List<String> arguments) {
         return directories;
     }
 
-    /** The real path as far as it exists. The file keeps its name, by which a program may choose its task. */
+    /**
+     * Resolves a path, including symbolic links as far as it exists. The file name itself is kept, because a program
+     * may behave according to the name by which it is called.
+     */
     static String locate(String directory, String path) {
         File file = new File(resolve(directory, path));
         try {
@@ -86,7 +89,7 @@ public record Invocation(String program, List<String> arguments) {
         }
     }
 
-    /** Works on the text, because a line may contain characters that a {@code Path} refuses. */
+    /** Resolves a path as a string, because a line may contain characters that {@code Path} rejects. */
     private static String resolve(String directory, String path) {
         return (path.startsWith("/") ? path : directory + "/" + path)
                 .replaceAll("/(\\.?/)+", "/")

@@ -20,7 +20,7 @@ final class JobNames {
 
     private static final String LOGIN_OPTION = "--[\\w-]*(auth(?!or\\b)|login|cred|pw)[\\w-]*";
 
-    /** Matches two arguments if the second has the value of an option for logging in. */
+    /** Matches two adjacent arguments if the second contains the value of a login option, such as {@code --auth}. */
     private static final Pattern LOGIN = Pattern.compile("(?i)^" + LOGIN_OPTION + " [^-]| " + LOGIN_OPTION + "=");
 
     private static final int MAX_LENGTH = 50;
@@ -29,19 +29,27 @@ final class JobNames {
     private final Set<String> taken = new HashSet<>();
     private final Map<String, Integer> lastNumbers = new HashMap<>();
 
-    /** For each base name, the number of its lines, and in how many of them each word occurs. */
+    /**
+     * The number of lines for each base name. {@code occurrences} counts how many of those lines contain each argument.
+     */
     private final Map<String, Integer> lines = new HashMap<>();
 
     private final Map<List<String>, Integer> occurrences = new HashMap<>();
 
-    /** Announces a line before any is named, so that lines with the same program get distinct names. */
+    /**
+     * Registers a line. Call this for all lines before naming any, so that lines with the same program get distinct
+     * names.
+     */
     void expect(String line) {
         String base = baseOf(line);
         lines.merge(base, 1, Integer::sum);
         arguments(line).forEach(word -> occurrences.merge(List.of(base, word), 1, Integer::sum));
     }
 
-    /** If several lines start the same program, an argument or else the description tells them apart. */
+    /**
+     * Returns a unique name for the line. If several lines start the same program, an argument or else the description
+     * distinguishes them.
+     */
     String ofLine(String line, String description) {
         String base = baseOf(line);
         int rivals = lines.getOrDefault(base, 0);
@@ -98,7 +106,7 @@ final class JobNames {
                 .orElse(program);
     }
 
-    /** The plain words in the arguments, where the end of a path or a URL comes first. */
+    /** The readable words in the line's arguments. The parts of a path or URL are listed last part first. */
     private static List<String> arguments(String line) {
         Optional<Step> step = subject(line);
         List<String> words = new Redactor().command(step.map(Step::words).orElse(List.of()));

@@ -25,7 +25,10 @@ final class MailAdvice {
                         .toList();
     }
 
-    /** A target needs a full address, where cron also accepts the name of a local user. */
+    /**
+     * Formats a mail target. Cron accepts a local user's name, but a target needs a full address, so such a name gets
+     * {@code @localhost}.
+     */
     private static String target(Crontab.Entry entry) {
         List<String> recipients = Stream.of(
                         entry.variables().getOrDefault("MAILTO", "").split("[,\\s]+", -1))

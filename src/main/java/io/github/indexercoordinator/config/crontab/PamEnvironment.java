@@ -13,13 +13,19 @@ final class PamEnvironment {
     private static final Pattern ASSIGNMENT = Pattern.compile("(?s)[ \\t]*+(?:export )?+(\\w++)(?:=(.*))?");
     private static final Pattern QUOTED = Pattern.compile("(?s)['\"](.*?)['\"]?");
 
-    /** PAM reads each line of such a value as an assignment, whose name could then reveal part of a key. */
+    /**
+     * Matches a quoted value with several lines, of which only the first is kept. PAM reads each further line as an
+     * assignment, whose name could reveal part of a secret key.
+     */
     private static final Pattern SEVERAL_LINES =
             Pattern.compile("(?m)^([^#=\\n]++=(['\"])[^'\"\\n]*+)(?<!\\\\)\\n[^'\"]*+\\2\\h*+$");
 
     private PamEnvironment() {}
 
-    /** The last assignment of a variable applies, and a name without one removes the variable. */
+    /**
+     * Returns the file's variables. The last assignment of a variable applies, and a name without {@code =} removes the
+     * variable.
+     */
     static Map<String, String> parse(String content) {
         Map<String, String> variables = new LinkedHashMap<>();
         StringBuilder line = new StringBuilder();

@@ -8,12 +8,12 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Finds the umask of cron's commands. Without {@code pam_umask}, they have the same as a node.
+ * Finds the umask of cron's commands. Without {@code pam_umask}, they have the same umask as a packaged node.
  *
  * @param rule the words of the line that loads that module; empty if cron does not use it
  */
 record PamUmask(List<String> rule, SystemFiles files) {
-    /** What systemd gives to a service, and so to a packaged node. */
+    /** The umask that systemd gives to a service, and so to a packaged node. */
     static final int OF_SERVICES = 0b000_010_010;
 
     static final PamUmask UNUSED = new PamUmask(List.of(), new SystemFiles(Path.of("/")));

@@ -7,11 +7,11 @@ import java.util.stream.Stream;
 
 /** Classifies the program of a step by its name and path. */
 final class Programs {
-    /** In the name of an application's script or task. */
+    /** Words in the name of a script or task that suggest server maintenance. */
     private static final Pattern MAINTENANCE =
             Pattern.compile("(?i)rotate|watchdog|supervisor|monitor|restart|respawn|keep.?alive|deploy");
 
-    /** They say nothing about the work of a line that also has an application. */
+    /** Helper programs that do not count as a line's main command. */
     private static final Pattern HARMLESS =
             Pattern.compile("date|cat|logger|mailx?|sendmail|mutt|shuf|expr|yes|wait|trap|ulimit");
 
@@ -31,7 +31,7 @@ final class Programs {
 
     private Programs() {}
 
-    /** Whether it talks to a database or a URL. */
+    /** Whether the step runs a database or HTTP client. */
     static boolean isClient(Step step) {
         return CLIENT.matcher(step.name()).matches();
     }

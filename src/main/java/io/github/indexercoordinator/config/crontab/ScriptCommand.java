@@ -46,7 +46,10 @@ record ScriptCommand(List<String> prefix, List<String> words) {
         return !KEYWORD.matcher(word).matches() && !ASSIGNMENT.matcher(word).matches();
     }
 
-    /** The user who imports a crontab may lack the right to execute its scripts. */
+    /**
+     * Whether a word after a wrapper is the program. A {@code .sh} file need not be executable, because the user who
+     * imports a crontab may lack that permission.
+     */
     private static boolean isProgram(String word, ScriptFiles files) {
         return ShellLine.isShell(word)
                 || word.equals("wait")
@@ -59,13 +62,13 @@ record ScriptCommand(List<String> prefix, List<String> words) {
         return words.isEmpty() ? "" : words.get(0);
     }
 
-    /** Whether it returns while its work continues, even without an {@code &}. */
+    /** Whether the command returns while its work continues, even without an {@code &}. */
     boolean detaches() {
         return FORKS.matcher(String.join(" ", prefix) + " ").find()
                 || DETACHES.matcher(String.join(" ", words)).lookingAt();
     }
 
-    /** The line that it passes to a shell on this server. */
+    /** The line that the command passes to a shell on this server. */
     Optional<String> innerLine() {
         if (ShellLine.isShell(program())) {
             return ShellLine.in(words).or(this::lineOfWrapper);
@@ -85,7 +88,7 @@ record ScriptCommand(List<String> prefix, List<String> words) {
         return Optional.empty();
     }
 
-    /** The file that it runs, directly or as a shell's argument. */
+    /** The file that the command runs, directly or as a shell's argument. */
     Optional<File> file(ScriptFiles files) {
         if (!ShellLine.isShell(program())) {
             return files.program(program());

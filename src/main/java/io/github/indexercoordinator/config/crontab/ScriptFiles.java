@@ -12,7 +12,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Finds and reads the scripts that one shell would run, given its directory and variables. Blocks on the file system. */
+/**
+ * Finds and reads the scripts that one shell would run, given its directory and variables. Blocks on the file system.
+ */
 final class ScriptFiles {
     private static final int MAX_BYTES = 128 << 10;
     private static final int LONGEST_WORD = 4096;
@@ -84,7 +86,7 @@ final class ScriptFiles {
         return Optional.of(inDirectory(word)).filter(File::isFile).or(() -> program(word));
     }
 
-    /** Empty unless the file is a small, readable shell script. */
+    /** Returns the file's text; empty unless it is a small, readable shell script. */
     static Optional<String> read(File file) {
         if (file.length() > MAX_BYTES) {
             return Optional.empty();
@@ -97,7 +99,10 @@ final class ScriptFiles {
         }
     }
 
-    /** A shell runs a text file itself if the first line names no interpreter. */
+    /**
+     * Whether the text is a shell script. That includes text without a {@code #!} line, which the calling shell runs
+     * itself.
+     */
     private static boolean isShellScript(String text) {
         if (text.startsWith("#!")) {
             return Stream.of(text.lines().findFirst().orElseThrow().substring(2).split("\\s+"))

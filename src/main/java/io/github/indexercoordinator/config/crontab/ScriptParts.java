@@ -46,7 +46,7 @@ final class ScriptParts {
         } else if (token.is("(")) {
             readParentheses();
         } else if (token.is(")")) {
-            command.clear(); // It was the pattern of a case.
+            command.clear(); // The preceding words were a case pattern, not a command.
         } else if (token.is("&") && !is(at - 1, ";", ";;")) {
             endCommand();
             parts.add(new Part(Kind.AMPERSAND, "", List.of()));
@@ -98,7 +98,7 @@ final class ScriptParts {
     /** The position of the token that closes the current one, or else the end. */
     private int closing(String opener, String closer) {
         int open = 0;
-        int cases = 0; // Their patterns have unbalanced parentheses.
+        int cases = 0; // Open case statements, whose patterns have unbalanced parentheses.
         for (int index = at; index < tokens.size(); index++) {
             if (is(index, "case") && is(index + 2, "in")) {
                 cases++;

@@ -34,7 +34,7 @@ final class ScriptReview {
     private int backgroundJobs;
     private String exitTrap = "";
 
-    /** What all shells of the line have in common. */
+    /** The findings and counters that all shell processes of one line share. */
     static final class Result {
         private final Set<File> openScripts = new HashSet<>();
         private final Map<File, List<Token>> scripts = new HashMap<>();
@@ -63,7 +63,7 @@ final class ScriptReview {
         this.files = files;
     }
 
-    /** Blocks. Finds nothing if the file system does not respond. */
+    /** Reviews a command. Blocks, and finds nothing if the file system does not respond. */
     static Result of(CronCommand command, Map<String, String> variables) {
         ScriptReview shell = new ScriptReview(new Result(), new ScriptFiles(command.directory(), variables));
         try {
@@ -133,7 +133,10 @@ final class ScriptReview {
         follow(command);
     }
 
-    /** Many applications have a {@code cron.php}. That of OpenMage starts {@code cron.sh} in the background. */
+    /**
+     * Recognizes OpenMage's {@code cron.php}, which starts {@code cron.sh} in the background. Many other applications
+     * have a file of that name.
+     */
     private Optional<String> openMage(List<String> words) {
         return words.stream()
                 .dropWhile(word -> !files.expand(word).matches("(.*/)?php[\\d.]*"))

@@ -18,7 +18,9 @@ final class ServerDependence {
         return conditions;
     }
 
-    /** Whether it starts a system tool or a watchdog, or has no application at all, as in {@code echo > FILE}. */
+    /**
+     * Whether the line starts a system tool or a watchdog, or runs no application at all, as in {@code echo > FILE}.
+     */
     boolean mayMaintainServer() {
         List<Step> programs = IntStream.range(0, steps.size())
                 .filter(at -> Programs.isWork(steps.get(at)))
@@ -49,7 +51,7 @@ final class ServerDependence {
                 .or(() -> programs.stream().findFirst());
     }
 
-    /** As {@code gzip} in {@code dump | gzip}. */
+    /** Whether the step reads from a pipe, as {@code gzip} does in {@code dump | gzip}. */
     private boolean isFilter(int at) {
         return at > 0 && steps.get(at - 1).feedsPipe();
     }

@@ -33,7 +33,10 @@ record Step(List<String> prefix, List<String> words, String next, int nesting) {
             Pattern.compile("magento|artisan|console|symfony|manage|rake|rails|drush|wp|occ|yii|n98-magerun2?");
     private static final int MAX_DEPTH = 5;
 
-    /** The commands of a line in order. Those of an inner {@code sh -c} replace that call, unless it is under a lock. */
+    /**
+     * The commands of a line in order. An inner {@code sh -c} call is replaced by the commands of its line, unless it
+     * runs under the coordinator's {@code exec}.
+     */
     static List<Step> of(String line) {
         return of(line, 0, 0);
     }
@@ -63,7 +66,10 @@ record Step(List<String> prefix, List<String> words, String next, int nesting) {
         return steps;
     }
 
-    /** Takes the words out of their list. Without any, the operator belongs to the previous step. */
+    /**
+     * Adds the step that these words form, and clears the list. If there are no words, the operator belongs to the
+     * previous step.
+     */
     private static void add(List<Step> steps, List<String> words, String next, int nesting, int depth) {
         boolean locked = String.join(" ", words).matches("(?s).*\\sexec\\s.*\\s--\\s.*");
         List<Step> inner = innerLine(words)
@@ -125,7 +131,7 @@ record Step(List<String> prefix, List<String> words, String next, int nesting) {
         return JobNames.baseName(path());
     }
 
-    /** Whether it does work, unlike {@code cd} or {@code test}. */
+    /** Whether the step does real work, as opposed to preparation such as {@code cd} or {@code test}. */
     boolean isMain() {
         boolean selectsRuntime =
                 String.join(" ", words).matches("(?s)(\\S*/)?(rvm|nvm|conda|pyenv) (use|activate)\\b.*");
@@ -136,7 +142,7 @@ record Step(List<String> prefix, List<String> words, String next, int nesting) {
         return prefix.stream().anyMatch(INTERPRETER.asMatchPredicate());
     }
 
-    /** Whether it is the console of a framework, whose first argument names the task. */
+    /** Whether the program is a framework's console, whose first argument names the task. */
     boolean isFramework() {
         return FRAMEWORK.matcher(name()).matches();
     }

@@ -20,9 +20,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What becomes of one crontab entry: a job, a prefixed line, or a line that stays as it is. */
+/** The result of importing one crontab entry: a job, a prefixed line, or a line that stays as it is. */
 final class Translation {
-    /** These variables instruct cron itself. A job gets them only if its line names them. */
+    /** Variables that configure cron itself. A job gets one only if its command mentions it. */
     static final Set<String> CRON_SETTINGS =
             Set.of("MAILTO", "MAILFROM", "CRON_TZ", "RANDOM_DELAY", "CONTENT_TYPE", "CONTENT_TRANSFER_ENCODING");
 
@@ -34,8 +34,8 @@ final class Translation {
     private static final String TIME_VALUE = "(?:\\d+|[*?]|sun|mon|tue|wed|thu|fri|sat)";
 
     /**
-     * With supercronic's seconds or year, a sixth time field is where cron expects the command. A word that is alone or
-     * precedes an option is a program.
+     * Matches a sixth time field, such as supercronic's seconds or year, where cron expects the command. A word that
+     * stands alone or precedes an option is taken as a program instead.
      */
     private static final Pattern TIME_FIELD =
             Pattern.compile("(?i)" + TIME_VALUE + "(?:[,/#-]" + TIME_VALUE + "){0,30}\\h++[^-]");
@@ -157,7 +157,10 @@ final class Translation {
         return unfitAsJob(command.expandedLine());
     }
 
-    /** Also looks inside quotes, which may hold the command for {@code ssh}. */
+    /**
+     * Why the line must not become a job, if it starts a scheduler or a queue consumer. Quoted text is searched too,
+     * because it may hold a command for {@code ssh}.
+     */
     private static Optional<String> unfitAsJob(String line) {
         Stream<String> steps = Step.of(line).stream()
                 .map(step ->
@@ -184,7 +187,7 @@ final class Translation {
         return scripts.scheduler().map(Schedulers::warning);
     }
 
-    /** Whether it runs at least every five minutes during the hours in which it runs at all. */
+    /** Whether the schedule has a slot at least every five minutes during its active hours. */
     private static boolean isFrequent(Timetable times) {
         Instant first = times.next(
                 LocalDate.EPOCH.atStartOfDay(times.zone()).toInstant().minusSeconds(1));
@@ -261,7 +264,10 @@ final class Translation {
         notes.add("HIDES FAILURES: " + warning + ".");
     }
 
-    /** As in {@code work || echo failed}, where cron's mail was the alert. */
+    /**
+     * Whether the line only prints a message on failure, as in {@code work || echo failed}, which relies on cron's mail
+     * as the alert.
+     */
     private static boolean endsWithFailureMessage(List<Step> steps) {
         boolean prints = false;
         for (int at = steps.size() - 1; at > 0; at--) {
@@ -288,7 +294,7 @@ final class Translation {
         }
     }
 
-    /** Why no job would do exactly what the line does. */
+    /** Why a job could not do exactly what the line does; empty if it could. */
     private Optional<String> obstacle(Timetable times) {
         if (!command.shell().matches("/[\\w/]*/(ba|da|a|k|z)?sh")) {
             return Optional.of("Its SHELL has an unknown syntax");
@@ -364,7 +370,7 @@ final class Translation {
         checks(List.of(0)).of(words(command.line())).forEach(warning -> notes.add("Warning: " + warning + "."));
     }
 
-    /** Unless 1 is a success code, a final grep gets its own warning instead of the one about hidden failures. */
+    /** Creates the checks for a command. Unless 1 is a success code, they warn about a final grep. */
     private static CommandWarnings checks(List<Integer> successCodes) {
         return new CommandWarnings(successCodes, Optional.empty(), word -> word);
     }

@@ -3,11 +3,14 @@ package io.github.indexercoordinator.config.host;
 import java.util.Map;
 
 /**
- * The launcher sets {@code LC_ALL} so that the JVM uses UTF-8, and passes the caller's own setting in a system property.
- * Commands must get the caller's setting back.
+ * The launcher sets {@code LC_ALL} so that the JVM uses UTF-8, and passes the caller's own setting in a system
+ * property. Commands must get the caller's setting back.
  */
 public final class CallerLocale {
-    /** {@code LC_ALL=VALUE}; empty if the caller had none; absent without the launcher. */
+    /**
+     * The system property with the caller's setting. Its value is {@code LC_ALL=VALUE}, or empty if the caller had
+     * none. It is unset if the JVM was started without the launcher.
+     */
     private static final String PROPERTY = "coordinator.callerLocale";
 
     private CallerLocale() {}

@@ -10,7 +10,10 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** Creates all threads that are not Vert.x's. They do not keep the JVM alive, and {@link ThreadLifetime} ends them. */
+/**
+ * Creates all threads that Vert.x does not manage. They do not keep the JVM alive, and {@link ThreadLifetime} lets them
+ * exit when a node stops.
+ */
 public record DaemonThreads(String name) implements ThreadFactory {
     private static final Duration IDLE_TIME = Duration.ofMinutes(1);
 
@@ -35,7 +38,10 @@ public record DaemonThreads(String name) implements ThreadFactory {
         return executor;
     }
 
-    /** One thread, which its owner must shut down. It then runs the tasks that are due, and discards all others. */
+    /**
+     * Creates a single-threaded scheduler, which its owner must shut down. After shutdown, it runs the tasks that are
+     * already due and discards all others.
+     */
     public static ScheduledThreadPoolExecutor scheduler(String name) {
         var scheduler =
                 new ScheduledThreadPoolExecutor(1, new DaemonThreads(name), new ThreadPoolExecutor.DiscardPolicy());

@@ -16,15 +16,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * Accesses a path that the user has chosen, within a time limit. On a hung network mount, a system call can neither be
- * interrupted nor timed out, so it runs on a separate thread that is abandoned at the limit. Thread-safe.
+ * Accesses a user-supplied path within a time limit. On a hung network mount, a system call can neither be interrupted
+ * nor timed out, so it runs on a separate thread that is abandoned at the limit. Thread-safe.
  *
- * <p>While a thread is stuck, further accesses with the same name fail at once. They work again as soon as it returns.
- * If the mount was replaced, it never does, so a change of the mount table allows a new attempt. So does a delay that
- * doubles each time, unless 64 threads are stuck already. No name gets more than 32 such attempts.
+ * <p>While a thread is stuck, further accesses with the same name fail at once. They work again as soon as that thread
+ * returns. If the mount was replaced, the thread never returns, so a change of the mount table allows a new attempt. A
+ * new attempt is also allowed after a delay that doubles each time, unless 64 threads are already stuck. No name gets
+ * more than 32 such attempts.
  */
 public final class FileAccess {
-    /** Leaves a busy file server time to respond. */
+    /** The default time limit, which is long enough for a busy file server to respond. */
     public static final Duration LIMIT = Duration.ofSeconds(10);
 
     private static final Executor THREADS = DaemonThreads.pool("file-access");
@@ -53,7 +54,7 @@ public final class FileAccess {
         }
     }
 
-    /** @param mounts a hash of the mount table when it timed out */
+    /** @param mounts a hash of the mount table at the time when the attempt timed out */
     private record Attempt(long startNanos, CompletableFuture<?> result, AtomicInteger mounts) {}
 
     private FileAccess(String name, Duration limit) {
@@ -61,7 +62,7 @@ public final class FileAccess {
         this.limit = limit;
     }
 
-    /** An access with the usual limit. The name is the path, or a description that contains it. */
+    /** Creates an access with the default time limit. The name is the path, or a description that contains it. */
     public static FileAccess to(Object name) {
         return new FileAccess(name.toString(), LIMIT);
     }
@@ -71,7 +72,10 @@ public final class FileAccess {
         return new FileAccess(name, otherLimit);
     }
 
-    /** Moves work that makes limited accesses off a thread that must not wait even that long, such as an event loop. */
+    /**
+     * Runs work on a background thread, without a time limit of its own. Use this for work that calls
+     * {@link #call(Work)} if the current thread must not block, as on an event loop.
+     */
     public static <T> CompletableFuture<T> inBackground(Work<T, ?> work) {
         CompletableFuture<T> result = new CompletableFuture<>();
         THREADS.execute(() -> complete(result, work, late -> {}));
@@ -167,7 +171,10 @@ public final class FileAccess {
                 && (delayIsOver || newest.mounts().get() != mountTable());
     }
 
-    /** The kernel answers this without asking any file system. */
+    /**
+     * A hash of the mount table. The kernel provides the table without accessing any mounted file system, so this
+     * cannot hang.
+     */
     private static int mountTable() {
         try {
             return Arrays.hashCode(Files.readAllBytes(Path.of("/proc/self/mountinfo")));
@@ -182,7 +189,10 @@ public final class FileAccess {
                 .getNow(false);
     }
 
-    /** A response also ends the delay that older attempts cause, which may be stuck on a mount that was replaced. */
+    /**
+     * Removes a finished attempt, and any older attempts that have timed out. Those may be stuck on a mount that was
+     * replaced, and must no longer delay new attempts.
+     */
     private void forget(Attempt attempt) {
         synchronized (PENDING) {
             PENDING.computeIfPresent(name, (key, pending) -> {

@@ -11,13 +11,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 
-/** What stands now in a small file that the configuration names: passwords and certificates are exchanged while a node runs. */
+/**
+ * Reads the current contents of a small file that the configuration names. Nothing is cached, because passwords and
+ * certificates can be replaced while a node runs.
+ */
 public final class FileContent {
     private static final int LONGEST = 1024 * 1024;
 
     private FileContent() {}
 
-    /** A file that is of no use; the message is a sentence that names it. */
+    /** A file cannot be read or has unusable contents. The message is a sentence that names the file. */
     public static final class Unreadable extends IOException {
         private static final long serialVersionUID = 1L;
 
@@ -31,7 +34,7 @@ public final class FileContent {
             super(hung.getMessage());
         }
 
-        /** Whether {@link #read} lacked the permission. */
+        /** Whether {@link #read} failed because permission was denied. */
         public boolean isDenied() {
             return denied;
         }
@@ -49,7 +52,7 @@ public final class FileContent {
         return Files.exists(file) || isDenied(file) ? "cannot be read by this user" : "does not exist";
     }
 
-    /** Whether a directory above the file is closed to this user, who then cannot tell if the file exists. */
+    /** Whether this user cannot enter a directory above the file, and so cannot tell if the file exists. */
     public static boolean isDenied(Path file) {
         try {
             Files.readAttributes(file, BasicFileAttributes.class);

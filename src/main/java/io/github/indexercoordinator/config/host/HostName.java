@@ -5,14 +5,17 @@ import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** This machine's name, as a node's default name. */
+/** Finds this machine's host name, which is a node's default name. */
 public final class HostName {
     private static final Path KERNEL = Path.of("/proc/sys/kernel/hostname");
     private static final int LONGEST = 63;
 
     private HostName() {}
 
-    /** The kernel's name where it can be read, for that asks no name server and so cannot hang. */
+    /**
+     * Returns the host name, or the empty string if it is unknown. The kernel's value is preferred, because reading it
+     * needs no DNS lookup and so cannot hang.
+     */
     public static String current() {
         try {
             return Files.isReadable(KERNEL)

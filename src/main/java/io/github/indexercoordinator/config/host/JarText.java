@@ -19,7 +19,10 @@ import java.util.stream.Stream;
  * also has the files of the application that embeds the node, such as its own {@code sql/schema.sql}.
  */
 public final class JarText {
-    /** Relative to the package, so that it is still found after a build tool has relocated the package. */
+    /**
+     * The resources' directory. It is relative to the package, so that it is still found after a build tool has
+     * relocated the package.
+     */
     private static final String FILES = "files";
 
     private static final String OWN_FILE = JarText.class.getSimpleName() + ".class";
@@ -27,10 +30,10 @@ public final class JarText {
     private JarText() {}
 
     /**
-     * A whole file.
+     * Reads a whole file as UTF-8.
      *
-     * @param path from the top of the resources, {@code /guard/guard.sh}
-     * @throws IllegalStateException if it is not there
+     * @param path from the root of the resources, such as {@code /guard/guard.sh}
+     * @throws IllegalStateException if the jar has no such file
      */
     public static String read(String path) {
         try (InputStream text = open(path)) {

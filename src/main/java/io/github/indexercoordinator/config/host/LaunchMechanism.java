@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * By default, a JVM starts processes through the JDK's program {@code jspawnhelper}. A Java update removes it,
- * or replaces it with one that rejects the running JVM.
+ * Handles a Java update while this JVM is running. By default, a JVM starts processes through the JDK's program
+ * {@code jspawnhelper}. An update removes that helper, or replaces it with one that rejects the running JVM.
  */
 public final class LaunchMechanism {
     private static final String MECHANISM = "jdk.lang.Process.launchMechanism";
@@ -31,8 +31,9 @@ public final class LaunchMechanism {
     }
 
     /**
-     * Tries a new or changed helper, if this JVM uses one. Call this before a start, not after a failed one: with more
-     * than 64 KiB of arguments and variables, Java waits forever for a helper that has rejected it.
+     * Tests the helper if this JVM uses one and it is untested or has changed. Call this before starting a process, not
+     * after a failed start: with more than 64 KiB of arguments and variables, Java waits forever for a helper that has
+     * rejected the JVM.
      *
      * @throws IOException if a Java update keeps this JVM from starting processes
      */

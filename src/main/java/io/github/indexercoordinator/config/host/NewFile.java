@@ -11,15 +11,16 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import java.util.UUID;
 
-/** Writes files that are complete before anybody sees them under their name. */
+/** Writes a file under a temporary name, so that no reader sees it incomplete under its final name. */
 public final class NewFile {
     private NewFile() {}
 
     /**
-     * Writes a draft that only its owner may read, to be moved or linked to its place. It is made and written through one opening, so that
-     * nobody can put a link in its place in between.
+     * Writes a temporary file that only its owner can read, and returns its path. The caller then moves or links it to
+     * the final path. The file is created and written with a single open, so that no other user can replace it with a
+     * symbolic link in between.
      *
-     * @param place beside which it lies
+     * @param place the final path; the temporary file is created in the same directory
      */
     public static Path write(Path place, String text) throws IOException {
         Path draft = place.resolveSibling(place.getFileName() + "-" + UUID.randomUUID() + ".new");
@@ -32,7 +33,7 @@ public final class NewFile {
                 file.write(bytes);
             }
         } catch (IOException e) {
-            Files.deleteIfExists(draft); // a full disk takes names, but nothing in them
+            Files.deleteIfExists(draft); // On a full disk, the file may have been created but not written.
             throw e;
         }
         return draft;

@@ -4,7 +4,10 @@ package io.github.indexercoordinator.config.host;
 public final class NodeVariables {
     private NodeVariables() {}
 
-    /** Settings can hold passwords. With systemd's socket, a job would report its own state as that of the node. */
+    /**
+     * Whether the variable must be withheld. {@code COORDINATOR_*} settings can hold passwords. With
+     * {@code NOTIFY_SOCKET}, a job could report its own state to systemd as that of the node.
+     */
     public static boolean isPrivate(String name) {
         return name.startsWith("COORDINATOR_") || name.equals("NOTIFY_SOCKET");
     }

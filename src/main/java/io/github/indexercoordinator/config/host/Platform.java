@@ -1,6 +1,9 @@
 package io.github.indexercoordinator.config.host;
 
-/** Windows has no signals, process groups, Unix permissions or cron, so only Java jobs and the clients work there. */
+/**
+ * Detects Windows. It has no signals, process groups, Unix permissions or cron, so only Java jobs and the clients work
+ * there.
+ */
 public final class Platform {
     private static final boolean WINDOWS = System.getProperty("os.name", "").startsWith("Windows");
 

@@ -3,9 +3,15 @@ package io.github.indexercoordinator.config.host;
 import java.util.List;
 import java.util.Map;
 
-/** Says how to control a node's process, on the assumption that it is deployed in the same way as this one. */
+/**
+ * Advice on how to control a node's process, such as how to restart it. It assumes that the node is deployed like the
+ * current process: under systemd or in a container.
+ */
 public final class ServiceAdvice {
-    /** Kubernetes and ECS set their own. Podman and the shipped Dockerfiles set the last one. */
+    /**
+     * Variables that indicate a container. Kubernetes sets the first, and ECS the second. Podman and the shipped
+     * Dockerfiles set the last.
+     */
     private static final List<String> CONTAINER_VARIABLES =
             List.of("KUBERNETES_SERVICE_HOST", "ECS_CONTAINER_METADATA_URI_V4", "container");
 

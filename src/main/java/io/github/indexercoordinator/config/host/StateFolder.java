@@ -4,7 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** Where this user's nodes on this host keep what they must find again after a restart. */
+/** Locates the state directory, where this user's nodes on this host keep the data that must survive a restart. */
 public final class StateFolder {
     private static final Path SYSTEM = Path.of("/var/lib");
     private static final String NAME = "indexer-coordinator";
@@ -12,17 +12,18 @@ public final class StateFolder {
     private StateFolder() {}
 
     /**
-     * The usual place: {@code $XDG_STATE_HOME/indexer-coordinator}; if that is not set, {@code /var/lib/indexer-coordinator} where
-     * we may write there, as root and services do; else {@code ~/.local/state/indexer-coordinator}. It need not exist.
+     * Returns the default state directory, which need not exist. It is {@code $XDG_STATE_HOME/indexer-coordinator} if
+     * that variable is an absolute path. Otherwise it is {@code /var/lib/indexer-coordinator} if this user can write
+     * there or has no home directory, and {@code ~/.local/state/indexer-coordinator} if not.
      *
-     * @param environment the process's
+     * @param environment the process's environment variables
      * @param home the user's home directory
      */
     public static Path usual(Map<String, String> environment, Path home) {
         return usual(environment, home, SYSTEM);
     }
 
-    /** The same, with another place than {@code /var/lib}. */
+    /** Like {@link #usual(Map, Path)}, with {@code system} instead of {@code /var/lib}. */
     public static Path usual(Map<String, String> environment, Path home, Path system) {
         String state = environment.getOrDefault("XDG_STATE_HOME", "");
         if (state.startsWith("/")) {

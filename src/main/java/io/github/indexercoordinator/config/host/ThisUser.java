@@ -28,7 +28,10 @@ public final class ThisUser {
         }
     }
 
-    /** Whether it may do everything: by its number, for the name may be another. */
+    /**
+     * Whether this process runs as root. The uid is checked if it is available, because uid 0 can have a different
+     * name.
+     */
     public static boolean isRoot() {
         try {
             return Files.exists(SELF)
@@ -39,7 +42,10 @@ public final class ThisUser {
         }
     }
 
-    /** Whether a file, and not what it points to, belongs to this user. */
+    /**
+     * Whether this user owns the file, without following a symbolic link. Always true on a system without
+     * {@code /proc}.
+     */
     public static boolean owns(Path file) throws IOException {
         Object owner = Files.getAttribute(file, "unix:uid", LinkOption.NOFOLLOW_LINKS);
         return !Files.exists(SELF) || owner.equals(Files.getAttribute(SELF, "unix:uid"));

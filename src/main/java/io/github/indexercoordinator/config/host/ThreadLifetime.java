@@ -18,7 +18,10 @@ import java.util.concurrent.TimeUnit;
  * as soon as they are idle. Each accepted task still runs, and a later task gets a new thread.
  */
 public final class ThreadLifetime {
-    /** A thread that takes longer is stuck, for example in a handler or on a hung mount. It exits when it returns. */
+    /**
+     * How long to wait for threads to exit. A thread that takes longer is stuck, for example in a handler or on a hung
+     * mount, and exits when its task returns.
+     */
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
     private static final long POLL_INTERVAL_MS = 10;
@@ -50,19 +53,23 @@ public final class ThreadLifetime {
     /**
      * Registers a process that a thread waits for.
      *
-     * @param runTime the last node to stop lets the process run until this long from now, and then kills it
+     * @param runTime the time from now after which the last node to stop kills the process; until then, that node waits
+     *     for it
      */
     public static synchronized void killAtLastStop(Process process, Duration runTime) {
         KILL_TIMES.put(process, System.nanoTime() + runTime.toNanos());
     }
 
-    /** Declares that a starting or running node uses the threads. Each call needs one of {@link #release}. */
+    /**
+     * Declares that a starting or running node uses the threads. Each call must be matched by a call of
+     * {@link #release}.
+     */
     public static synchronized void retain() {
         users++;
         restoreIdleTimes();
     }
 
-    /** Takes back one call of {@link #retain}. */
+    /** Undoes one call of {@link #retain}. */
     public static synchronized void release() {
         users--;
     }

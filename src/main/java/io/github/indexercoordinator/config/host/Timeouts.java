@@ -10,8 +10,8 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces the timeouts of {@link CompletableFuture}. Their thread never ends, and keeps the class loader of its first
- * caller in memory. As there, the stages that depend on a future run on the timer's thread, and must not block.
+ * Replaces the timeouts of {@link CompletableFuture}, whose timer thread never exits and keeps the class loader of its
+ * first caller in memory. As with those timeouts, dependent stages run on the timer's thread and must not block.
  */
 public final class Timeouts {
     private static final ScheduledThreadPoolExecutor TIMER = DaemonThreads.scheduler("timeouts");

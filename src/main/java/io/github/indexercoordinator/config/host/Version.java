@@ -5,11 +5,11 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Properties;
 
-/** This program's version, and that of what it carries for browsers. */
+/** The versions of this program and of the chart library that it bundles for the dashboard. */
 public final class Version {
     private Version() {}
 
-    /** As the build has written it into the jar, {@code 0.1.0}. */
+    /** The version that the build wrote into the jar, such as {@code 0.1.0}. */
     public static String current() {
         return read("version");
     }
@@ -20,7 +20,10 @@ public final class Version {
         return commit.matches("[0-9a-f]+") ? current() + "+" + commit : current();
     }
 
-    /** Of the chart library, {@code 1.6.30}; its files lie in the jar under that name. */
+    /**
+     * The version of the uPlot chart library, such as {@code 1.6.30}. The path of its files in the jar contains this
+     * version.
+     */
     public static String uplot() {
         return read("uplot");
     }

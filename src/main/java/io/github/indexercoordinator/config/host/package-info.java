@@ -1,4 +1,4 @@
-/** Facilities of the server and the process that need no settings: files with time limits, users and threads. */
+/** Utilities for the host and the process that need no settings: file access with time limits, users and threads. */
 @NullMarked
 package io.github.indexercoordinator.config.host;
 

@@ -2,7 +2,10 @@ package io.github.indexercoordinator.config.yaml;
 
 import java.nio.file.Path;
 
-/** Where something was written: a file, one of its lines, or an environment variable. Sorts files by name and line, and variables last. */
+/**
+ * Where something was written: a file, one of its lines, or an environment variable. Sorts files by name and line, and
+ * variables last.
+ */
 public record Place(String name, int line) implements Comparable<Place> {
     private static final int WHOLE_FILE = 0;
     private static final int VARIABLE = Integer.MAX_VALUE;

@@ -9,11 +9,14 @@ import org.yaml.snakeyaml.scanner.Scanner;
 import org.yaml.snakeyaml.scanner.ScannerImpl;
 import org.yaml.snakeyaml.tokens.ScalarToken;
 
-/** YAML allows tabs everywhere except as indentation, but the library rejects those between tokens. */
+/**
+ * Replaces the tabs between YAML tokens. YAML allows tabs everywhere except as indentation, but SnakeYAML rejects them
+ * between tokens.
+ */
 final class SeparatorTabs {
     private SeparatorTabs() {}
 
-    /** Replaces these tabs with spaces, in linear time. Tabs in values and in indentation stay. */
+    /** Replaces the tabs between tokens with spaces, in linear time. Tabs in values and in indentation are kept. */
     static String replace(String text) {
         if (text.indexOf('\t') < 0) {
             return text;
@@ -34,7 +37,9 @@ final class SeparatorTabs {
         return withSpaces(characters, separators);
     }
 
-    /** A line that is blank or only a comment has no indentation. */
+    /**
+     * The positions of the tabs that are not indentation. A line that is blank or only a comment has no indentation.
+     */
     private static BitSet outsideIndentation(int[] text) {
         BitSet tabs = new BitSet();
         int lineStart = 0;
@@ -53,7 +58,10 @@ final class SeparatorTabs {
         return tabs;
     }
 
-    /** A block's value starts on the line after its header, and a tab in its first column cannot be part of it. */
+    /**
+     * Removes the tabs inside this value from {@code separators}. A block's value starts on the line after its header,
+     * and a tab in its first column cannot be part of it.
+     */
     private static void keepTabsIn(ScalarToken value, int[] text, BitSet separators) {
         boolean block = value.getStyle() == ScalarStyle.LITERAL || value.getStyle() == ScalarStyle.FOLDED;
         boolean inValue = !block;

@@ -2,7 +2,7 @@ package io.github.indexercoordinator.config.yaml;
 
 import org.jspecify.annotations.Nullable;
 
-/** A value that does not fit its key; the message says what would, and shows no secret. */
+/** A value is invalid for its key. The message says what is expected, and shows no secret. */
 public final class UnfitException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -17,7 +17,7 @@ public final class UnfitException extends Exception {
         this.place = place;
     }
 
-    /** The place of the invalid part of a value, if it is known. */
+    /** The location of the invalid part of a value, or {@code whole} if that is unknown. */
     public Place placeOr(Place whole) {
         return place == null ? whole : place;
     }

@@ -30,7 +30,7 @@ public record YamlValues(Place file, ScalarReading<String> substitution, UnaryOp
         T read(String text) throws UnfitException;
     }
 
-    /** Also ends the descent into an alias that contains itself. */
+    /** The maximum nesting of a value. It also stops the recursion into an alias that contains itself. */
     private static final int MAX_DEPTH = 3;
 
     private static final Set<String> NULLS = Set.of("", "~", "null", "Null", "NULL");
