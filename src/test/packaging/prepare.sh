@@ -51,8 +51,8 @@ is_needed() {
 provide_previous_releases() {
   mkdir "$WORK/previous"
   ! is_needed 0.3.0 || provide_release 0.3.0 27bf61d7
-  ! is_needed 0.9.0 || provide_release 0.9.0 cd60c2c9
   ! is_needed 1.0.0 || provide_release 1.0.0 ac0e0866
+  ! is_needed 1.1.0 || provide_release 1.1.0 9f80b0a9
 }
 
 export TMPDIR=$WORK

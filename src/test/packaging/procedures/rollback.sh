@@ -3,4 +3,4 @@
 
 # shellcheck source=/dev/null
 . "$PROJECT/src/test/packaging/rollback.sh"
-upgrade_and_roll_back 1.0.0
+upgrade_and_roll_back 1.1.0

@@ -86,7 +86,15 @@ final class MagentoBacklogIT {
         "V1_0, false, catalog_product_price",
         "V1_0, false, after-catalog_product_price",
         "V1_0, false, after-catalogsearch_fulltext",
-        "V1_0, false, purge"
+        "V1_0, false, purge",
+        "V1_1, true, catalog_product_price",
+        "V1_1, true, after-catalog_product_price",
+        "V1_1, true, after-catalogsearch_fulltext",
+        "V1_1, true, purge",
+        "V1_1, false, catalog_product_price",
+        "V1_1, false, after-catalog_product_price",
+        "V1_1, false, after-catalogsearch_fulltext",
+        "V1_1, false, purge"
     })
     void otherVersionTakesOverAfterAKill(Release release, boolean downgrade, String point) throws Exception {
         shop.set("fault-" + point, "kill");
@@ -98,7 +106,7 @@ final class MagentoBacklogIT {
     @ParameterizedTest
     @CsvSource({
         "V0_5, 1", "V0_6, 1", "V0_6, 2", "V0_7, 1", "V0_7, 2", "V0_8, 1", "V0_8, 2", "V0_9, 1", "V0_9, 2", "V1_0, 1",
-        "V1_0, 2"
+        "V1_0, 2", "V1_1, 1", "V1_1, 2"
     })
     void releaseTakesOverAfterACompletedPass(Release release, int passes) throws Exception {
         runPasses(current(), passes, UNFINISHED);
@@ -122,7 +130,10 @@ final class MagentoBacklogIT {
         "V0_9, purge, 1",
         "V1_0, catalog_product_price, 1",
         "V1_0, catalogsearch_fulltext, 3",
-        "V1_0, purge, 1"
+        "V1_0, purge, 1",
+        "V1_1, catalog_product_price, 1",
+        "V1_1, catalogsearch_fulltext, 3",
+        "V1_1, purge, 1"
     })
     void releaseTakesOverARetryAPostponedViewOrAFailedPurge(Release release, String point, int passes)
             throws Exception {
@@ -135,7 +146,7 @@ final class MagentoBacklogIT {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"V0_6", "V0_7", "V0_8", "V0_9", "V1_0"})
+    @EnumSource(names = {"V0_6", "V0_7", "V0_8", "V0_9", "V1_0", "V1_1"})
     void releaseTakesOverAfterARecoveryPass(Release release) throws Exception {
         shop.set("fault-after-" + PRICE, "kill");
         runPasses(current(), 1, KILLED);

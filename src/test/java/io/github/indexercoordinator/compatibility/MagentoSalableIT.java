@@ -6,24 +6,23 @@ import io.github.indexercoordinator.testing.PhpShop;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The PHP of 1.0.0, which does not notice that a product is salable again, takes turns with the current PHP. */
+/**
+ * The PHP of earlier releases takes turns with the current PHP. 1.0.0 does not notice that a product is salable again.
+ * 1.1.0 does, but does not restore the product's catalog rules.
+ */
 @Tag("slow")
 final class MagentoSalableIT {
     private static final String SEARCH = "catalogsearch_fulltext";
+    private static final String PRODUCT_RULES = "catalogrule_product";
     private static final int STOCK = 2;
     private static final int WEBSITE = 2;
     private static final int PRODUCT = 7;
     private static final int SOURCE_ITEM = 507;
-
-    @AutoClose
-    @SuppressWarnings("NullAway.Init") // set before each test
-    private URLClassLoader release;
 
     @SuppressWarnings("NullAway.Init") // set before each test
     private PhpShop shop;
@@ -32,16 +31,15 @@ final class MagentoSalableIT {
     void openShop(@TempDir Path root) throws Exception {
         shop = PhpShop.open("mixed_salable", root);
         shop.addAvailability();
-        release = Release.V1_0.openClasses();
     }
 
     @Test
     void upgradeReturnsAProductThatTheReleaseHasHidden() throws Exception {
-        runRelease();
+        runRelease(Release.V1_0);
         reserveAndShip();
-        runRelease();
+        runRelease(Release.V1_0);
         shop.setSalable(STOCK, PRODUCT, true);
-        runRelease();
+        runRelease(Release.V1_0);
         assertThat(shop.indexRows(WEBSITE, PRODUCT)).isEmpty();
 
         runCurrent();
@@ -59,7 +57,7 @@ final class MagentoSalableIT {
 
         shop.setSalable(STOCK, PRODUCT, true);
         shop.change(SEARCH, PRODUCT + 1);
-        runRelease();
+        runRelease(Release.V1_0);
         assertThat(shop.trace()).contains("index " + SEARCH + " " + (PRODUCT + 1));
         assertThat(record()).isEqualTo(record);
         assertThat(shop.indexRows(WEBSITE, PRODUCT)).isEmpty();
@@ -67,6 +65,69 @@ final class MagentoSalableIT {
         runCurrent();
 
         assertThat(shop.indexRows(WEBSITE, PRODUCT)).containsExactly("document", "price");
+    }
+
+    @Test
+    void upgradeKeepsTheRecordOfUnsalableProductsAndReturnsThem() throws Exception {
+        runRelease(Release.V1_1);
+        reserveAndShip();
+        runRelease(Release.V1_1);
+        runRelease(Release.V1_1);
+        List<String> record = record();
+        assertThat(record).hasSizeGreaterThan(1);
+
+        runCurrent();
+        assertThat(record()).isEqualTo(record);
+        assertThat(shop.indexRows(WEBSITE, PRODUCT)).isEmpty();
+
+        shop.setSalable(STOCK, PRODUCT, true);
+        runCurrent();
+
+        assertThat(shop.indexRows(WEBSITE, PRODUCT)).containsExactly("document", "price");
+    }
+
+    @Test
+    void rollbackReturnsAProductThatTheCurrentVersionHasRecorded() throws Exception {
+        addRuleOnTheStock();
+        runCurrent();
+        reserveAndShip();
+        shop.database().tell("INSERT INTO m2_inventory_reservation VALUES (2, 'sku-8', -5)");
+        shop.database().tell("INSERT INTO m2_unavailable VALUES (2, 8)");
+        shop.change(PRODUCT_RULES, 8);
+        runCurrent();
+        assertThat(record()).anyMatch(row -> row.contains("unconfirmed"));
+        assertThat(shop.indexRows(WEBSITE, PRODUCT)).isEmpty();
+
+        shop.setSalable(STOCK, PRODUCT, true);
+        runRelease(Release.V1_1);
+
+        assertThat(shop.indexRows(WEBSITE, PRODUCT)).containsExactly("document", "price");
+    }
+
+    @Test
+    void skippedRepairOfStockRulesFailsNoOldRunAndIsCompletedLater() throws Exception {
+        addRuleOnTheStock();
+        runCurrent();
+        shop.change(PRODUCT_RULES, PRODUCT);
+        shop.database().tell("RENAME TABLE m2_inventory_reservation TO moved");
+        new MagentoFlags(getClass().getClassLoader(), shop).run(1, "UPDATE_VIEWS", "--views-only");
+        shop.database().tell("RENAME TABLE moved TO m2_inventory_reservation");
+
+        runRelease(Release.V1_1);
+        assertThat(skippedRepairs()).containsExactly("indexer_coordinator_skipped_stock_rules");
+
+        runCurrent();
+        assertThat(skippedRepairs()).isEmpty();
+    }
+
+    private void addRuleOnTheStock() throws Exception {
+        shop.database().tell("""
+                INSERT INTO m2_catalogrule VALUES (1, '{"attribute":"quantity_and_stock_status"}', NULL)""");
+    }
+
+    private List<String> skippedRepairs() throws Exception {
+        return shop.database()
+                .ask("SELECT flag_code FROM m2_flag WHERE flag_code LIKE '%skipped%' AND flag_data LIKE '%error%'");
     }
 
     private void reserveAndShip() throws Exception {
@@ -79,8 +140,10 @@ final class MagentoSalableIT {
                 .ask("SELECT flag_data FROM m2_flag WHERE flag_code LIKE '%unsalable%' ORDER BY flag_code");
     }
 
-    private void runRelease() throws Exception {
-        new MagentoFlags(release, shop).run(0, "UPDATE_VIEWS");
+    private void runRelease(Release release) throws Exception {
+        try (URLClassLoader classes = release.openClasses()) {
+            new MagentoFlags(classes, shop).run(0, "UPDATE_VIEWS");
+        }
     }
 
     private void runCurrent() throws Exception {

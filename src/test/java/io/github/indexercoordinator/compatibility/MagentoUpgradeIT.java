@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 final class MagentoUpgradeIT {
-    private static final Release LAST_RELEASE = Release.V1_0;
+    private static final Release LAST_RELEASE = Release.V1_1;
     private static final Release BEFORE_HELD_PURGES = Release.V0_7;
     private static final String CRON = "index_cron";
     private static final String PRICE = "catalog_product_price";
@@ -102,13 +102,13 @@ final class MagentoUpgradeIT {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"V0_7", "V0_8", "V0_9", "V1_0"})
+    @EnumSource(names = {"V0_7", "V0_8", "V0_9", "V1_0", "V1_1"})
     void upgradeDuringABacklogLosesNoChange(Release release) throws Exception {
         replaceNodesDuringABacklog(release.jar(), Release.CURRENT_JAR);
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"V0_7", "V0_8", "V0_9", "V1_0"})
+    @EnumSource(names = {"V0_7", "V0_8", "V0_9", "V1_0", "V1_1"})
     void rollbackDuringABacklogLosesNoChange(Release release) throws Exception {
         replaceNodesDuringABacklog(Release.CURRENT_JAR, release.jar());
     }
@@ -162,13 +162,13 @@ final class MagentoUpgradeIT {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"V0_8", "V0_9", "V1_0"})
+    @EnumSource(names = {"V0_8", "V0_9", "V1_0", "V1_1"})
     void upgradeDuringARebuildCompletesIt(Release release) throws Exception {
         replaceNodesDuringARebuild(release.jar(), Release.CURRENT_JAR);
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"V0_8", "V0_9", "V1_0"})
+    @EnumSource(names = {"V0_8", "V0_9", "V1_0", "V1_1"})
     void rollbackDuringARebuildCompletesIt(Release release) throws Exception {
         replaceNodesDuringARebuild(Release.CURRENT_JAR, release.jar());
     }

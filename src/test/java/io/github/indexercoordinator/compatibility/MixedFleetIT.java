@@ -102,7 +102,16 @@ final class MixedFleetIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"V0_5, BOTH", "V0_5, MYSQL", "V0_6, BOTH", "V0_7, BOTH", "V0_8, BOTH", "V0_9, BOTH", "V1_0, BOTH"})
+    @CsvSource({
+        "V0_5, BOTH",
+        "V0_5, MYSQL",
+        "V0_6, BOTH",
+        "V0_7, BOTH",
+        "V0_8, BOTH",
+        "V0_9, BOTH",
+        "V1_0, BOTH",
+        "V1_1, BOTH"
+    })
     void failuresAddUpAcrossReleasesAndSurviveTheWayBack(Release release, Setup setup) throws Exception {
         String settings = stores.yaml(setup) + """
                 lock: { minInterval: 0s }
@@ -136,12 +145,12 @@ final class MixedFleetIT {
         JarNode old = new JarNode("web1", folder, settings);
         JarNode current = new JarNode("web2", folder, settings);
         nodes.addAll(List.of(old, current));
-        old.start(Release.V1_0.jar());
+        old.start(Release.V1_1.jar());
         current.start(Release.CURRENT_JAR);
 
         assertThat(old.command("doctor")).containsPattern("web2 .* is running").doesNotContain("minor version");
         assertThat(current.command("doctor"))
-                .contains("version 1.0.0) is running")
+                .contains("version 1.1.0) is running")
                 .doesNotContain("minor version");
     }
 

@@ -63,12 +63,15 @@ final class RollingUpgradeIT {
     final class LastRelease {
         @Test
         void isUpgradedAndRolledBackWithBothStores() throws Exception {
-            aBusyFleetIsUpgradedAndRolledBackNodeByNode(Release.V1_0, Setup.BOTH);
+            aBusyFleetIsUpgradedAndRolledBackNodeByNode(Release.V1_1, Setup.BOTH);
         }
     }
 
     @ParameterizedTest
     @CsvSource(textBlock = """
+            V1_1, REDIS
+            V1_1, MYSQL
+            V1_0, BOTH
             V1_0, REDIS
             V1_0, MYSQL
             V0_9, BOTH

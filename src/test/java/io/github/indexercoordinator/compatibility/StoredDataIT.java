@@ -70,7 +70,10 @@ final class StoredDataIT {
         "V0_9,BOTH",
         "V1_0,REDIS",
         "V1_0,MYSQL",
-        "V1_0,BOTH"
+        "V1_0,BOTH",
+        "V1_1,REDIS",
+        "V1_1,MYSQL",
+        "V1_1,BOTH"
     })
     void everyStateIsRead(Release release, Setup setup) throws Exception {
         StoredData.restore(release, stores, setup);

@@ -38,7 +38,9 @@ final class StoredOperationsIT {
         "V0_9, REDIS",
         "V0_9, MYSQL",
         "V1_0, REDIS",
-        "V1_0, MYSQL"
+        "V1_0, MYSQL",
+        "V1_1, REDIS",
+        "V1_1, MYSQL"
     })
     void deploymentsSilencesAndRunsOnDiskSurviveTheUpgrade(Release release, Setup setup, @TempDir Path folder)
             throws Exception {

@@ -24,6 +24,7 @@ final class StoredPoliciesIT {
         "V0_8, BOTH",
         "V0_9, BOTH",
         "V1_0, BOTH",
+        "V1_1, BOTH",
         "V0_6, BOTH",
         "V0_5, BOTH",
         "V0_4, BOTH",

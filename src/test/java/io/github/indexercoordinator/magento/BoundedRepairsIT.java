@@ -322,7 +322,7 @@ final class BoundedRepairsIT extends ManualReindexFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"cd60c2c9", "ac0e0866"})
+    @ValueSource(strings = {"cd60c2c9", "ac0e0866", "9f80b0a9"})
     void recordOfAnEarlierReleaseIsRepaired(String release) throws Exception {
         sql(Files.readString(Path.of("src/test/releases", release, "magento-repair.sql")));
 

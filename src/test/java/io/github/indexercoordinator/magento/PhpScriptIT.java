@@ -27,7 +27,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 final class PhpScriptIT extends PhpScriptFixture {
     static final List<String> RELEASES_WITH_FLAGS = List.of(
-            "0f7ecdf", "27bf61d7", "aca70610", "fe605821", "29ed665c", "540bae4c", "a90a12a2", "cd60c2c9", "ac0e0866");
+            "0f7ecdf",
+            "27bf61d7",
+            "aca70610",
+            "fe605821",
+            "29ed665c",
+            "540bae4c",
+            "a90a12a2",
+            "cd60c2c9",
+            "ac0e0866",
+            "9f80b0a9");
 
     @Test
     void magentosOwnJobRunsInTheEnvironmentOfCron() throws Exception {
