@@ -19,7 +19,7 @@ public sealed interface CoordinatorEvent {
         return Optional.empty();
     }
 
-    /** When it happened, by the publishing node's wall clock. Clocks differ, so lock decisions never use it. */
+    /** When the event occurred, by the publishing node's wall clock. Clocks differ, so lock decisions never use it. */
     Instant at();
 
     /** An event that always concerns one job. */
@@ -49,7 +49,10 @@ public sealed interface CoordinatorEvent {
             String source,
             List<String> locks,
             List<String> stores) {
-        /** What the lock was taken for. Only a job run has a trigger id, whatever source an older node recorded. */
+        /**
+         * Returns the kind of work that the lock was taken for. Only job runs have a trigger id, so a run with an id is
+         * a job run even if an older node recorded a different source.
+         */
         public RunKind kind() {
             return triggerId.isPresent() ? RunKind.JOB : RunKind.of(source);
         }
@@ -74,7 +77,10 @@ public sealed interface CoordinatorEvent {
             return "lock-won";
         }
 
-        /** What the lock was taken for. Older nodes give a queued run the source of an exec that preceded it. */
+        /**
+         * Returns the kind of work that the lock was taken for. A queued or repeated run is always a job run, although
+         * older nodes may record it with the source of the preceding {@code exec}.
+         */
         public RunKind kind() {
             return reason.equals("queued") || previous.isPresent() ? RunKind.JOB : run.kind();
         }
@@ -166,7 +172,10 @@ public sealed interface CoordinatorEvent {
             indexes = List.copyOf(indexes);
         }
 
-        /** A release without killed children, a follow-up or changed indexes. */
+        /**
+         * Creates the event for a run that killed no child processes, changed no indexes, has no retry and was not
+         * abandoned.
+         */
         public Released(
                 String indexerId,
                 Instant at,

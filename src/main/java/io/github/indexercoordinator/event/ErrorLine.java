@@ -7,7 +7,9 @@ import java.util.stream.Stream;
 
 /** Finds the line in a command's output that best explains its failure. */
 public final class ErrorLine {
-    /** Traces and usage lines come after it: a command's very last line seldom says anything. */
+    /**
+     * Words that mark a line as an error. The last line is rarely the error, because traces and usage hints follow it.
+     */
     private static final Pattern ERROR_WORDS = Pattern.compile(
             "error|exception|fatal|sqlstate|denied|refused|cannot|can't|could not|not found|no such|does not exist|failed|killed",
             Pattern.CASE_INSENSITIVE);
@@ -62,7 +64,10 @@ public final class ErrorLine {
                 .orElse(usage);
     }
 
-    /** Symfony indents an exception's message, and pads it to the width of a border of spaces. */
+    /**
+     * Whether this line starts the message of a Symfony Console exception. Symfony indents the message, and pads it to
+     * the width of the line of spaces above it.
+     */
     private static boolean startsSymfonyBox(List<String> lines, int index) {
         String line = lines.get(index);
         if (index == 0 || !lines.get(index - 1).isBlank() || !line.startsWith(BOX_MARGIN)) {
@@ -76,7 +81,10 @@ public final class ErrorLine {
         return line.startsWith(BOX_MARGIN) && line.endsWith(BOX_MARGIN);
     }
 
-    /** Keeps a space even inside a wrapped word, because the pieces of a wrapped secret were not masked. */
+    /**
+     * Joins the lines up to the first blank one with spaces. Even a wrapped word keeps the space: the pieces of a
+     * wrapped secret were not masked, so joining them directly would reveal it.
+     */
     private static String paragraph(List<String> lines) {
         return lines.stream()
                 .map(String::strip)

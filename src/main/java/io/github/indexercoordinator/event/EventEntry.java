@@ -23,7 +23,7 @@ public record EventEntry(EventId id, JsonObject json) {
         return new EventEntry(new EventId(epochMillis, count), json);
     }
 
-    /** Like {@link #at}, with the time that the event states. */
+    /** Like {@link #at}, but uses the time in the event's {@code at} field, or 0 if that is malformed. */
     public static EventEntry atItsOwnTime(JsonObject json) {
         try {
             return at(
@@ -36,7 +36,7 @@ public record EventEntry(EventId id, JsonObject json) {
         }
     }
 
-    /** Equal for the copies of one event in different sources. */
+    /** Returns a key that is the same for all copies of one event, whichever source they were read from. */
     public String identity() {
         return RecentEvents.EncodedEvent.identity(json, json::encode);
     }
@@ -51,7 +51,7 @@ public record EventEntry(EventId id, JsonObject json) {
         return hash;
     }
 
-    /** Whether it belongs to this run, or revokes its lock. */
+    /** Whether the event belongs to the given run, or revokes that run's lock. */
     public boolean belongsToRun(String runId) {
         return runId.equals(json.getValue("runId"))
                 || (name().equals("lock-revoked")

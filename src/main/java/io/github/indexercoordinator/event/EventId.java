@@ -13,14 +13,14 @@ import java.util.regex.Pattern;
  * @param sequence orders the events of one millisecond
  */
 public record EventId(long epochMillis, long sequence) implements Comparable<EventId> {
-    /** Before every event. */
+    /** The position before the first event. */
     static final EventId NONE = new EventId(0, 0);
 
     private static final Pattern WRITTEN = Pattern.compile("([0-9]{1,18})-([0-9]{1,18})");
     private static final Comparator<EventId> ORDER =
             Comparator.comparingLong(EventId::epochMillis).thenComparingLong(EventId::sequence);
 
-    /** Empty if the text is not an id. */
+    /** Parses an id, or returns empty if the text is not an id. */
     public static Optional<EventId> parse(String text) {
         Matcher written = WRITTEN.matcher(text);
         return written.matches()

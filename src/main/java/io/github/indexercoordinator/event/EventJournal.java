@@ -12,8 +12,8 @@ import java.util.Optional;
 @FunctionalInterface
 public interface EventJournal {
     /**
-     * How many consecutive ids denote the same position. The journal uses the first, and a reader may use the others
-     * to number events that the journal lacks.
+     * How many consecutive ids denote the same position. The journal uses the first of them, and a reader may use the
+     * others to number events that are not in the journal.
      */
     int IDS_PER_POSITION = 1_000;
 

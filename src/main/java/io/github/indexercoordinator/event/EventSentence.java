@@ -18,7 +18,11 @@ final class EventSentence {
 
     private EventSentence() {}
 
-    /** @param failure what the job's Java code has thrown, with its secrets masked */
+    /**
+     * Returns the log message for an event.
+     *
+     * @param failure the exception that the job's handler threw, with its secrets masked
+     */
     static String of(CoordinatorEvent event, Optional<Throwable> failure) {
         return PrintableText.escaped(event.indexer().map(job -> job + " ").orElse("") + what(event, failure));
     }

@@ -12,7 +12,7 @@ public final class FrequentRuns {
 
     private FrequentRuns() {}
 
-    /** Whether an event, encoded as compact JSON, belongs to such a run. */
+    /** Whether an event, encoded as compact JSON, belongs to a run that the changelog watcher triggered. */
     public static boolean includes(String event) {
         return event.contains(SOURCE_FIELD);
     }

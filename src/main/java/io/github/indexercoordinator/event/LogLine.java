@@ -17,25 +17,27 @@ import org.slf4j.spi.LoggingEventBuilder;
 import org.slf4j.spi.NOPLoggingEventBuilder;
 
 /**
- * Builds a log entry with key-value pairs. An application's layout may omit those, so in an embedded node the message
- * starts with the job and ends with the other pairs. The standalone program prints the pairs as fields.
+ * Builds a log entry with key-value pairs. The standalone program prints the pairs as fields. An embedding
+ * application's log layout may omit them, so in an embedded node the message itself starts with the job's name and ends
+ * with the other pairs.
  *
- * <p>Use it wherever a lock is held, because it never throws: if the log fails, the entry goes to standard error.
+ * <p>Use this class for all logging while a lock is held, because it never throws. If the logging backend fails, the
+ * entry goes to standard error.
  */
 public final class LogLine extends DefaultLoggingEventBuilder {
-    /** Marks a line that a job has printed. A log that cannot keep up drops these first. */
+    /** Marks a line of a job's output. A log that cannot keep up drops these lines first. */
     public static final Marker JOB_OUTPUT = MarkerFactory.getMarker("JOB_OUTPUT");
 
     private static final String JOB = "indexer";
 
-    /** A property of the process, like the logging backend itself. */
+    /** Static, because the logging backend is also shared by the whole process. */
     private static volatile boolean standalone;
 
     private LogLine(Logger logger, Level level) {
         super(logger, level);
     }
 
-    /** Keeps all messages of this process as they are, because people parse them. */
+    /** Stops copying the key-value pairs into the messages of this process, because users parse the standalone log. */
     public static void useInStandaloneProgram() {
         standalone = true;
     }

@@ -37,8 +37,11 @@ public final class LogPublisher implements EventPublisher {
     private final Function<String, Duration> minIntervals;
 
     /**
-     * @param failures takes the masked exception of a Java job, by its run's id
-     * @param minIntervals by the job's name; zero if that setting drops none of its triggers
+     * Creates a publisher that logs to this class's logger.
+     *
+     * @param failures given a run id, removes and returns the masked exception that the run's handler threw
+     * @param minIntervals given a job's name, returns its {@code minInterval}; zero if that setting drops none of its
+     *     triggers
      */
     public LogPublisher(
             EventJson json, Function<String, Optional<Throwable>> failures, Function<String, Duration> minIntervals) {
@@ -83,7 +86,7 @@ public final class LogPublisher implements EventPublisher {
                 .log(LogLine.mustStandAlone() ? EventSentence.of(event, failure) + detail : event.name());
     }
 
-    /** The job's {@code minInterval}, if that has dropped the event's trigger. */
+    /** Returns the job's {@code minInterval} if that setting caused the event's trigger to be skipped. */
     private Optional<Duration> droppingInterval(CoordinatorEvent event) {
         if (event instanceof Skipped skip
                 && skip.reason() == SkipReason.DUPLICATE
@@ -103,7 +106,10 @@ public final class LogPublisher implements EventPublisher {
         return field.getKey().equals("runId") ? "run" : field.getKey();
     }
 
-    /** The outage has its own warning, which the slots of {@code @every} would repeat every few seconds. */
+    /**
+     * Whether the skipped trigger is a schedule slot that is not on a whole minute. These skips are not warnings,
+     * because {@code @every} would repeat them every few seconds during a store outage, which has its own warning.
+     */
     private static boolean isBetweenMinutes(Skipped skip) {
         return skip.source().equals("schedule")
                 && skip.triggerId()

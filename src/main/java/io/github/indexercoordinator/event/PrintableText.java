@@ -18,7 +18,7 @@ public final class PrintableText {
         return text.indexOf('\u001b') < 0 ? text : COLOR_CODE.matcher(text).replaceAll("");
     }
 
-    /** The whole text on one line. */
+    /** Returns the whole text on one line, with unprintable characters escaped. */
     public static String escaped(String text) {
         StringBuilder line = new StringBuilder(text.length());
         text.codePoints().forEach(character -> append(line, character));
@@ -40,7 +40,7 @@ public final class PrintableText {
 
     private static boolean printable(int character) {
         return switch (Character.getType(character)) {
-            // Format characters turn the reading direction around; half a surrogate pair is no character.
+            // Format characters can reverse the text direction. An unpaired surrogate is not a valid character.
             case Character.CONTROL,
                     Character.FORMAT,
                     Character.SURROGATE,

@@ -6,7 +6,7 @@ import java.util.Locale;
 public enum QueueReason {
     /** The job's current run. */
     HELD,
-    /** A run of its group, or the jobs that have waited longer for that group. */
+    /** A run of another job in its group, or the jobs that have waited longer for that group. */
     GROUP,
     /** The end of a deployment that holds back new runs. */
     DEPLOYMENT,
@@ -16,7 +16,10 @@ public enum QueueReason {
     MAX_RUNS,
     /** A node that is not stopping. */
     DRAINING,
-    /** The end of the wait that follows a lock store's data loss, or for a run in an unreachable store. */
+    /**
+     * The end of a recovery wait, which follows when a lock store has lost its data, or has become unreachable while it
+     * may hold a run's lock.
+     */
     RECOVERY,
     /** A lock store that the job needs, or a node that reaches both lock stores. */
     STORE;
@@ -26,7 +29,7 @@ public enum QueueReason {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** For people. */
+    /** Returns the text that operators see in log messages and command output. */
     public String explanation() {
         return switch (this) {
             case HELD -> "waiting for the job's lock";

@@ -33,7 +33,10 @@ public final class RecentEvents implements EventPublisher {
     private final NavigableMap<EventId, EncodedEvent> events = new TreeMap<>();
     private final Map<String, Boolean> isOwnByIdentity = new HashMap<>();
     private final Set<Consumer<EncodedEvent>> subscribers = new CopyOnWriteArraySet<>();
-    /** Once the memory is full, frequent runs may use only a quarter of it. */
+    /**
+     * The ids of the events of {@link FrequentRuns}. When the buffer is full, these are evicted first if they exceed a
+     * quarter of its capacity.
+     */
     private final NavigableSet<EventId> frequent = new TreeSet<>();
 
     private EventId last = EventId.NONE;
@@ -69,7 +72,10 @@ public final class RecentEvents implements EventPublisher {
             return id.equals(EventId.NONE);
         }
 
-        /** Ignores the {@code late} field. A run starts and ends once, whichever node reported it. */
+        /**
+         * Returns a key that is the same for all copies of one event, ignoring the {@code late} field. A run starts and
+         * ends only once, so its id identifies those two events, whichever node reported them.
+         */
         static String identity(JsonObject event, Supplier<String> encoded) {
             String name = String.valueOf(event.getValue("event"));
             if (ONCE_PER_RUN.contains(name) && event.getValue("runId") instanceof String run) {
@@ -118,7 +124,7 @@ public final class RecentEvents implements EventPublisher {
                 || (position.equals(newestEvicted) && !position.equals(EventId.NONE));
     }
 
-    /** The time by the clock that numbers the events. */
+    /** Returns the current time of the clock from which event ids are derived. */
     public Instant now() {
         return clock.instant();
     }
@@ -129,8 +135,9 @@ public final class RecentEvents implements EventPublisher {
     }
 
     /**
-     * Where a reader continues that last saw this position. Evicted events are skipped. An absent position, or a future
-     * one after the clock was set back, continues with the next new event.
+     * Returns the position from which to resume for a reader that last saw the given position. Evicted events are
+     * skipped. If the position is absent, or is in the future because the clock was set back, the reader continues with
+     * the next new event.
      */
     public synchronized EventId resumePosition(Optional<EventId> position) {
         return position.filter(id -> id.compareTo(last) < 0)
@@ -153,7 +160,7 @@ public final class RecentEvents implements EventPublisher {
         EncodedEvent placed;
         synchronized (this) {
             Boolean knownAsOwn = isOwnByIdentity.get(entry.identity());
-            // Two local events can be equal, such as simultaneous skips. An equal received event is a copy.
+            // Two of this node's events can be equal, such as simultaneous skips. Any other equal event is a duplicate.
             if (knownAsOwn != null && !(own && knownAsOwn)) {
                 return;
             }

@@ -16,12 +16,12 @@ import java.util.Optional;
  * @param hungAfter the duration after which a run is reported as hung; empty if it never is
  */
 public record RunDurations(Optional<Duration> median, Optional<Duration> hungAfter) {
-    /** Any Redis client can write to the history, so longer durations are ignored. */
+    /** Longer durations are ignored, because any Redis client can write false ones to the history. */
     private static final Duration LONGEST = Duration.ofDays(365);
 
     private static final Duration SHORTEST_AUTOMATIC_LIMIT = Duration.ofMinutes(15);
 
-    /** From the {@code released} events of a job's past runs. The duration of a failed run says nothing. */
+    /** Computes the durations from the {@code released} events of a job's past runs. Only successful runs count. */
     public static RunDurations of(Collection<JsonObject> released, IndexerSettings job) {
         List<Released> successes = released.stream()
                 .flatMap(event -> EventReader.read(event, Released.class).stream())
@@ -38,7 +38,7 @@ public record RunDurations(Optional<Duration> median, Optional<Duration> hungAft
         return ofDurations(lengths, job);
     }
 
-    /** The same from the durations of successful runs. */
+    /** Computes the median and the limit from the durations of a job's successful runs. */
     public static RunDurations ofDurations(List<Duration> durations, IndexerSettings job) {
         List<Duration> lengths = durations.stream().sorted().toList();
         Optional<Duration> usual = lengths.isEmpty() ? Optional.empty() : Optional.of(lengths.get(lengths.size() / 2));
@@ -46,7 +46,10 @@ public record RunDurations(Optional<Duration> median, Optional<Duration> hungAft
         return new RunDurations(usual, Optional.of(limit).filter(set -> !set.isZero()));
     }
 
-    /** Zero means never: a job without a timeout is meant to run for any length of time. */
+    /**
+     * Returns the limit for a job that does not set {@code hungAfter}. For a job without a timeout it is zero (never),
+     * because such a job may run for any length of time.
+     */
     private static Duration automaticLimit(List<Duration> successes, Duration timeout) {
         if (timeout.isZero() || successes.isEmpty()) {
             return timeout.dividedBy(2);

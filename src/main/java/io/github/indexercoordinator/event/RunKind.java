@@ -40,7 +40,10 @@ public enum RunKind {
                 .orElse(HOLD);
     }
 
-    /** The source to store for an exec. Earlier releases read one with a scope as a socket lock, which is no result. */
+    /**
+     * Returns the source to store for an exec of this kind. Earlier releases read a source with a scope as a socket
+     * lock, so they also do not count its outcome as the job's result.
+     */
     public String source() {
         return scope.isEmpty() ? PREFIX : PREFIX + " (" + scope + " jobs)";
     }
@@ -76,7 +79,10 @@ public enum RunKind {
                 .orElse(source);
     }
 
-    /** Whether the outcome counts for the job's health. A crontab may run the job with an exec of that job alone. */
+    /**
+     * Whether the outcome counts toward the job's health. An {@code exec} of one job does, because a crontab may use it
+     * to run that job.
+     */
     public boolean countsAsResult() {
         return this == JOB || this == EXEC;
     }
@@ -86,7 +92,7 @@ public enum RunKind {
         return scope.isEmpty() ? name().toLowerCase(Locale.ROOT) : PREFIX;
     }
 
-    /** The name for people, as in "held by exec --all". */
+    /** The name that operators see, as in "held by exec --all". */
     public String description() {
         return switch (this) {
             case JOB -> "a run";

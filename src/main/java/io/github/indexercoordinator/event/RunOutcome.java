@@ -17,7 +17,10 @@ public record RunOutcome(String label, boolean neverStarted) {
     public static final RunOutcome LOCK_LOST = of("lock-lost");
     public static final RunOutcome INTERRUPTED = of("interrupted");
 
-    /** A rebuild was left for a later run. It settles its trigger, but is neither a success nor a failure. */
+    /**
+     * A rebuild was left for a later run. The run's trigger is no longer pending, but the run counts as neither a
+     * success nor a failure.
+     */
     public static final RunOutcome DEFERRED = of("deferred");
 
     /** The locks were freed before the command started. Only in ledgers; the event says {@link #INTERRUPTED}. */
@@ -60,7 +63,7 @@ public record RunOutcome(String label, boolean neverStarted) {
         return equals(FAILED) || equals(TIMED_OUT);
     }
 
-    /** Whether the command succeeded, failed or timed out, so that its trigger has had its run. */
+    /** Whether the command succeeded, failed or timed out. The run's trigger is then no longer pending. */
     public boolean completed() {
         return succeeded() || failedOrTimedOut();
     }
@@ -70,7 +73,7 @@ public record RunOutcome(String label, boolean neverStarted) {
         return equals(LOCK_LOST) || equals(INTERRUPTED) || neverStarted;
     }
 
-    /** The name for people. JSON and metrics use the {@link #label}. */
+    /** The name that operators see. JSON and metrics use the {@link #label}. */
     public String text() {
         return equals(REVOKED) ? "cancelled" : label;
     }

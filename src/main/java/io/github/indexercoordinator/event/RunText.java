@@ -4,11 +4,14 @@ import io.github.indexercoordinator.event.CoordinatorEvent.LockWon;
 import io.github.indexercoordinator.event.CoordinatorEvent.Released;
 import java.util.Optional;
 
-/** The words for a run's start and end that depend on its kind. The log and the commands share them. */
+/** Describes the start and end of a run according to its {@link RunKind}. The log and the CLI share these texts. */
 public final class RunText {
     private RunText() {}
 
-    /** Describes a lock that was not taken for a run of the job itself; empty for such a run. */
+    /**
+     * Describes who has taken the lock, such as "locked by exec --all". Empty for a job run or an {@code exec} of that
+     * job alone.
+     */
     public static Optional<String> lockedFor(LockWon won) {
         if (won.kind() == RunKind.HOLD) {
             return Optional.of("locked through the local socket");
@@ -18,7 +21,10 @@ public final class RunText {
                 : Optional.of("locked by " + won.kind().description());
     }
 
-    /** A socket lock has no result, and that of an exec of several jobs is not this job's. */
+    /**
+     * Describes how a run ended. A socket lock has no result, so its success is shown as "unlocked". The outcome of an
+     * {@code exec} of several jobs is prefixed with its kind, because it is not this job's result.
+     */
     public static String outcome(Released end) {
         RunKind kind = end.run().kind();
         if (kind == RunKind.HOLD) {

@@ -3,14 +3,16 @@ package io.github.indexercoordinator.event;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Shortens a command's output for display. The end always survives, because an error usually comes last. */
+/** Shortens a command's output for display. The end is always kept, because an error usually comes last. */
 public final class ShortOutput {
     private static final String ERASE_REST = "\u001b[K";
     private static final String ERASE_LINE = "\u001b[2K";
 
     private ShortOutput() {}
 
-    /** What a terminal would show: after a carriage return, the text overwrites the start of its line. */
+    /**
+     * Returns the output as a terminal would show it: text after a carriage return overwrites the start of its line.
+     */
     public static String overwritten(String output) {
         if (output.indexOf('\r') < 0) {
             return output;
@@ -36,7 +38,10 @@ public final class ShortOutput {
         return shown;
     }
 
-    /** At most this many characters. A longer line loses its middle, since its start often names the error too. */
+    /**
+     * Shortens a line to at most {@code maxLength} characters. The middle is removed, because the start of a line often
+     * names the error too.
+     */
     public static String line(String line, int maxLength) {
         if (line.length() <= maxLength) {
             return line;

@@ -6,7 +6,7 @@ import java.util.Locale;
 public enum SkipReason {
     /** The current run covers the trigger, or an external client holds the lock and the trigger does not wait. */
     HELD,
-    /** The id has already run, or a trigger without an id came within {@code minInterval}. */
+    /** The trigger's id has already had its run, or a trigger without an id arrived within {@code minInterval}. */
     DUPLICATE,
     /** The job is paused. */
     PAUSED,

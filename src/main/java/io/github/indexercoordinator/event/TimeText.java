@@ -54,7 +54,7 @@ public final class TimeText {
 
     private static String two(long seconds, long large, String name, long small, String smallName) {
         long rest = seconds % large / small;
-        // Beyond ten of the larger unit nobody minds the smaller.
+        // From ten of the larger unit upward, the smaller unit is omitted.
         boolean exact = rest == 0 || seconds / large >= 10;
         return seconds / large + " " + name + (exact ? "" : " " + rest + " " + smallName);
     }

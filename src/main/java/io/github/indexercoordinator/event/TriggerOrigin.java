@@ -3,8 +3,8 @@ package io.github.indexercoordinator.event;
 import java.util.List;
 
 /**
- * Where a trigger came from, as far as that changes how its run is handled. Ledgers and events store the origin as a
- * reserved value of {@code source}. Every other value is free text and selects no behavior.
+ * The origin of a trigger, for the origins that change how its run is handled. Ledgers and events store the origin as a
+ * reserved value of {@code source}. Every other value is free text and has no effect.
  */
 public enum TriggerOrigin {
     /** A caller, a schedule, a catch-up or a dependency. */
