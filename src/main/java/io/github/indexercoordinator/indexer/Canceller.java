@@ -16,13 +16,15 @@ import java.util.Optional;
 
 /** Cancels a job's work: its current run, its queued trigger, its planned retry and a missed run. Thread-safe. */
 public record Canceller(LockOperations locks, Revoker revoker, Outages outages) {
-    /** A run can end, and its successor start, between the steps. */
+    /** The current run can end, and the next one start, between reading the lock and revoking it. */
     private static final int MAX_ATTEMPTS = 3;
 
-    /** Knows the triggers that a store outage has dropped, which no ledger shows. */
+    /**
+     * Reports the runs that were missed because a store outage dropped their triggers. The ledgers do not record these.
+     */
     @FunctionalInterface
     public interface Outages {
-        /** Whether the job has missed a run that nothing has made up for. */
+        /** Whether the job has missed a run, and no later run has made up for it. */
         Future<Boolean> hasMissedRun(String job);
     }
 
@@ -31,7 +33,7 @@ public record Canceller(LockOperations locks, Revoker revoker, Outages outages) 
      *
      * @param stopped the revocation of the current run, which its node now stops
      * @param otherHolder a holder that is not the job's own run, and keeps the lock
-     * @param unavailable why the other stores did not respond, by name
+     * @param unavailable the error of each lock store that did not respond, by the store's name
      */
     public record Result(
             Optional<Revoker.Answer> stopped,
@@ -47,7 +49,7 @@ public record Canceller(LockOperations locks, Revoker revoker, Outages outages) 
     }
 
     /**
-     * Fails if no store responds, or if the lock keeps changing hands.
+     * Cancels the job's work. Fails if no store responds, or if the lock's holder keeps changing.
      *
      * @param by the operator, as shown in events and {@code status}
      */
@@ -58,11 +60,14 @@ public record Canceller(LockOperations locks, Revoker revoker, Outages outages) 
                         stopRun(dropped, by, MAX_ATTEMPTS).compose(result -> dismissOutage(dropped, result)));
     }
 
-    /** A dismissal restarts the count for {@code overdue}, so it is stored only if a run was missed. */
+    /**
+     * Dismisses a run that was missed during a store outage. Nothing is stored if no run was missed, because a
+     * dismissal restarts the period after which the job is reported as {@code overdue}.
+     */
     private Future<Result> dismissOutage(Changed dropped, Result result) {
         LockStatus before = dropped.before();
         if (!Cancellation.lastTime(dropped.ledger()).equals(Cancellation.lastTime(before.ledger()))) {
-            return Future.succeededFuture(result); // Dropping the pending work has dismissed it too.
+            return Future.succeededFuture(result); // dropPending has already dismissed any missed run.
         }
         return outages.hasMissedRun(before.name())
                 .compose(missed -> missed

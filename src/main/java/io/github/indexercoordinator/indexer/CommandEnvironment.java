@@ -3,7 +3,7 @@ package io.github.indexercoordinator.indexer;
 import io.github.indexercoordinator.lock.LastRun;
 import java.util.Map;
 
-/** What a run's command finds in its environment. */
+/** The environment variables that describe a run to its command. */
 public final class CommandEnvironment {
     public static final String JOB = "INDEXER_ID";
     public static final String FENCE = "INDEXER_FENCE";
@@ -12,9 +12,9 @@ public final class CommandEnvironment {
     private CommandEnvironment() {}
 
     /**
-     * The variables that tell a command what it runs under.
+     * Returns the variables for a run: its job, id, fencing token, attempt, lock and trigger id.
      *
-     * @param lockKey of the indexer's lock in Redis
+     * @param lockKey the Redis key of the job's lock
      */
     public static Map<String, String> of(String indexer, LastRun run, String lockKey) {
         return Map.of(

@@ -9,7 +9,7 @@ import java.util.List;
 
 /** Holds back new job runs for as long as a deployment waits for its locks. Single use, on the host's context. */
 final class DeploymentReservation {
-    /** Jobs poll when a reservation would expire, so this is how soon they resume after it has ended. */
+    /** Blocked jobs poll when the reservation would expire, so this also limits their delay after it has ended. */
     private static final Duration MAX_TTL = Duration.ofSeconds(5);
 
     private final Reservation reservation;
@@ -24,7 +24,7 @@ final class DeploymentReservation {
                 host.timers(), "the deployment's reservation", () -> ttl.dividedBy(4), () -> reservation.hold(ttl));
     }
 
-    /** Takes the reservation and keeps renewing it. Completes after the first try, and never fails. */
+    /** Takes the reservation and keeps renewing it. Completes after the first attempt, and never fails. */
     Future<?> start() {
         if (renewals.isActive() || stopped) {
             return Future.succeededFuture();
@@ -32,7 +32,7 @@ final class DeploymentReservation {
         return renewals.startNow();
     }
 
-    /** Never fails. */
+    /** Stops renewing the reservation and frees it. Never fails. */
     Future<Void> stop() {
         boolean held = renewals.isActive();
         renewals.cancel();

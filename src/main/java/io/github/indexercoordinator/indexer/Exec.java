@@ -63,9 +63,10 @@ public final class Exec {
     /**
      * A request for locks.
      *
-     * @param patience how long to wait for them
+     * @param patience how long to wait for the locks
      * @param outageTimeout how long to keep waiting while the lock stores are down
-     * @param resumes whether to continue the run that an earlier process started under the first token
+     * @param resumes whether to continue a run that an earlier process started. The token supplier must then return
+     *     that run's owner token first.
      * @param slot present for {@code exec --slot}
      */
     public record Order(
@@ -75,7 +76,7 @@ public final class Exec {
             RunInfo info,
             boolean resumes,
             Optional<Slot> slot) {
-        /** As long as a trigger waits for the lock stores. */
+        /** How long a call waits for the lock stores. A trigger waits equally long. */
         private static final Duration SLOT_STORE_PATIENCE = Duration.ofSeconds(2);
 
         public Order(LockTarget target, Duration patience, Duration outageTimeout, RunInfo info, boolean resumes) {
@@ -83,8 +84,8 @@ public final class Exec {
         }
 
         /**
-         * One try of an {@code exec --slot}. It does not wait for the locks: many calls can pile up, so each repeats its
-         * request instead, and holds no connection in between.
+         * Creates the request for one attempt of an {@code exec --slot}. The attempt does not wait for the locks,
+         * because many calls can pile up. Each caller repeats its request instead, and holds no connection in between.
          */
         public static Order ofSlot(Configuration configuration, String job, SlotCall call) {
             Slot slot = new Slot(
@@ -101,7 +102,11 @@ public final class Exec {
         }
     }
 
-    /** A call of {@code exec --slot}, and the locks that hold it back as they would hold back the job's run. */
+    /**
+     * A call of {@code exec --slot}.
+     *
+     * @param yieldsTo the locks that delay the call while they are held, as they would delay a run of the job
+     */
     public record Slot(SlotCall call, List<String> yieldsTo) {}
 
     /** What runs under the locks. */
@@ -112,15 +117,15 @@ public final class Exec {
         /** Reports the run's {@code lock-won} or {@code released} event, whether or not a lock store publishes it. */
         default void happened(CoordinatorEvent event) {}
 
-        /** Reports who has the locks, each time that they are refused and the wait continues. */
+        /** Reports the current holders after each refused attempt, if the wait continues. */
         default void waiting(List<Holder> holders) {}
 
-        /** Whether the work has reported how it ended. A socket client that disconnects has not. */
+        /** Whether the work has reported its result. False for a socket client that disconnected without doing so. */
         default boolean hasResult() {
             return true;
         }
 
-        /** Reports that the locks were granted by the other stores only. */
+        /** Reports that {@code store} is unavailable, so that the locks are held only in {@code others}. */
         default void storeMissing(String store, List<String> others) {}
 
         /** Reports that the lease is lost, just before the work is stopped. */
@@ -134,12 +139,15 @@ public final class Exec {
             return Optional.empty();
         }
 
-        /** Stores the output of completed work before its result is visible. The lease is renewed meanwhile. Never fails. */
+        /**
+         * Stores the output of completed work before its result is visible. The lease is renewed meanwhile. Never
+         * fails.
+         */
         default Future<?> storeOutput(CoordinatorEvent.Released end) {
             return Future.succeededFuture();
         }
 
-        /** Reports that a Redis server has missed the run's start, or its end. */
+        /** Reports that the event for the run's start or end was not published on a Redis server. */
         default void eventNotPublished() {}
 
         /** Reports that the stores were down for too long to record how the work ended. */
@@ -160,10 +168,10 @@ public final class Exec {
         /** Another holder still had a lock when the wait ended. */
         record Held(Holder holder) implements Result {}
 
-        /** Too few lock stores can grant a lock. There is a reason if they are up but recovering. */
+        /** Too few lock stores can grant a lock. The reason is present if they are up but recovering. */
         record Unanswered(Optional<String> reason) implements Result {}
 
-        /** An {@code exec --slot} did not start, for the reason that {@link SlotCall#decide} has given. */
+        /** An {@code exec --slot} did not start. The kind is the decision of {@link SlotCall#decide}. */
         record SlotRefused(Decision.Kind kind, Optional<Holder> holder) implements Result {}
 
         /** The lock stores are back, but a late call {@linkplain SlotCall#awaitsOtherServers must wait}. */
@@ -173,7 +181,11 @@ public final class Exec {
         record GivenUp() implements Result {}
     }
 
-    /** @param memory what this process knows about the primary lock from earlier requests */
+    /**
+     * Creates a request that has not started; see {@link #run}.
+     *
+     * @param memory what this process knows about the primary lock from earlier requests
+     */
     public Exec(
             Order order,
             WorkHost host,
@@ -190,7 +202,8 @@ public final class Exec {
         LockTarget.LeaseTerms terms = order.target().terms();
         events = new RunEvents(
                 order.target().named(), terms.ttl(), new EventJson(order.info().node()), wallClock);
-        // A deployment does not hold the locks of the jobs that were added after its start.
+        // An exec also waits for the deployment lock, because a deployment does not hold the locks of jobs that were
+        // added after it started.
         boolean yields = !order.resumes()
                 && Set.of(RunKind.EXEC, RunKind.MULTI_EXEC)
                         .contains(order.info().kind());
@@ -230,7 +243,7 @@ public final class Exec {
         return acquisition.isCancelled() ? granted.releaseUnused() : granted.runWork();
     }
 
-    /** The one failure path: for work that cannot start, an unconfirmed exit, and an exception in any step. */
+    /** Handles every failure: work that cannot start, an unconfirmed exit, and an exception in any step. */
     private Future<Void> fail(Throwable cause) {
         Execution granted = execution;
         if (granted != null) {
@@ -248,7 +261,10 @@ public final class Exec {
         acquisition.cancel();
     }
 
-    /** Sends a signal, such as {@code INT}, to the work. Ends a wait for the locks or for statements instead. */
+    /**
+     * Sends a signal, such as {@code INT}, to the work. During the wait for the locks, or for the work's leftover
+     * database statements, it ends that wait instead.
+     */
     public void signal(String name) {
         if (execution == null) {
             cancel();
@@ -258,7 +274,8 @@ public final class Exec {
     }
 
     /**
-     * Stops waiting for the statements of work that has exited, stores its result, and leaves its locks to expire.
+     * Stops waiting for the database statements of work that has exited. The result is stored, and the locks are left
+     * to expire.
      *
      * @return whether the work had reached that wait
      */
@@ -277,7 +294,7 @@ public final class Exec {
         }
     }
 
-    /** From the grant to the release. */
+    /** The second half of an {@link Exec}: runs the work under the granted locks, and releases them. */
     private final class Execution implements Lease.Listener {
         private final LastRun run;
         private final LeasedWork work;
@@ -288,7 +305,10 @@ public final class Exec {
         private Duration worked = Duration.ZERO;
         private boolean leaseLost;
 
-        /** Set once the result is decided, so that a repeated release reports no different one. */
+        /**
+         * Stores the result and releases the locks. Set once the result is decided, so that a repeated release cannot
+         * report a different result.
+         */
         private @Nullable Supplier<Future<Boolean>> storeResult;
 
         Execution(Grant grant) {
@@ -358,7 +378,7 @@ public final class Exec {
             return ofCommand.succeeded() && outputLost ? ExecOutput.LOST : ofCommand;
         }
 
-        /** Keeps the result for the release, and returns the run with its outcome. */
+        /** Saves the exit code for the release, and returns the run with its outcome. */
         private LastRun conclude(Ending ending) {
             RunResult own = resultOf(ending);
             exit = Optional.of(own).filter(code -> workload.hasResult());
@@ -371,7 +391,10 @@ public final class Exec {
             return own.succeeded() ? endedAs(RunOutcome.SUCCEEDED) : run.execFailed(own.exitCode(), wallClock.millis());
         }
 
-        /** An {@code Error} is a fault of this JVM, so it does not fail the work. */
+        /**
+         * Releases the locks after a failure. An {@code Error} is a fault of this JVM, so it does not mark the work as
+         * failed.
+         */
         Future<?> releaseAfter(Throwable cause) {
             if (storeResult != null) {
                 return storeResult.get();

@@ -82,7 +82,7 @@ final class ExecAcquisition {
                 .isPresent();
     }
 
-    /** Completes with the grant, or without one for the reason in {@link #refusal}. */
+    /** Starts the wait. Completes with the grant, or with an empty result whose reason {@link #refusal} returns. */
     Future<Optional<Grant>> start() {
         lastResponse = host.clock().now();
         deadline = lastResponse.plus(order.patience());
@@ -110,7 +110,8 @@ final class ExecAcquisition {
 
     /** Frees the locks that an undecided race may have left in some stores. */
     Future<Void> freePartialLocks() {
-        // After a failed resume, the work may run until its lease ends. Only its cancellation shows that it is over.
+        // After a failed resume, the work may keep running until its lease ends, so its locks must stay. Only a
+        // cancellation proves that the work has ended.
         return order.resumes() && !cancelled ? Future.succeededFuture() : race.close();
     }
 
@@ -161,7 +162,7 @@ final class ExecAcquisition {
             return refuse(new Result.SlotRefused(outcome.answer().kind(), blocker(outcome)));
         }
         if (waiter.yielding()) {
-            return retryIn(nextFastPoll()); // even past the deadline, because a lock without a holder is never refused
+            return retryIn(nextFastPoll()); // even past the deadline, because a free lock must not be reported as held
         }
         if (left.isZero()) {
             return giveUp(outcome.holder()
@@ -181,7 +182,10 @@ final class ExecAcquisition {
                 .compose(next -> retryIn(shorter(next ? nextFastPoll() : slowPoll(), timeUntil(retryBy))));
     }
 
-    /** Prefers the deployment lock: a deployment holds the job's lock too, but that lock does not identify it. */
+    /**
+     * Returns the holder to report. The deployment lock is preferred: a deployment also holds the job's lock, but that
+     * lock does not show that its holder is a deployment.
+     */
     private static Optional<Holder> blocker(RaceOutcome.Refused outcome) {
         return outcome.holders().stream()
                 .filter(holder -> holder.name().equals(Deployment.LOCK))
@@ -209,7 +213,7 @@ final class ExecAcquisition {
         return fastPoll;
     }
 
-    /** Jitter keeps waiters from polling in step. */
+    /** Returns the poll interval with jitter, so that waiting requests do not all poll at the same time. */
     private Duration slowPoll() {
         return Duration.ofMillis(
                 (long) (POLL_INTERVAL.toMillis() * (0.75 + host.random().nextDouble() / 2)));

@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What {@code exec} prints on standard error, whether the node or its own JVM holds the locks. */
+/** The messages that {@code exec} prints on standard error, whether a node or its own JVM holds the locks. */
 public record ExecMessages(List<String> locks) {
     public static String needsSharedStore(String option) {
         return "exec " + option + " needs a shared lock store, but redis.topology is none; configure Redis or MySQL";
     }
 
-    /** Where to find the output of an {@code exec} that has kept none, as a clause. */
+    /** Returns a clause that tells the operator where to find the output of an {@code exec} that did not capture it. */
     public static String whereOutputWent(String node) {
         return "see cron's mail on " + node + ", or the container's log, file or terminal that received its output";
     }
@@ -34,7 +34,7 @@ public record ExecMessages(List<String> locks) {
         return about("no lock store has confirmed this result, so status and notifications may not show it");
     }
 
-    /** Why an {@code exec --slot} has not started, or not yet. */
+    /** Explains why an {@code exec --slot} was skipped or is still waiting. */
     public String slotRefused(Exec.Result.SlotRefused refused) {
         return about(
                 switch (refused.kind()) {

@@ -17,9 +17,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Collects the last lines of an {@code exec --capture}. Only those are masked, because the output may be a whole dump. Thread-safe. */
+/**
+ * Collects the last lines of the output of an {@code exec --capture}. Only those lines are masked, because the whole
+ * output may be as large as a database dump. Thread-safe.
+ */
 public final class ExecOutput implements OutputLines.Receiver {
-    /** EX_IOERR. It replaces the success of a command whose output was lost. */
+    /** The result of a command that succeeded but whose output was lost. 74 is {@code EX_IOERR}. */
     static final RunResult LOST = RunResult.of(74);
 
     private final OutputTail unmasked = new OutputTail(Limits.OUTPUT_BYTES);
@@ -51,7 +54,7 @@ public final class ExecOutput implements OutputLines.Receiver {
         try {
             redactor = known.with(EnvFile.read(job).variables());
         } catch (IOException notForThisUser) {
-            // The command needs no env file, and cannot print one that it cannot read.
+            // Harmless: the command runs without the env file, and cannot print a file that it cannot read.
         }
     }
 
@@ -73,7 +76,7 @@ public final class ExecOutput implements OutputLines.Receiver {
         return new OutputPart(kept.from(), kept.next(), text, Optional.empty());
     }
 
-    /** The shorter form for the {@code released} event. */
+    /** Returns the masked last lines, shortened to the size limit of the {@code released} event. */
     String eventTail() {
         String text = lastLines().text();
         OutputTail tail = new OutputTail(eventBytes);

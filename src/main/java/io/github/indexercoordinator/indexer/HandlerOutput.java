@@ -1,7 +1,10 @@
 package io.github.indexercoordinator.indexer;
 
-/** The receiver of a Java job's output, which also takes its exception. */
+/** Implemented by an output receiver that also accepts the exception of a job's Java handler. */
 public interface HandlerOutput {
-    /** The job has thrown this. The lines that follow are its stack trace, which the log needs only once. */
+    /**
+     * Reports the exception that the handler threw. The lines that follow are its stack trace, which must not be logged
+     * a second time.
+     */
     void failed(Throwable failure);
 }

@@ -12,11 +12,12 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Leaves a run that a stopping node has interrupted to the youngest node. During a rollout, the older nodes are stopped
- * next, and would interrupt it again. Used from the job's context.
+ * Delays this node's restart of a run that a stopping node has interrupted, so that the most recently started node gets
+ * the run. During a rollout, the older nodes are stopped next, and would interrupt the run again. Used from the job's
+ * context.
  */
 final class HandoffWait {
-    /** Together with the poll that ends it, the wait stays below two seconds. */
+    /** The length of the wait. Together with the poll that ends it, the delay stays below two seconds. */
     private static final Duration HEAD_START = Duration.ofMillis(1900);
 
     private final Supplier<Future<Boolean>> youngerNodeMayRun;
@@ -34,7 +35,10 @@ final class HandoffWait {
         this.wake = wake;
     }
 
-    /** Whether the next run repeats one that a different node has interrupted. A crash records no outcome. */
+    /**
+     * Whether the next run repeats a run that a different node has interrupted. False after a crash, which records no
+     * outcome.
+     */
     static boolean isHandoffTo(String node, Ledger ledger) {
         RunInfo last = ledger.last().info();
         return last.kind() == RunKind.JOB
@@ -61,7 +65,7 @@ final class HandoffWait {
         }
     }
 
-    /** How much longer this node waits. Reading the members is part of the wait. */
+    /** Returns how much longer this node waits. It also waits while the list of nodes is still being read. */
     Duration left(Duration now) {
         if (yields.succeeded() && !yields.result()) {
             return Duration.ZERO;

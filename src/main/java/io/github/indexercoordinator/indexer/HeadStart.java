@@ -6,14 +6,17 @@ import io.github.indexercoordinator.lock.TriggerRequest;
 import java.time.Duration;
 
 /**
- * How long a node leaves a run to the other nodes. Without it, the node whose clock is ahead would win every schedule
- * slot, however busy or broken it is. Pure.
+ * Computes how long a node waits before it starts a run, so that other nodes can start it first. Without this wait, the
+ * node whose clock is ahead would win every schedule slot, even if it is busy or broken. Has no side effects.
  */
 public final class HeadStart {
     /** The wait of the node on which the job has just failed, for a retry and for a schedule slot. */
     public static final Duration AFTER_FAILURE = Duration.ofSeconds(2);
 
-    /** Must exceed the usual difference between clocks, so that a node with one run fewer goes first. */
+    /**
+     * The wait for each run in progress. It must exceed the usual clock skew, so that a node with one run fewer goes
+     * first.
+     */
     private static final Duration PER_RUN = Duration.ofMillis(500);
 
     private HeadStart() {}
@@ -24,8 +27,9 @@ public final class HeadStart {
     }
 
     /**
-     * The wait of a node with this many other runs in progress. The limit is between one and two seconds, and differs
-     * by node, job and slot. With a common limit, the node whose clock is ahead would take all jobs that reach it.
+     * Returns the wait of a node that has this many other runs in progress. The wait is capped at one to two seconds,
+     * depending on the node, job and slot. With the same cap everywhere, the node whose clock is ahead would win every
+     * job once the nodes reach the cap.
      */
     static Duration whenBusy(int runs, String node, String job, String slotId) {
         long half = AFTER_FAILURE.toMillis() / 2;

@@ -11,13 +11,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a run has done to Magento's indexes, by their ids.
+ * The ids of the Magento indexes that a run has changed, by the kind of change.
  *
- * @param changed listed in {@code released}; includes indexes whose rebuild or update was not completed
- * @param rebuilt their dependent jobs are due now
- * @param updated their dependent jobs are due once a run of the same job has purged them
- * @param purged the page cache no longer has pages from before their updates, including those of earlier runs
- * @param purgeHeld whether a search outage delays the purge; the job's own dependents then follow a later run
+ * @param changed the indexes that the {@code released} event lists, including those with an incomplete rebuild or
+ *     update
+ * @param rebuilt the rebuilt indexes, whose dependent jobs are due now
+ * @param updated the updated indexes, whose dependent jobs are due once a run of the same job has purged the page cache
+ * @param purged the indexes whose outdated pages are gone from the page cache, including pages that earlier runs
+ *     outdated
+ * @param purgeHeld whether a search engine outage delays the purge; the job's own dependents then wait for a later run
  */
 public record IndexChanges(
         Set<String> changed, Set<String> rebuilt, Set<String> updated, Set<String> purged, boolean purgeHeld) {
@@ -35,9 +37,10 @@ public record IndexChanges(
     }
 
     /**
-     * The idempotent change that records them in the job's ledger. Indexes without dependents take no room there.
+     * Returns an idempotent function that records these changes in the job's ledger. Indexes without dependent jobs are
+     * not recorded.
      *
-     * @param dependentsOf the jobs that have a given entry in {@code after}
+     * @param dependentsOf returns the jobs that have a given entry in {@code after}
      */
     UnaryOperator<Ledger> recorder(long fence, Function<String, List<String>> dependentsOf) {
         var dependents = Stream.of(rebuilt, updated, purged)

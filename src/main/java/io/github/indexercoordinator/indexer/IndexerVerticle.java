@@ -22,8 +22,11 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Gives one {@link JobWorker} its context, a worker, and its messages: triggers, events of other nodes, questions. Everything happens
- * there, one thing after the other.
+ * The worker verticle of one job. It creates the job's {@link JobWorker}, and passes it the triggers, events and status
+ * requests that arrive on the event bus. The static methods send such messages to the jobs of this JVM.
+ *
+ * <p>All of the {@code JobWorker}'s code runs on this verticle's context, one task at a time. That includes the
+ * heartbeats of a run, so a task that blocks for long can make the run lose its lease.
  */
 public final class IndexerVerticle extends VerticleBase {
     private static final Logger LOG = LoggerFactory.getLogger(IndexerVerticle.class);
@@ -39,24 +42,32 @@ public final class IndexerVerticle extends VerticleBase {
     private final Supplier<Duration> stopWait;
     private @Nullable JobWorker worker;
 
-    /** @param stopWait how long a running command may go on when the node stops */
+    /**
+     * Creates the verticle for a job.
+     *
+     * @param stopWait how long a running command may continue when the node stops
+     */
     public IndexerVerticle(IndexerSettings settings, RunResources resources, Supplier<Duration> stopWait) {
         this.settings = settings;
         this.resources = resources;
         this.stopWait = stopWait;
     }
 
-    /** Has every indexer of this JVM end its run without waiting longer. */
+    /** Makes all jobs of this JVM interrupt their runs now, without waiting for the rest of {@code stop.wait}. */
     public static void stopNow(EventBus eventBus) {
         publishLocally(eventBus, STOP_NOW, "");
     }
 
-    /** Reports to the jobs of this JVM that it must exit, so that they stop waiting for database statements. */
+    /**
+     * Reports to the jobs of this JVM that the process must exit, so that they stop waiting for database statements.
+     */
     public static void exiting(EventBus eventBus) {
         publishLocally(eventBus, EXITING, "");
     }
 
-    /** Reports to the jobs of this JVM that this store has connected, so they may have missed events. */
+    /**
+     * Reports to the jobs of this JVM that the node has connected to this store. They may have missed events before.
+     */
     public static void reconnected(EventBus eventBus, String store) {
         publishLocally(eventBus, MISSED, store);
     }
@@ -71,17 +82,19 @@ public final class IndexerVerticle extends VerticleBase {
         publishLocally(eventBus, EXPIRED, JsonObject.of("job", job, "owner", ownerToken));
     }
 
-    /** Has the jobs of this JVM read their ledgers, because an operator has changed some. */
+    /** Makes all jobs of this JVM reread their ledgers, because an operator has changed some of them. */
     public static void ledgersChanged(EventBus eventBus) {
         publishLocally(eventBus, CHANGED, "");
     }
 
-    /** Has one job of this JVM read its ledger, because it has changed without an event. */
+    /** Makes one job of this JVM reread its ledger, because the ledger has changed without an event. */
     public static void ledgerChanged(EventBus eventBus, String job) {
         publishLocally(eventBus, CHANGED + "." + job, "");
     }
 
-    /** Tells an indexer of this JVM an event of some node that concerns one of its locks. */
+    /**
+     * Delivers an event to a job of this JVM. The event may come from any node, and concerns one of the job's locks.
+     */
     public static void heard(EventBus eventBus, String indexer, JsonObject event) {
         publishLocally(eventBus, heardAddress(indexer), event);
     }
@@ -94,7 +107,10 @@ public final class IndexerVerticle extends VerticleBase {
         return "indexer." + indexer + ".heard";
     }
 
-    /** Where an indexer answers any message with how it stands on this node, {@link JobWorker#status()}. */
+    /**
+     * Returns the event bus address at which a job replies to any message with its {@link JobWorker#status()} on this
+     * node.
+     */
     public static String statusAddress(String indexer) {
         return "indexer." + indexer + ".status";
     }
@@ -104,7 +120,8 @@ public final class IndexerVerticle extends VerticleBase {
         JobWorker made = new JobWorker(
                 settings, resources, new VertxTimers(vertx), task -> context.runOnContext(hop -> task.run()));
         worker = made;
-        // Vert.x would log what a timer or a callback throws, but loses it if the log fails too.
+        // Vert.x would log an exception from a timer or a callback, but would lose it if the logging backend failed
+        // too.
         context.exceptionHandler(made::report);
         EventBus bus = vertx.eventBus();
         bus.<JsonObject>localConsumer(TriggerRouter.address(settings.id()), message -> triggered(made, message));
@@ -165,7 +182,7 @@ public final class IndexerVerticle extends VerticleBase {
         });
     }
 
-    /** Completes once nothing runs here and everything is released. */
+    /** Stops the job. Completes when it has no run on this node and its locks are released. */
     @Override
     public Future<?> stop() {
         return worker == null ? Future.succeededFuture() : withinStopWait(worker.stop());

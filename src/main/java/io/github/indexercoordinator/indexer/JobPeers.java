@@ -17,9 +17,9 @@ import java.util.function.Supplier;
  * @param dependentsOf the enabled jobs that currently name a job, or {@code index:NAME}, in {@code after}
  * @param liveNodes reads the nodes that are up; fails if they are unknown
  * @param youngerNodeMayRun reads whether a node that started after this one could start a job now
- * @param recentNodes the nodes that were up at the last health check, without a read
- * @param nodesWithAllStores those of them that reported no lock store as down
- * @param requiredStore the name of the optional lock store, if any, in which the runs of a job need a lease
+ * @param recentNodes the nodes that were up at the last health check; does not read the stores
+ * @param nodesWithAllStores the recent nodes that reported no lock store as down
+ * @param requiredStore the name of the otherwise optional lock store, if any, in which a job's runs must hold a lease
  */
 public record JobPeers(
         RunSlots slots,
@@ -41,7 +41,7 @@ public record JobPeers(
                 job -> Optional.empty());
     }
 
-    /** Follows a node's configuration through reloads. */
+    /** Creates an instance that follows the node's configuration through reloads. */
     public static JobPeers of(
             LiveConfiguration live,
             Supplier<Future<List<NodeProfile>>> liveNodes,
@@ -61,7 +61,7 @@ public record JobPeers(
                         .filter(store -> live.current().requiresMysqlLease(job)));
     }
 
-    /** False only if no node that may run the job is up. Never fails. */
+    /** Whether a node that may run the job is up. Also true if the nodes cannot be read. Never fails. */
     Future<Boolean> mayHaveNodeFor(IndexerSettings job) {
         return liveNodes
                 .get()

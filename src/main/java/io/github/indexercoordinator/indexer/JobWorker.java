@@ -71,18 +71,21 @@ import org.slf4j.event.Level;
 public final class JobWorker {
     private static final Logger LOG = LoggerFactory.getLogger(JobWorker.class);
 
-    /** A caller stops waiting for a reply after five seconds, and a race can take longer if a store hangs. */
+    /**
+     * The time after which an undecided call of {@code trigger --slot} gets the reply {@code waiting}. The caller gives
+     * up after five seconds, and a race can take longer if a store hangs.
+     */
     private static final Duration CALL_REPLY_TIME = Duration.ofSeconds(4);
 
     /** A worker has one race at a time. */
     private enum RaceState {
         IDLE,
         RACING,
-        /** A trigger or a poll came too late for the race's last attempt, so another race follows. */
+        /** A trigger or a poll arrived too late for the race's last attempt, so another race follows. */
         RACING_WITH_BACKLOG
     }
 
-    /** The job's settings and what is built from them. A run keeps those that it started with. */
+    /** The job's settings and the objects that are built from them. A run keeps the ones that it started with. */
     private record Setup(
             IndexerSettings job,
             RunEvents events,
@@ -157,7 +160,8 @@ public final class JobWorker {
         } else if (trigger.broadcast()) {
             replies.reject(trigger, SkipReason.NOT_ELIGIBLE, reply);
         } else {
-            // No other node received it, so it is stored for them unless they are known to be down.
+            // No other node received the trigger, so it is stored for the nodes that may run the job, unless they are
+            // known to be down.
             resources
                     .peers()
                     .mayHaveNodeFor(newestSettings())
@@ -187,7 +191,7 @@ public final class JobWorker {
         return resources.hostIsClosing().getAsBoolean() && !resources.hasSharedStore();
     }
 
-    /** Only a race that could start a run waits for the job's turn in its group. */
+    /** Starts a race. If the race could start a run, it first waits for the job's turn in its group. */
     private void raceInTurn() {
         boolean couldStartRun = !racing() && run == null && !draining();
         if (!couldStartRun || !polls.waitForTurn()) {
@@ -214,7 +218,10 @@ public final class JobWorker {
                 .onFailure(this::onError);
     }
 
-    /** The one failure path. The worker races again, and skips the triggers that stay undecided, as in a store outage. */
+    /**
+     * Handles every unexpected failure. The worker races again, and skips the triggers that stay undecided, as it does
+     * in a store outage.
+     */
     private void onError(Throwable cause) {
         report(cause);
         polls.schedule(policy -> policy.afterUndecidedRace(PollTimer.RETRY_AFTER_ERROR));
@@ -253,7 +260,7 @@ public final class JobWorker {
             startRun(granted);
         } else if (outcome instanceof RaceOutcome.Refused refused) {
             onRefused(refused);
-            // Giving up one run leaves later triggers and pending runs undecided.
+            // A race that gives up a run does not decide later triggers or pending runs, so they need another race.
             backlog |= refused.answer().kind() == Kind.GIVEN_UP && hasPendingWork();
         } else if (outcome instanceof RaceOutcome.Recovering recovering) {
             recovering
@@ -281,7 +288,8 @@ public final class JobWorker {
     private void onRefused(RaceOutcome.Refused refused) {
         Duration headStart = setup.rule().delay();
         if (!headStart.isZero()) {
-            // The run is stored, so it survives this node. Its trigger is answered by the race after the delay.
+            // The pending run is stored, so it is not lost if this node dies. The race after the delay answers its
+            // trigger.
             polls.schedule(policy -> policy.afterHeadStart(headStart));
             return;
         }
@@ -307,7 +315,10 @@ public final class JobWorker {
         }
     }
 
-    /** Whether the job's run is older than this worker, so that this node may be replacing the run's node. */
+    /**
+     * Whether the lock is held by a job run that started before this worker was created. This node may then be the
+     * replacement for the run's node.
+     */
     private boolean isHeldByEarlierRun(RaceOutcome.Refused refused) {
         LastRun last = refused.answer().ledger().last();
         Instant created = storeTime().minus(resources.clock().now().minus(createdAt));
@@ -417,18 +428,20 @@ public final class JobWorker {
 
     // Events, which only affect when the job polls and how long it waits
 
-    /** Takes a published event of any node about this job or its groups. It may be malformed or forged. */
+    /**
+     * Handles an event that any node has published about this job or its groups. The event may be malformed or forged.
+     */
     public void onEvent(JsonObject message) {
         EventReader.read(message).map(PublishedEvent::event).ifPresent(event -> {
             unreachableRuns.onEvent(event, resources.clock().now());
             boolean thisJob = event.indexer().filter(id::equals).isPresent();
             if (event instanceof LockRevoked && run != null) {
-                run.renewNow(); // The renewal shows whether it concerns this run.
+                run.renewNow(); // The renewal shows whether this run's lock was revoked.
             } else if (event instanceof LockWon && !triggers.isEmpty()) {
-                race(); // Another job has taken the turn that these triggers waited for.
+                race(); // A run has started, so these triggers need not wait for their turn.
             } else if (event instanceof LockWon && (thisJob || hasPendingWork())) {
-                // An event that was buffered during an outage says nothing about the lock's expiry.
-                // No event postpones the retry of an undecided race.
+                // A late event was buffered during an outage, so it does not show when the lock expires. An event must
+                // also never postpone the retry of an undecided race.
                 boolean undecided = !racing() && setup.race().mayHoldPartialLocks();
                 polls.schedule(
                         undecided || message.containsKey("late") ? PollPolicy::routine : PollPolicy::afterLockWon);
@@ -439,7 +452,7 @@ public final class JobWorker {
             } else if (event instanceof Released released
                     && thisJob
                     && released.run().kind() == RunKind.EXEC) {
-                onLedgerChanged(); // Its process has exited, so only a node can restore the run if a store loses it.
+                onLedgerChanged(); // The exec has exited, so only a node can restore its record if a store loses it.
             }
         });
     }
@@ -467,7 +480,7 @@ public final class JobWorker {
     }
 
     private boolean isPendingAfter(Released released) {
-        // An exec or socket lock completes nothing, so a run that was pending before it is still pending.
+        // Only a run of this job can complete its pending run. Other jobs, execs and socket locks leave it pending.
         if (!released.indexerId().equals(id) || released.run().kind() != RunKind.JOB) {
             return hasPendingWork();
         }
@@ -495,7 +508,7 @@ public final class JobWorker {
         }
     }
 
-    // Slots for maxRuns, which PlacementRule takes during a race
+    // Permits for maxRuns, which PlacementRule acquires during a race
 
     private void releaseUnusedSlot(RaceOutcome outcome) {
         boolean awaitsSlot = outcome instanceof RaceOutcome.Refused
@@ -522,7 +535,10 @@ public final class JobWorker {
         polls.schedule(PollPolicy::afterReload);
     }
 
-    /** Gives up the waiting slot of a job that this node may no longer run. A race in progress may still decide it. */
+    /**
+     * Skips the waiting slot of a job that this node may no longer run. Does nothing during a race, which may still
+     * decide the slot.
+     */
     private void skipSlotAfterReload() {
         if (racing()) {
             return;
@@ -530,14 +546,19 @@ public final class JobWorker {
         if (retirement != null || !newestSettings().policy().enabled()) {
             triggers.skipWaitingSlot(any -> true);
         } else if (!eligible()) {
-            // Perhaps no other node has received a call, so it waits here to be stored for them.
+            // A call of trigger --slot may have reached only this node, so it keeps waiting until it can be stored for
+            // the other nodes.
             triggers.skipWaitingSlot(slot -> !slot.isSlotCall());
         }
     }
 
-    /** Only the old race knows the token of the locks that it may have left, so it frees them first. */
+    /**
+     * Applies reloaded settings. The old race first frees any locks that it may have left, because only it knows their
+     * owner token.
+     */
     private Future<Void> applyReload() {
-        // A reload creates or changes this worker before the node's configuration says which store the job requires.
+        // The required store is compared separately, because a reload creates or reconfigures this worker before the
+        // node's configuration shows the new value.
         if (reloaded == null && requiredStore().equals(setup.terms().requiredStore())) {
             return Future.succeededFuture();
         }
@@ -646,7 +667,7 @@ public final class JobWorker {
         }
     }
 
-    /** Makes a stopped run store its result without waiting for its statements. Its locks then expire. */
+    /** Makes a stopped run store its result without waiting for its database statements. Its locks then expire. */
     public void abandonStatements() {
         if (run != null) {
             run.abandonStatements();
@@ -665,7 +686,10 @@ public final class JobWorker {
         return run == null ? status : status.mergeIn(run.status());
     }
 
-    /** The job's lock as this node last saw it, for when no store responds. Only its own run is known to hold it. */
+    /**
+     * Returns the job's lock as this node last read it, for use when no store responds. A holder is included only if
+     * the job is running on this node.
+     */
     public LockStatus lastKnownLock() {
         Map<String, Optional<Holder>> holders =
                 run == null ? Map.of() : Map.of(resources.node(), Optional.of(run.holder()));

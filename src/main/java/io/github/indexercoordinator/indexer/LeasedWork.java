@@ -35,18 +35,22 @@ import org.slf4j.event.Level;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * Everything between a grant and the release, for jobs, {@code exec} and socket locks alike. It renews the lease, passes
- * each new deadline to the running process, and stops the process when the lease is lost.
+ * Keeps work under a lease from the grant of its locks until their release, for job runs, {@code exec} and socket
+ * locks. It renews the lease, passes each new deadline to the running process, and stops the process when the lease is
+ * lost.
  *
- * <p>The locks are released only after all processes have exited and their database statements are gone. If either
+ * <p>The locks are released only after all processes have exited and their database statements have ended. If either
  * cannot be confirmed, the lease is left to expire. Not thread-safe: use it from the host's context.
  */
 final class LeasedWork implements Lease.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(LeasedWork.class);
 
-    /** How long recording a process's database connections may delay a signal. After that, the locks must expire. */
+    /**
+     * How long the scan of a process's database connections may delay a signal. If the scan takes longer, the signal is
+     * sent anyway, and the locks are left to expire.
+     */
     private static final Duration SCAN_PATIENCE = Duration.ofSeconds(2);
-    /** Without the lease, a stop is more urgent. */
+    /** The shorter limit that applies after the lease is lost, when stopping the process is more urgent. */
     private static final Duration SCAN_PATIENCE_WITHOUT_LEASE = Duration.ofMillis(500);
 
     private static final Duration ROLLBACK_PATIENCE = Duration.ofSeconds(10);
@@ -72,7 +76,10 @@ final class LeasedWork implements Lease.Listener {
     private boolean mustExit;
     private boolean usesDatabaseSocket;
 
-    /** Whether the last process that exited had no chance to wait for its statements. */
+    /**
+     * Whether the last process was cut off, that is, stopped or killed before it could wait for its database
+     * statements.
+     */
     private boolean cutOff;
 
     /** Starts a process that may run for the given term. */
@@ -125,7 +132,10 @@ final class LeasedWork implements Lease.Listener {
         return killedChildren;
     }
 
-    /** Declares that the processes connect through a Unix socket, so that seeing no session proves nothing. */
+    /**
+     * Declares that the processes connect to the database through a Unix socket. The node cannot see such sessions, so
+     * finding none does not prove that no statement is running.
+     */
     void expectDatabaseSocket() {
         usesDatabaseSocket = true;
     }
@@ -202,8 +212,9 @@ final class LeasedWork implements Lease.Listener {
     }
 
     /**
-     * Kills the statements of a process that was cut off, while the lease is renewed for a further process. Returns
-     * whether they are confirmed to be gone; otherwise {@link #finish} deals with them. Never fails.
+     * Kills the database statements of a process that was cut off, so that the run can start its next process. The
+     * lease is renewed meanwhile. Returns whether the statements are confirmed to have ended; if not, {@link #finish}
+     * handles them. Never fails.
      */
     Future<Boolean> endStatements() {
         if (!cutOff || connections.isEmpty()) {
@@ -232,7 +243,10 @@ final class LeasedWork implements Lease.Listener {
         }
     }
 
-    /** Gives up a handler that is still running after {@code killGrace}. The guard kills a command by then anyway. */
+    /**
+     * Abandons a Java handler that is still running after {@code killGrace}. A command needs no such limit, because the
+     * guard kills it by then.
+     */
     void limitStopTime() {
         if (process instanceof HandlerProcess handler) {
             handler.abandonAfterGrace();
@@ -281,8 +295,8 @@ final class LeasedWork implements Lease.Listener {
     }
 
     /**
-     * Whether the work is confirmed to have ended, and its lock still keeps the next run out. Reads the stores, because
-     * an operator may have freed the lock. Call it after {@link #finish}. Never fails.
+     * Whether the work is confirmed to have ended, and its lock still blocks the next run. Reads the stores, because an
+     * operator may have freed the lock. Call it after {@link #finish}. Never fails.
      */
     Future<Boolean> hasEndedUnderLock() {
         if (mayBeRunning || (statementWait != null && !statementWait.haveStatementsEnded())) {
@@ -336,7 +350,7 @@ final class LeasedWork implements Lease.Listener {
             describe(LogLine.at(LOG, Level.ERROR)).setCause(cause).log("internal error in the run; please report it");
         }
         if (mayBeRunning) {
-            lease.letExpire(); // The guard stops the process before then.
+            lease.letExpire(); // The guard stops the process before the lease ends.
             return Future.succeededFuture();
         }
         return tryToRelease(recordFailure)
@@ -368,7 +382,10 @@ final class LeasedWork implements Lease.Listener {
         return lease.isResultStored();
     }
 
-    /** The children of a run that was stopped are killed on purpose. */
+    /**
+     * Records in the ledger whether the run left child processes that had to be killed. A stopped run is ignored,
+     * because its children are killed on purpose.
+     */
     private Ledger recordChildren(Ledger ledger, LastRun ended) {
         RunInfo info = ended.info();
         boolean succeeded = info.outcome().succeeded();
@@ -384,7 +401,8 @@ final class LeasedWork implements Lease.Listener {
     @Override
     public Runnable renewing(String store) {
         if (isRecordOverdue()) {
-            // Renewals are failing. When the lease ends, the guard may kill the process before the last scan.
+            // Renewals are failing. When the lease ends, the guard may kill the process before its connections can be
+            // recorded, so record them now.
             recordConnections();
         }
         return owner.renewing(store);
@@ -417,7 +435,10 @@ final class LeasedWork implements Lease.Listener {
         stopAfter(how);
     }
 
-    /** Neither a handler nor table maintenance can be killed, so only the locks keep the next run out. */
+    /**
+     * Whether revoked locks are still renewed. Neither a Java handler nor table maintenance can be killed, so only the
+     * locks prevent an overlap with the next run.
+     */
     @Override
     public boolean keepsRevokedLocks() {
         return process instanceof HandlerProcess || statementWait != null;

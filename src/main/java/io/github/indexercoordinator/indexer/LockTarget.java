@@ -24,13 +24,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The locks behind the names that a user gave to {@code exec} or to the local socket, and the terms of their lease.
+ * The locks for the names that a user gave to {@code exec} or to the local socket, and the terms of their lease.
  *
- * @param locks jobs in configuration order, then groups, then application locks; the first one's ledger records the run.
- *     For a deployment, its own lock comes first, and jobs that are not configured come last.
+ * @param locks jobs in configuration order, then groups, then named socket locks. The ledger of the first lock records
+ *     the run. For a deployment, its own lock comes first, and jobs that are not configured come last.
  * @param lockKey the Redis key of the first {@linkplain #named named} lock
  * @param groupMembers the jobs of each group among the locks
- * @param successCodes those of the first named job; they apply only to an {@code exec} of that job alone
+ * @param successCodes the success codes of the first named job; they apply only to an {@code exec} of that job alone
  * @param dependents the jobs that run after the first named job; only an {@code exec --slot} triggers them
  */
 public record LockTarget(
@@ -43,7 +43,7 @@ public record LockTarget(
         List<String> dependents) {
     private static final Pattern APPLICATION_NAME = Pattern.compile("[!-~]{1," + Limits.LOCK_NAME_CHARACTERS + "}");
 
-    /** Durations that are only valid together. */
+    /** The durations of a lease. They are validated together, so do not mix the values of different jobs. */
     public record LeaseTerms(Duration ttl, Duration heartbeat, Duration killGrace) {
         public static LeaseTerms of(IndexerSettings job) {
             return new LeaseTerms(job.ttl(), job.heartbeat(), job.killGrace());
@@ -51,8 +51,8 @@ public record LockTarget(
     }
 
     /**
-     * Resolves job names, {@code group.NAME} and application lock names. The shortest lease and the longest {@code
-     * waitForChildren} apply, among the named jobs and the members of the named groups.
+     * Resolves job names, {@code group.NAME} and the names of named socket locks. The shortest lease and the longest
+     * {@code waitForChildren} apply, among the named jobs and the members of the named groups.
      *
      * @throws IllegalArgumentException if there is no name, or one is malformed
      */
@@ -143,7 +143,7 @@ public record LockTarget(
         return locks.get(0);
     }
 
-    /** The locks as events, messages and variables name them: without that of a deployment, which is internal. */
+    /** The locks that appear in events, messages and environment variables. The internal deployment lock is omitted. */
     public List<String> named() {
         return primary().equals(Deployment.LOCK) ? locks.subList(1, locks.size()) : locks;
     }
@@ -159,7 +159,9 @@ public record LockTarget(
         return command(run.id(), CommandEnvironment.of(named().get(0), run, lockKey), words);
     }
 
-    /** The same for a run that a node has granted, and of which only the id and the variables are known. */
+    /**
+     * Like the other {@code command}, for a run that a node has granted, so that only its id and variables are known.
+     */
     public GuardedCommand command(String runId, Map<String, String> variables, List<String> words) {
         return new GuardedCommand(
                 runId,

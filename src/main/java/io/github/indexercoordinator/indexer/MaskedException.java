@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
-/** A copy of an exception with its causes, whose messages are masked. It prints like the original. */
+/** A copy of an exception and its causes, with the secrets in their messages masked. It prints like the original. */
 final class MaskedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -39,7 +39,7 @@ final class MaskedException extends RuntimeException {
         return copy;
     }
 
-    /** The message starts with the original's class. */
+    /** Returns only the message, which already starts with the class name of the original exception. */
     @Override
     @SuppressWarnings("OverrideThrowableToString")
     public String toString() {

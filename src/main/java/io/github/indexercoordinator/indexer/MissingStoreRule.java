@@ -9,14 +9,21 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * Decides whether a node that lacks a lock store holds back a run that it could start. A lease in only one of two
- * stores is unknown to the other, which would grant a second one if the first store failed. Used from the job's context.
+ * Decides whether a node that cannot use a lock store holds back a run that it could otherwise start. A lease that is
+ * held in only one of two stores is unknown to the other store, which would grant a second lease if the first store
+ * failed. Used from the job's context.
  */
 final class MissingStoreRule {
-    /** Limits the wait for better nodes, whose heartbeats may be outdated or which may be unable to start the job. */
+    /**
+     * The longest wait for a node that can use both stores. That node's heartbeat may be outdated, or the node may be
+     * unable to start the job.
+     */
     private static final Duration HEAD_START = Duration.ofSeconds(30);
 
-    /** Caps the wait counted between polls. Polls are more frequent, so a longer gap means no node could start it. */
+    /**
+     * The most that the time between two polls adds to the wait. A waiting node polls more often than this, so a longer
+     * gap means that no node could start the run during that time.
+     */
     private static final Duration MAX_COUNTED_GAP = Duration.ofSeconds(5);
 
     private final Optional<String> requiredStore;
@@ -24,22 +31,28 @@ final class MissingStoreRule {
     private Optional<Wait> wait = Optional.empty();
 
     /**
+     * The time for which this node has left the next run to other nodes.
+     *
      * @param afterFence the fencing token of the job's last run
      * @param length for how long the run could have been started
-     * @param checkedAt by the boot clock
+     * @param checkedAt when the length was last updated, by the boot clock
      */
     private record Wait(long afterFence, Duration length, Duration checkedAt) {}
 
     /**
      * @param requiredStore the store without which this job never starts
-     * @param betterNodeExists whether a node that may run the job reports both Redis and an optional MySQL
+     * @param betterNodeExists whether another node that may run the job reports that it can use both Redis and the
+     *     optional MySQL store
      */
     MissingStoreRule(Optional<String> requiredStore, BooleanSupplier betterNodeExists) {
         this.requiredStore = requiredStore;
         this.betterNodeExists = betterNodeExists;
     }
 
-    /** Counts the time for which a run has been left to better nodes. Call it if nothing else keeps it from starting. */
+    /**
+     * Adds to the time for which the run has been left to nodes that can use both stores. Call it only if nothing else
+     * keeps the run from starting.
+     */
     void recordWait(Ledger ledger, LockObservation locks) {
         if (!lacksRequiredStore(locks) && prefersOtherNode(locks)) {
             wait = Optional.of(new Wait(ledger.fence(), waited(ledger, locks), locks.readAt()));
@@ -66,7 +79,7 @@ final class MissingStoreRule {
                 .orElse(Duration.ZERO);
     }
 
-    /** No run is due any more, so the next one gets a full head start. */
+    /** Resets the wait when no run is due any more, so that other nodes get the full head start for the next run. */
     void reset() {
         wait = Optional.empty();
     }

@@ -4,7 +4,7 @@ import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;
 
-/** One command, which succeeds if it exits with one of these codes. */
+/** A plan with one command, which succeeds if its exit code is in {@code successCodes}. */
 record OneCommandPlan(List<String> words, List<Integer> successCodes) implements RunPlan {
     @Override
     public Future<Next> begin() {

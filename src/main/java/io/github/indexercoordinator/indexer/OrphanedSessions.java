@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Identifies and kills the database sessions of processes that have exited, and decides whether their end is confirmed.
- * The caller decides how long to keep trying. Use it from the host's context.
+ * Identifies and kills the database sessions of processes that have exited, and decides whether the sessions are
+ * confirmed to have ended. The caller decides how long to keep trying. Use it from the host's context.
  */
 final class OrphanedSessions {
     private static final String UNSCANNED = "its connections could not be read before it was stopped";
@@ -25,7 +25,7 @@ final class OrphanedSessions {
     private final Set<Session> sessions;
     private final Set<TcpConnection> unidentified;
 
-    /** As of the database's last answer. */
+    /** A session that was running table maintenance, according to the database's last response. */
     private Optional<Session> inMaintenance = Optional.empty();
 
     private Set<Session> refused = Set.of();
@@ -35,12 +35,16 @@ final class OrphanedSessions {
         this.host = host;
         this.connections = connections;
         database = host.database().orElseThrow();
-        // In this order, a connection that is being identified appears in at least one of the two.
+        // Copying in this order puts a connection that is being identified concurrently in at least one of the two
+        // sets.
         unidentified = new HashSet<>(connections.unidentified());
         sessions = new HashSet<>(connections.sessions());
     }
 
-    /** Makes one attempt, and returns whether the database has answered a request to kill. Never fails. */
+    /**
+     * Makes one attempt to identify and kill the sessions. Returns whether the database responded to a kill request.
+     * Never fails.
+     */
     Future<Boolean> kill() {
         return Future.succeededFuture()
                 .compose(now -> identify())
@@ -84,14 +88,14 @@ final class OrphanedSessions {
         });
     }
 
-    /** Leaves the remaining sessions to attempts in the background, unless the database has shown them to be futile. */
+    /** Schedules background attempts to kill the remaining sessions, unless further attempts are known to be futile. */
     void killLater(String job, String runId) {
         if (!knownOnesAreGone() && whyFutile().isEmpty()) {
             database.killLater(new Leftovers(job, runId, Set.copyOf(sessions), Set.copyOf(unidentified)));
         }
     }
 
-    /** Whether no statement of the processes can be running. */
+    /** Whether all statements of the processes are confirmed to have ended. */
     boolean haveEnded() {
         return knownOnesAreGone() && whyFutile().isEmpty();
     }
@@ -108,7 +112,10 @@ final class OrphanedSessions {
         return inMaintenance;
     }
 
-    /** Why the end stays unconfirmed, once nothing is left to identify, to kill or to wait for. */
+    /**
+     * Returns why further attempts cannot confirm that the statements have ended. Empty if they have ended, or if a
+     * session can still be identified, killed or waited for.
+     */
     Optional<String> whyFutile() {
         if (knownOnesAreGone() && connections.areHidden()) {
             return Optional.of(HIDDEN);

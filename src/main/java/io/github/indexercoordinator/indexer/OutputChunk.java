@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A bounded piece of a run's full output.
+ * A piece of a run's full output, of limited size.
  *
  * @param node the node that ran the job; empty if unknown
  * @param text whole lines. A line in square brackets marks each place where output was left out.
  * @param next the offset of the next chunk; empty in the last one
- * @param partial why the chunks together are not the whole output, as a sentence
+ * @param partial a sentence that explains why the chunks together are not the whole output; empty if they are
  */
 public record OutputChunk(String node, String text, Optional<Long> next, Optional<String> partial) {
     /** Why the output of a run that has not ended is partial. */

@@ -5,13 +5,14 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Some lines of what a run has printed.
+ * A range of consecutive lines of a run's output.
  *
- * @param from how many lines came before; more than was asked for when those between are kept no longer
- * @param next how many lines there are, to go on from
+ * @param from the number of lines that precede this part; greater than requested if the lines in between are no longer
+ *     kept
+ * @param next the number of lines so far, which is the position for the next read
  * @param text the lines, each with its newline
- * @param silence how long ago the last line came, or the run began; empty: nobody knows any more
- * @param unfinished what a running command has printed after its last newline; a later part has it as a whole line
+ * @param silence the time since the last output, or since the start of the run if there was none; empty if unknown
+ * @param unfinished the output of a running command after its last newline; a later part repeats it as a whole line
  */
 public record OutputPart(long from, long next, String text, Optional<Duration> silence, String unfinished) {
     public OutputPart(long from, long next, String text, Optional<Duration> silence) {
@@ -23,19 +24,22 @@ public record OutputPart(long from, long next, String text, Optional<Duration> s
         return new OutputPart(from, next, text, silence, line);
     }
 
-    /** All that is known of an output that gets no longer. */
+    /** Creates a part from all of the stored output of a run that has ended. */
     public static OutputPart whole(String text) {
         return new OutputPart(0, text.lines().count(), text, Optional.empty());
     }
 
-    /** The same for a node's answer. */
+    /** Returns this part as JSON, for a node's response. */
     public JsonObject json() {
         JsonObject json = JsonObject.of("from", from, "next", next, "text", text)
                 .put("silentMs", silence.map(Duration::toMillis).orElse(null));
         return unfinished.isEmpty() ? json : json.put("unfinished", unfinished);
     }
 
-    /** Reads it again; anybody may write such answers. */
+    /**
+     * Reads the output of {@link #json}. Missing fields get defaults, because the JSON may come from an external
+     * client.
+     */
     public static OutputPart read(JsonObject json) {
         return new OutputPart(
                 json.getLong("from", 0L),

@@ -9,15 +9,15 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The last lines of a command's output, within a number of bytes. All lines share one array, so the limit also bounds
- * the memory of very short lines. Safe for several threads.
+ * Keeps the last lines of a command's output, up to a limit in bytes. All lines share one array, so the limit also
+ * bounds the memory that many very short lines use. Thread-safe.
  */
 public final class OutputTail {
 
     private static final int MAX_BYTES_PER_CHARACTER = 3;
     private static final int MIN_BYTES_TO_SPLIT = 64;
     private static final String GAP = "…";
-    /** Never occurs in UTF-8, whereas a line may contain a newline. */
+    /** Separates the lines in the buffer. This byte never occurs in UTF-8, whereas a line may contain a newline. */
     private static final byte END_OF_LINE = (byte) 0xFF;
 
     private final int limit;
@@ -82,7 +82,7 @@ public final class OutputTail {
         }
     }
 
-    /** The lines kept, each with its newline. */
+    /** Returns the kept lines, each with its newline. */
     public synchronized String text() {
         return after(0, Duration.ZERO).text();
     }
@@ -107,9 +107,9 @@ public final class OutputTail {
     }
 
     /**
-     * The lines kept of those after the first so many.
+     * Returns the kept lines that follow the first {@code seen} lines of the output.
      *
-     * @param silence how long ago the last one came
+     * @param silence the time since the last output
      */
     public synchronized OutputPart after(long seen, Duration silence) {
         long from = Math.max(Math.min(seen, added), dropped);

@@ -32,14 +32,18 @@ import org.slf4j.event.Level;
  * which is the JSON of a {@code lock-won}, {@code queued} or {@code skipped} event. A trigger that is answered with
  * {@code queued} leaves this list, because the job's ledger in the lock stores then holds it.
  *
- * <p>A slot of the job's schedule, or a call of {@code trigger --slot}, outlasts a store outage. It is answered with
- * {@code waiting} instead, and stays in this list until it is decided, a newer slot replaces it, or its grace period
- * ends. A race's answers match the triggers by position, so there is only this one list. Used from the job's context.
+ * <p>A slot of the job's schedule, or a call of {@code trigger --slot}, can wait through a store outage. It is answered
+ * with {@code waiting} instead, and stays in this list until it is decided, a newer slot replaces it, or its grace
+ * period ends. Waiting slots share the list with the other triggers, because a race's answers are matched to the
+ * triggers by position. Used from the job's context.
  */
 final class PendingTriggers {
     /** How much later than the first node another one may receive a published message. */
     private static final Duration BROADCAST_SPREAD = Duration.ofMillis(60);
-    /** A grace period often ends with the next slot, which gets this long to arrive and replace the waiting one. */
+    /**
+     * The extra time after a slot's grace period. That period often ends just when the next slot is due, and the next
+     * slot needs time to arrive and replace the waiting one.
+     */
     private static final Duration NEXT_SLOT_DELAY = Duration.ofSeconds(1);
 
     private static final Duration MIN_RETRY_DELAY = Duration.ofMillis(500);
@@ -48,11 +52,14 @@ final class PendingTriggers {
     private final TriggerReplies replies;
     private final List<Pending> pending = new ArrayList<>();
 
-    /** No call's grace period ends before this time of the boot clock. */
+    /** The earliest end of the grace period of any {@code trigger --slot} call, by the boot clock. */
     private Duration callsWaitUntil = Duration.ZERO;
 
     /**
-     * @param since when it arrived or, for a call, when that was made; by the boot clock
+     * A trigger that has not been decided.
+     *
+     * @param since when the trigger arrived, or when the call of {@code trigger --slot} was first made; by the boot
+     *     clock
      * @param isWaitingSlot whether it is a slot that has been answered with {@code waiting}
      */
     private record Pending(
@@ -78,7 +85,7 @@ final class PendingTriggers {
     void add(Trigger trigger, IndexerSettings job, Consumer<JsonObject> reply) {
         Duration now = resources.clock().now();
         Duration age = trigger.slot().map(this::age).orElse(Duration.ZERO);
-        // A caller repeats its call, and each copy counts as of the time at which the call was made.
+        // The caller of trigger --slot repeats its request, so each copy is dated at the time of the original call.
         Duration since = trigger.isSlotCall() ? now.minus(age) : now;
         Duration receivedAt = since.plus(BootClock.STEP).minus(mergeWindow(trigger, job));
         Optional<Duration> slotAt =
@@ -96,25 +103,29 @@ final class PendingTriggers {
         };
         Pending added = new Pending(trigger, request, since, safeReply, /* isWaitingSlot= */ false);
         pending.add(added);
-        // A caller gives up when no grace is left, so its last try gets a race first.
+        // A caller gives up when its grace period has ended, so its last attempt joins a race instead of being answered
+        // with "waiting" at once.
         boolean isLastTry = trigger.isSlotCall() && graceLeft(added).compareTo(MIN_RETRY_DELAY) < 0;
         if (!isLastTry && pending.stream().anyMatch(Pending::isWaitingSlot)) {
             letSlotsWait();
         }
     }
 
-    /** The wall clock may have been set back since the slot was raised. */
+    /** Returns the slot's age, or zero if the wall clock has been set back to before the slot's time. */
     private Duration age(ScheduledSlot slot) {
         return Collections.max(List.of(
                 Duration.ZERO, Duration.between(slot.at(), resources.wallClock().instant())));
     }
 
-    /** Replies to the slots without deciding them, so that they hold no place in the {@link TriggerRouter}. */
+    /**
+     * Replies to all slots with {@code waiting}, so that they no longer count toward the {@link TriggerRouter}'s limit
+     * of triggers in flight.
+     */
     private void letSlotsWait() {
         letSlotsWait(any -> true);
     }
 
-    /** Replies to this slot with {@code waiting}, unless it has had its reply. */
+    /** Replies to this slot with {@code waiting}, unless it has already received a reply. */
     void letWait(Trigger slot) {
         letSlotsWait(slot::equals);
     }
@@ -129,9 +140,9 @@ final class PendingTriggers {
         }
     }
 
-    /** Keeps only the newest waiting slot, and only within its grace period. Call it between attempts. */
+    /** Keeps only the newest waiting slot, and only within its grace period. Call it between the attempts of a race. */
     void dropOutdatedSlots() {
-        // The callers of several slots take turns, so the last one to arrive need not be the newest.
+        // The callers for different slots each repeat their requests, so the last slot to arrive may not be the newest.
         List<Pending> oldestFirst = pending.stream()
                 .filter(Pending::isWaitingSlot)
                 .sorted(Comparator.comparing(Pending::slotAt))
@@ -142,7 +153,10 @@ final class PendingTriggers {
         skipAsUnavailable(next -> next.isWaitingSlot() && isOverdue(next));
     }
 
-    /** The lock stores have answered, and asked for this delay. It does not use up the grace period of a call. */
+    /**
+     * Keeps the calls of {@code trigger --slot} waiting through this delay, even if their grace period would end
+     * earlier. Used when the lock stores respond but are still recovering.
+     */
     void keepCallsFor(Duration delay) {
         callsWaitUntil = resources.clock().now().plus(delay).plus(TriggerRequest.STORE_WAIT);
     }
@@ -165,7 +179,10 @@ final class PendingTriggers {
         return resources.clock().now().compareTo(deadline) > 0;
     }
 
-    /** A trigger without an id is backdated, so that its copies from several nodes or crontabs cause one run. */
+    /**
+     * Returns by how much a trigger is backdated. A trigger without an id is backdated so that its copies from several
+     * nodes or crontabs cause only one run.
+     */
     private static Duration mergeWindow(Trigger trigger, IndexerSettings job) {
         if (trigger.id().isPresent()) {
             return Duration.ZERO;
@@ -176,7 +193,7 @@ final class PendingTriggers {
         return trigger.broadcast() ? BROADCAST_SPREAD : Duration.ZERO;
     }
 
-    /** The input of a race. Its answer covers these triggers, and none that arrive later. */
+    /** Returns the pending triggers as the input of a race. The race decides only these, and none that arrive later. */
     List<TriggerRequest> requests() {
         return pending.stream().map(Pending::request).toList();
     }
@@ -189,7 +206,10 @@ final class PendingTriggers {
         return pending.isEmpty();
     }
 
-    /** The run is named after its newest trigger, which receives {@code lock-won}. It also covers the others. */
+    /**
+     * Answers the triggers of a race that started a run. The newest granted trigger gives the run its trigger id and
+     * receives {@code lock-won}. The other granted triggers are skipped, because the run covers them.
+     */
     void answerGranted(Answer answer, CoordinatorEvent lockWon, Holder run) {
         List<Kind> kinds = answer.perTrigger();
         int newest = kinds.lastIndexOf(Kind.GRANTED);
@@ -205,7 +225,10 @@ final class PendingTriggers {
         }
     }
 
-    /** Answers the triggers of a race that started no run. Those that wait are queued for this reason. */
+    /**
+     * Answers the triggers of a race that started no run. Triggers that must wait are reported as queued, with the
+     * given reason, and the others as skipped.
+     */
     void answerRefused(Answer answer, QueueReason reason, Optional<Holder> holder) {
         List<Kind> kinds = answer.perTrigger();
         List<Pending> answered = removeOldest(kinds.size());
@@ -232,7 +255,9 @@ final class PendingTriggers {
         skipAsUnavailable(this::isOverdue);
     }
 
-    /** Shortens the delay of the next race, so that a waiting slot has a last try at the end of its grace period. */
+    /**
+     * Shortens the delay of the next race, so that a waiting slot gets a last attempt at the end of its grace period.
+     */
     Duration withinGracePeriod(Duration delay) {
         return pending.stream()
                 .filter(Pending::isWaitingSlot)
@@ -242,7 +267,7 @@ final class PendingTriggers {
                 .orElse(delay);
     }
 
-    /** Gives up the slot that waits for the lock stores, if it matches. Call it between races. */
+    /** Skips the slot that waits for the lock stores, if it matches the test. Call it between races. */
     void skipWaitingSlot(Predicate<Trigger> test) {
         dropOutdatedSlots();
         skipAsUnavailable(next -> next.isWaitingSlot() && test.test(next.trigger()));

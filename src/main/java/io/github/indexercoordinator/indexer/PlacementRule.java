@@ -19,9 +19,10 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * Applies the {@link NodeProfile}, {@code maxRuns}, draining, the {@link HeadStart}, the {@link HandoffWait} and the
- * {@link MissingStoreRule} to {@link Decision}. A node that may not start a run decides as if a group's lock were
- * taken, which stores the trigger for any node that may. Used from the job's context.
+ * Decides whether this node may start a run that {@link Decision} would grant. It considers the {@link NodeProfile},
+ * {@code maxRuns}, draining, the {@link HeadStart}, the {@link HandoffWait} and the {@link MissingStoreRule}. A node
+ * that may not start the run decides as if a group's lock were taken, which stores the trigger for the nodes that may.
+ * Used from the job's context.
  */
 final class PlacementRule implements Race.Rule {
     private final Decision.Terms terms;
@@ -89,7 +90,10 @@ final class PlacementRule implements Race.Rule {
         return mayLeaveToOthers(triggers) ? headStartLeft(ledger, triggers.get(0), now) : Duration.ZERO;
     }
 
-    /** Of the triggers, only schedule slots are delayed, because every node that may run the job has the same one. */
+    /**
+     * Whether these triggers may be delayed to give other nodes a head start. Only schedule slots may, because every
+     * node that may run the job triggers the same slot.
+     */
     private boolean mayLeaveToOthers(List<TriggerRequest> triggers) {
         return !triggers.isEmpty()
                 && triggers.stream().allMatch(trigger -> trigger.source().equals(SchedulePoller.SOURCE))
@@ -101,7 +105,7 @@ final class PlacementRule implements Race.Rule {
     }
 
     private Duration headStartLeft(Ledger ledger, TriggerRequest slot, Duration now) {
-        // The arrival time is rounded up.
+        // The difference can be negative, because the arrival time is rounded up.
         Duration waited = Collections.max(List.of(Duration.ZERO, now.minus(slot.receivedAt())));
         boolean failedHere = HeadStart.hasJustFailedOn(terms.node(), ledger);
         return peers.slots().acquireUnlessDelayed(job.id(), runs -> {
@@ -112,12 +116,15 @@ final class PlacementRule implements Race.Rule {
         });
     }
 
-    /** How much longer the last decision leaves a run to the other nodes; zero if it does not. */
+    /**
+     * How much longer this node waits for other nodes to start the run, as of the last decision; zero if it does not
+     * wait.
+     */
     Duration delay() {
         return delay;
     }
 
-    /** Takes a slot for the run, or returns why this node may not start it. */
+    /** Acquires a {@code maxRuns} permit for the run, or returns why this node may not start it. */
     private Optional<QueueReason> admit(Ledger ledger, LockObservation locks) {
         if (!eligible || handlerStillRunning.getAsBoolean()) {
             return Optional.of(QueueReason.NODES);

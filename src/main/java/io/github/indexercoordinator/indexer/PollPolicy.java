@@ -5,11 +5,12 @@ import io.github.indexercoordinator.lock.RaceOutcome;
 import java.time.Duration;
 
 /**
- * Decides when a node next polls the lock stores for a pending run of one job. Polls are what starts queued runs and
- * takeovers. Events only move them, so an event that is lost, late or forged cannot cause or prevent a run. Pure.
+ * Decides when a node next polls the lock stores for a pending run of one job. Queued runs and takeovers are started by
+ * polls. Events only change the time of the next poll, so an event that is lost, late or forged cannot cause or prevent
+ * a run. Has no side effects.
  *
  * @param recoveryTime how long a live holder may need to restore a lock that a store has lost
- * @param receivesEvents whether other nodes' events arrive, which needs Redis
+ * @param receivesEvents whether this node receives the events of other nodes, which requires Redis
  */
 record PollPolicy(Duration ttl, Duration recoveryTime, boolean receivesEvents) {
     private static final Duration INTERVAL_WITHOUT_EVENTS = Duration.ofSeconds(3);
@@ -28,7 +29,7 @@ record PollPolicy(Duration ttl, Duration recoveryTime, boolean receivesEvents) {
     /**
      * A request for a poll.
      *
-     * @param jitterMs the limit of a random further delay, which keeps nodes from polling in step
+     * @param jitterMs the limit of an additional random delay, which keeps nodes from polling at the same time
      * @param mayPostpone whether it also replaces a poll that is due earlier
      */
     record Poll(Duration delay, int jitterMs, boolean mayPostpone) {
@@ -41,17 +42,22 @@ record PollPolicy(Duration ttl, Duration recoveryTime, boolean receivesEvents) {
         }
     }
 
-    /** The race decides whether holders must first get their recovery time. */
+    /** Polls at once. The race itself decides whether holders must first get time to restore their locks. */
     Poll afterConnecting() {
         return Poll.within(Duration.ZERO, ROUTINE_JITTER_MS);
     }
 
-    /** By then, holders have restored their locks and recorded the runs that ended during an outage. */
+    /**
+     * Polls when the recovery time ends. By then, holders have restored their locks and recorded the runs that ended
+     * during the outage.
+     */
     Poll afterRecovery(Duration left) {
         return Poll.within(left, ROUTINE_JITTER_MS);
     }
 
-    /** The interrupted run goes before the jobs that have waited for its groups. */
+    /**
+     * Polls at once and without jitter, so that the interrupted run restarts before the jobs that wait for its groups.
+     */
     Poll afterOwnLockExpired() {
         return Poll.in(Duration.ZERO, 0);
     }
@@ -64,12 +70,12 @@ record PollPolicy(Duration ttl, Duration recoveryTime, boolean receivesEvents) {
         return Poll.in(MAX_TURN, ROUTINE_JITTER_MS);
     }
 
-    /** If the new holder dies, its lock expires after one TTL. */
+    /** Polls after one TTL, which is when the lock expires if its new holder dies. */
     Poll afterLockWon() {
         return Poll.in(ttl, ROUTINE_JITTER_MS);
     }
 
-    /** A node that may not start the run itself has stored a trigger. */
+    /** Polls at once, because a node that may not start the run itself has stored a trigger. */
     Poll afterTriggerForOthers() {
         return Poll.within(Duration.ZERO, LOCK_JITTER_MS);
     }
@@ -86,7 +92,10 @@ record PollPolicy(Duration ttl, Duration recoveryTime, boolean receivesEvents) {
         return Duration.ofMillis((long) (MAX_TURN.toMillis() * Math.min(1, theirRun / sinceOurRun)));
     }
 
-    /** The job has just run here and is pending again, so the rest of its group goes first. */
+    /**
+     * Polls after the other jobs of the group have had their turn, because this job has just run on this node and is
+     * pending again.
+     */
     Poll afterOwnTurn() {
         return Poll.in(MAX_TURN, TURN_JITTER_MS);
     }
@@ -101,17 +110,23 @@ record PollPolicy(Duration ttl, Duration recoveryTime, boolean receivesEvents) {
         };
     }
 
-    /** This node has left a run to the others for this long. */
+    /** Polls when the head start that this node gives to the other nodes ends. */
     Poll afterHeadStart(Duration left) {
         return Poll.within(left, TURN_JITTER_MS);
     }
 
-    /** No event reports that the store is back, that the other nodes have lost it too, or that their time is up. */
+    /**
+     * Polls frequently while this node holds back a run for lack of a lock store. No event reports that the store is
+     * back, that the other nodes have lost it too, or that their head start has ended.
+     */
     Poll whileStoreIsMissing() {
         return Poll.within(INTERVAL_WHILE_STORE_IS_MISSING, LOCK_JITTER_MS);
     }
 
-    /** Without events, a new node must find an interrupted run within the {@link HandoffWait} of the older nodes. */
+    /**
+     * Polls frequently, because a new node that receives no events must find an interrupted run before the
+     * {@link HandoffWait} of the older nodes ends.
+     */
     Poll whileAwaitingHandoff() {
         return Poll.within(INTERVAL_WHILE_AWAITING_HANDOFF, TURN_JITTER_MS);
     }
@@ -120,7 +135,7 @@ record PollPolicy(Duration ttl, Duration recoveryTime, boolean receivesEvents) {
         return Poll.within(Duration.ZERO, LOCK_JITTER_MS);
     }
 
-    /** A starving job reserves its groups only when it polls. */
+    /** Polls when the next reservation is due, because a starving job reserves its groups only during a poll. */
     Poll atNextReservation(Duration startsIn) {
         return Poll.within(startsIn, LOCK_JITTER_MS);
     }
@@ -129,7 +144,7 @@ record PollPolicy(Duration ttl, Duration recoveryTime, boolean receivesEvents) {
         return Poll.within(retryIn, ROUTINE_JITTER_MS);
     }
 
-    /** Finds the runs that became pending without an event. */
+    /** Polls within one TTL, to find runs that became pending without an event. */
     Poll routine() {
         return Poll.within(ttl, ROUTINE_JITTER_MS);
     }

@@ -9,7 +9,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** The one timer for a job's next poll, set as {@link PollPolicy} decides. Used from the job's context. */
+/**
+ * The single timer for a job's next poll of the lock stores, set as {@link PollPolicy} decides. Used from the job's
+ * context.
+ */
 final class PollTimer {
     static final Duration RETRY_AFTER_ERROR = Duration.ofSeconds(1);
 
@@ -50,7 +53,7 @@ final class PollTimer {
         scheduled = true;
     }
 
-    /** The result of a poll decides on the next one, so the timer repeats by itself only after an exception. */
+    /** Runs a poll. Its result schedules the next poll, so the timer repeats by itself only after an exception. */
     private void poll() {
         scheduled = false;
         onDue.run();
@@ -66,7 +69,7 @@ final class PollTimer {
         schedule(any -> Poll.in(delay, 0));
     }
 
-    /** Returns whether other jobs still go first. If so, the next poll is at this job's turn. */
+    /** Returns whether other jobs of the group still go first. If so, schedules the next poll for this job's turn. */
     boolean waitForTurn() {
         Duration left = turnAt.minus(clock.now());
         boolean waits = left.compareTo(Duration.ZERO) > 0;
@@ -76,7 +79,7 @@ final class PollTimer {
         return waits;
     }
 
-    /** Records that the stores are read now, or need no read because this node runs the job. */
+    /** Records the time of a poll. A poll also counts if it is skipped because this node is running the job. */
     void polled() {
         lastPoll = clock.now();
     }

@@ -22,26 +22,26 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Takes locks away for people, and words it as an event. May be used from any thread. */
+/** Revokes locks at an operator's request, and creates the {@code lock-revoked} event. Thread-safe. */
 public record Revoker(LiveConfiguration live, LockOperations locks, EventJson json, InstantSource wallClock) {
-    /** For a command, whose configuration does not change. */
+    /** Creates a revoker for a CLI command, whose configuration is never reloaded. */
     public Revoker(Configuration configuration, LockOperations locks, EventJson json, InstantSource wallClock) {
         this(new LiveConfiguration(configuration), locks, json, wallClock);
     }
 
     /**
-     * What was done.
+     * The result of a request to revoke a lock.
      *
-     * @param event that tells it
-     * @param revocation what came of it; nothing may have been done
+     * @param event the event that describes the revocation
+     * @param revocation whether the lock was revoked; the request may have changed nothing
      */
     public record Answer(LockRevoked event, Revocation revocation) {}
 
     /**
-     * Takes a lock, and the others that are held with it, from a holder. Fails when no store responds.
+     * Revokes a holder's lock and the other locks that are held with it. Fails if no store responds.
      *
-     * @param now whether they are free at once, and not when the lease would have ended
-     * @param by who wishes it, for people
+     * @param now whether to free the locks at once, instead of when the holder has stopped or its lease expires
+     * @param by the operator, as shown in events and {@code status}
      */
     public Future<Answer> revoke(Holder holder, boolean now, String by) {
         return heldWith(holder).compose(held -> {

@@ -45,8 +45,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
 /**
- * One run of a job, from lock-won to released: its plan of commands, its timeout, its output and its result. {@link
- * LeasedWork} keeps the commands under the lease. Used from the job's context.
+ * Executes one run of a job, from {@code lock-won} to {@code released}. It runs the commands of the {@link RunPlan},
+ * enforces the timeout, collects the output and stores the result. {@link LeasedWork} keeps the commands under the
+ * lease. Not thread-safe: use it from the job's context.
  */
 final class Run implements Lease.Listener {
 
@@ -55,7 +56,10 @@ final class Run implements Lease.Listener {
 
     private static final Duration CLEANUP_PATIENCE = Duration.ofSeconds(3);
 
-    /** A TERM to every process of a service can reach the guard before it reaches the node. */
+    /**
+     * How long to wait, after the guard has died, to see whether the node is stopping too. A TERM that is sent to every
+     * process of a service can reach the guard before it reaches the node.
+     */
     private static final Duration NODE_STOP_PATIENCE = Duration.ofSeconds(1);
 
     private final RunStart start;
@@ -71,22 +75,31 @@ final class Run implements Lease.Listener {
     private final Duration startedAt;
     private final BooleanSupplier nodeIsStopping;
 
-    /** The indexers that the plan's cleanup has repaired. Completes without any when the run stops waiting for it. */
+    /**
+     * The Magento indexers that the plan's cleanup has repaired. Completes with an empty list if the run stops waiting
+     * for the cleanup.
+     */
     private final Promise<List<String>> cleanup = Promise.promise();
 
-    /** The default is for a handler job, which ignores {@code successCodes}. A command job replaces it. */
+    /**
+     * The initial plan applies to a handler job, which ignores {@code successCodes}. A command job replaces it at the
+     * start.
+     */
     private volatile RunPlan plan = RunPlan.of(List.of(), List.of(0));
 
     /** Whether the command has announced its database session, and has not reported to its plan since. */
     private volatile boolean awaitsReport;
 
-    /** A failed guard or an {@code Error} counts toward the attempt limit, because a rerun would probably fail too. */
+    /**
+     * Whether the run counts toward the attempt limit. It does after a failed guard or an {@code Error}, because a
+     * rerun would probably fail too.
+     */
     private boolean countsAsCrash;
 
     /** The outcome of a run that is stopped before its plan is done. */
     private @Nullable RunOutcome stopOutcome;
 
-    /** Of the last command, if that has exited by itself. */
+    /** The exit code of the last command; empty unless that command exited by itself. */
     private Optional<Integer> ownExitCode = Optional.empty();
 
     private Map<String, String> fileVariables = Map.of();
@@ -167,7 +180,7 @@ final class Run implements Lease.Listener {
         return stopOutcome != null || finished;
     }
 
-    /** This run, as the holder of the lock. */
+    /** Describes this run as the holder of the job's lock. */
     Holder holder() {
         return new Holder(
                 settings.id(),
@@ -211,7 +224,7 @@ final class Run implements Lease.Listener {
                 .compose(first -> Future.future(done -> follow(first, done)));
     }
 
-    /** Reads on another thread, because heartbeats must not wait for a hung mount. */
+    /** Reads the job's env and mask files on another thread, because a hung mount must not delay the heartbeats. */
     private Future<Void> readEnvFiles() {
         if (!settings.hasCommand()
                 || (settings.policy().envFiles().isEmpty()
@@ -235,8 +248,8 @@ final class Run implements Lease.Listener {
     }
 
     /**
-     * Follows the plan from this step until it is done or the run is stopped. Nested futures would overflow the stack
-     * after a few thousand commands.
+     * Follows the plan from this step until it is done or the run is stopped. The steps share one promise, because
+     * nested futures would overflow the stack after a few thousand commands.
      */
     private void follow(RunPlan.Next step, Promise<Void> done) {
         Future.succeededFuture(step)
@@ -244,7 +257,7 @@ final class Run implements Lease.Listener {
                 .onComplete(next -> next.ifPresentOrElse(found -> follow(found, done), done::complete), done::fail);
     }
 
-    /** Returns the next step, if there is one. */
+    /** Executes a step and returns the next one. Empty if the plan is done or the run is stopped. */
     private Future<Optional<RunPlan.Next>> executeStep(RunPlan.Next step) {
         if (stopOutcome == null && step instanceof RunPlan.Next.Command command) {
             return waitFor(command.delay())
@@ -262,7 +275,7 @@ final class Run implements Lease.Listener {
         return Future.succeededFuture(Optional.empty());
     }
 
-    /** Completes early if the run is stopped. */
+    /** Completes after the given time, or earlier if the run is stopped. */
     private Future<Void> waitFor(Duration time) {
         if (time.isZero()) {
             return Future.succeededFuture();
@@ -312,7 +325,7 @@ final class Run implements Lease.Listener {
                 settings.policy().waitForChildren());
     }
 
-    /** Called on the reader's thread. */
+    /** Passes a line of output to the plan. Called on the thread that reads the command's output. */
     private void onOutput(String line, Executor context) {
         plan.onOutput(line);
         if (line.contains(RunPlan.CONTROL_PREFIX) && !line.contains(RunPlan.RUNNING)) {
@@ -323,7 +336,10 @@ final class Run implements Lease.Listener {
         }
     }
 
-    /** Stops the run if a deployment is waiting. If no store answers, the run continues. */
+    /**
+     * Records that the run has saved its progress, and stops the run if a deployment is waiting. If no store responds,
+     * the run continues.
+     */
     private Future<Void> progressSaved() {
         if (stopping()) {
             return Future.succeededFuture();
@@ -350,7 +366,7 @@ final class Run implements Lease.Listener {
         worked = age();
         result = Optional.of(RunResult.of(ending.exitCode()));
         if (awaitsReport && ending.exitCode() <= RunResult.SIGNALS) {
-            work.markCutOff(); // A wrapper has hidden how the process ended.
+            work.markCutOff(); // A wrapper script has hidden how the process ended.
         }
         if (ending.killedChildren()) {
             output.log(Level.WARN).log(ending.killedChildrenWarning());
@@ -374,14 +390,20 @@ final class Run implements Lease.Listener {
         return Future.succeededFuture(Optional.empty());
     }
 
-    /** The application may have closed a pool or a client that the job was using. */
+    /**
+     * Whether a Java handler failed while its application was shutting down. That counts as an interruption, because
+     * the application may have closed a pool or a client that the handler was using.
+     */
     private boolean handlerFailedInShutdown(GuardedProcess.Ending ending) {
         return !settings.hasCommand()
                 && ending.exitCode() != 0
                 && resources.hostIsClosing().getAsBoolean();
     }
 
-    /** A statement of a killed command must not overlap the next step. If it might, the run fails instead. */
+    /**
+     * Returns the next step once the database statements of a killed command have ended, so that they cannot overlap
+     * it. If their end cannot be confirmed, the run fails instead.
+     */
     private Future<RunPlan.Next> afterStatements(RunPlan.Next next, int exitCode) {
         if (next instanceof RunPlan.Next.Done) {
             return Future.succeededFuture(next);
@@ -393,7 +415,7 @@ final class Run implements Lease.Listener {
     @Override
     public Runnable renewing(String store) {
         Promise<Void> answered = Promise.promise();
-        // The meter may be the application's, and must not be able to end the renewals.
+        // The meter may belong to the embedding application, and an exception in it must not stop the renewals.
         Future.succeededFuture(store)
                 .map(resources.heartbeats())
                 .compose(measurement -> answered.future().andThen(reply -> measurement.run()))
@@ -440,7 +462,10 @@ final class Run implements Lease.Listener {
                 });
     }
 
-    /** A guard that is stopped together with its node has not failed, so the run is handed off without a limit. */
+    /**
+     * Clears {@link #countsAsCrash} if the node is stopping. A guard that is stopped together with its node has not
+     * failed, so the handoff does not count toward the attempt limit.
+     */
     private Future<Void> excuseGuardIfNodeStops() {
         if (!countsAsCrash) {
             return Future.succeededFuture();
@@ -449,7 +474,7 @@ final class Run implements Lease.Listener {
         return waitFor(patience).andThen(waited -> countsAsCrash = !nodeIsStopping.getAsBoolean());
     }
 
-    /** The one failure path: for a command that cannot start, an unconfirmed exit, and an exception in any step. */
+    /** Handles every failure: a command that cannot start, an unconfirmed exit, and an exception in any step. */
     private Future<Void> fail(Throwable cause) {
         timeout.cancel();
         if (cause instanceof UnprovenEndException) {
@@ -473,7 +498,10 @@ final class Run implements Lease.Listener {
         });
     }
 
-    /** An {@code Error}, such as a missing class, is a fault of this JVM that says nothing about the job. */
+    /**
+     * Marks the run as interrupted after an {@code Error}, unless its result is already known. An {@code Error}, such
+     * as a missing class, is a fault of this JVM and not a failure of the job.
+     */
     private void interruptUnlessDecided() {
         if (stopOutcome != null || planIsDone) {
             return;
@@ -487,7 +515,10 @@ final class Run implements Lease.Listener {
         result = Optional.of(RunResult.internalError(result));
     }
 
-    /** For steps that only describe the run, so that an {@code Error} in one keeps no result from being stored. */
+    /**
+     * Runs a step that only describes the run. An {@code Error} in the step is logged and yields an empty result, so
+     * that the run's result is still stored.
+     */
     private <T> Optional<T> unlessError(Supplier<Optional<T>> step) {
         try {
             return step.get();
@@ -510,7 +541,7 @@ final class Run implements Lease.Listener {
         output.keep(message);
         result = Optional.of(RunResult.notStarted(message));
         if (stopOutcome == null) {
-            // The signal that stops the node can also kill the process that was becoming the guard.
+            // The signal that stops the node can also kill the guard while it is starting.
             countsAsCrash = failure.worthRepeating() || nodeIsStopping.getAsBoolean();
             stopOutcome = countsAsCrash ? RunOutcome.INTERRUPTED : RunOutcome.FAILED;
         }
@@ -527,7 +558,10 @@ final class Run implements Lease.Listener {
         });
     }
 
-    /** Called on any thread. What a crash has left waits for the next run, because a reset could repeat it at once. */
+    /**
+     * Whether the plan may reset the state that a stopped command has left. After a crash, the reset is left to the
+     * next run, because resetting now could repeat the crash at once. Called on any thread.
+     */
     private Future<Boolean> mayCleanUp() {
         return host.onContext(Future.succeededFuture())
                 .compose(now -> work.hasEndedUnderLock())
@@ -602,12 +636,18 @@ final class Run implements Lease.Listener {
                 : Settlement.ofHandoff(ended);
     }
 
-    /** The lease may be lost or revoked while the run is stopping. */
+    /**
+     * Whether the run has stopped for a waiting deployment. False if the lease was lost or revoked while it was
+     * stopping.
+     */
     private boolean hasYielded() {
         return yielded && outcome().equals(RunOutcome.INTERRUPTED);
     }
 
-    /** A signal takes precedence over the output, which does not explain a kill. */
+    /**
+     * Returns the reason to store for a failure. A signal takes precedence over the output, which does not explain a
+     * kill.
+     */
     private String failureReason(RunOutcome outcome) {
         String line = unlessError(() -> Optional.of(output.errorLine())).orElse("");
         return result.filter(failed -> outcome.equals(RunOutcome.FAILED))

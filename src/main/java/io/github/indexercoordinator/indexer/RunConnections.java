@@ -20,21 +20,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records a command's database connections at each renewal, because the guard may kill it while the node is frozen, and
- * before the node signals it. Does nothing without a database. Used from the job's context.
+ * Records a command's database connections, so that its statements can be killed after it has exited. The connections
+ * are scanned before the node signals the command. They are also scanned at each renewal, because the guard may kill
+ * the command while the node is frozen. Does nothing without a database. Used from the job's context.
  */
 public final class RunConnections {
     private static final Logger LOG = LoggerFactory.getLogger(RunConnections.class);
-    /** Limits the memory of a long run that reconnects often. Its open sessions do not count. */
+    /** Limits the memory of a long run that reconnects often. Open sessions do not count toward the limit. */
     private static final int MAX_EARLIER_SESSIONS = 1000;
 
     private final Optional<DatabaseSessions> database;
     private final Timers timers;
     private final Set<TcpConnection> unidentified = ConcurrentHashMap.newKeySet();
-    /** In the order in which they were last seen. Replaced on each change. */
+    /** The identified sessions, in the order in which they were last seen. The list is replaced on each change. */
     private volatile List<Session> sessions = List.of();
 
-    /** The connections of the last scan that needs no further identification. */
+    /** The connections for which identification last completed. A scan that finds the same ones does not repeat it. */
     private volatile Set<TcpConnection> lastExamined = Set.of();
 
     private volatile boolean cutOff;
@@ -68,7 +69,10 @@ public final class RunConnections {
         });
     }
 
-    /** A port names a session only while its connection is open. Later, another client may have the same port. */
+    /**
+     * Finds the database sessions of these connections by their ports. That works only while a connection is open,
+     * because another client may use the same port later.
+     */
     private Future<?> identify(Set<TcpConnection> open, DatabaseSessions server) {
         if (open.isEmpty() || open.equals(lastExamined)) {
             return Future.succeededFuture();
@@ -92,7 +96,10 @@ public final class RunConnections {
         sessions = Stream.concat(earlier.stream().skip(excess), open.stream()).toList();
     }
 
-    /** Completes, on any thread, when the connections are recorded or that has taken too long. Never fails. */
+    /**
+     * Records the command's connections before it is signaled. Completes, on any thread, when they are recorded or the
+     * timeout has passed. Never fails.
+     */
     Future<Void> recordBeforeInterrupt(GuardedProcess command, Duration timeout) {
         if (database.isEmpty()) {
             return Future.succeededFuture();
@@ -121,12 +128,12 @@ public final class RunConnections {
                 .mapEmpty();
     }
 
-    /** Declares that the command had no chance to wait for its statements. */
+    /** Declares that the command was cut off, that is, stopped or killed before it could wait for its statements. */
     void markCutOff() {
         cutOff = true;
     }
 
-    /** Declares that a process was cut off whose job is configured to connect through a Unix socket. */
+    /** Declares that a process was cut off, and that its job is configured to connect through a Unix socket. */
     void markCutOffOverSocket() {
         // The job's own variables may have selected TCP instead.
         if (database.isPresent() && unidentified.isEmpty() && sessions.isEmpty()) {

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Words what happens to an indexer as events. Immutable. */
+/** Creates the events about one job's runs and triggers. Immutable. */
 public final class RunEvents implements LockTerms.EventFactory {
     private final String indexer;
     private final List<String> locks;
@@ -27,7 +27,11 @@ public final class RunEvents implements LockTerms.EventFactory {
     private final EventJson json;
     private final InstantSource wallClock;
 
-    /** @param locks that each run holds, the indexer's own first */
+    /**
+     * Creates the factory for one job.
+     *
+     * @param locks the locks that each run holds, starting with the job's own lock
+     */
     public RunEvents(List<String> locks, Duration ttl, EventJson json, InstantSource wallClock) {
         this.indexer = locks.get(0);
         this.locks = List.copyOf(locks);
@@ -37,18 +41,18 @@ public final class RunEvents implements LockTerms.EventFactory {
     }
 
     /**
-     * A run begins.
+     * Creates the {@code lock-won} event of a run.
      *
-     * @param stores that hold the lock, by name
+     * @param stores the names of the lock stores that hold the lock
      */
     public CoordinatorEvent begun(LastRun run, List<String> stores) {
         return run.startEvent(now(), ttl, locks, stores);
     }
 
     /**
-     * A run is over.
+     * Creates the {@code released} event of a run.
      *
-     * @param worked how long its commands did
+     * @param worked how long the run's commands ran
      * @param held how long the lock was held
      */
     public CoordinatorEvent.Released released(
@@ -102,7 +106,7 @@ public final class RunEvents implements LockTerms.EventFactory {
                 waited);
     }
 
-    /** @param since a completed run with this fence or a larger one is the one that is waited for */
+    /** @param since the first completed run with at least this fencing token answers the trigger */
     CoordinatorEvent queued(Trigger trigger, QueueReason reason, long since, Optional<Holder> holder) {
         return new CoordinatorEvent.Queued(
                 indexer,
@@ -136,7 +140,7 @@ public final class RunEvents implements LockTerms.EventFactory {
         return announcement(run, event, true);
     }
 
-    /** The end of a run as a lock store tells it. */
+    /** Wraps a run's event so that a lock store can publish it in the write that releases the lock. */
     public LockEvent announcement(LastRun run, CoordinatorEvent event) {
         return announcement(run, event, false);
     }

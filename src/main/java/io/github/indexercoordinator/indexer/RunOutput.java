@@ -17,7 +17,10 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/** Masks the secrets in a run's output, and passes it to the history and the log. Lines arrive on the reader's thread. */
+/**
+ * Masks the secrets in a run's output, and passes the output to the history and the log. Lines arrive on the thread
+ * that reads the command's output.
+ */
 final class RunOutput implements OutputLines.Receiver, HandlerOutput {
     private static final Logger LOG = LoggerFactory.getLogger("indexer.output");
 
@@ -50,7 +53,8 @@ final class RunOutput implements OutputLines.Receiver, HandlerOutput {
     public void accept(String line) {
         int report = line.indexOf(RunPlan.CONTROL_PREFIX);
         if (report >= 0) {
-            // A wrapper's prefix or an unfinished line. The frequent reports follow a complete line.
+            // Text before a report is a wrapper's prefix or an unfinished line, and is kept as output. The frequent
+            // "running" reports follow a complete line, so the text before them is dropped.
             if (report > 0 && !line.contains(RunPlan.RUNNING)) {
                 accept(line.substring(0, report));
             }
@@ -91,7 +95,10 @@ final class RunOutput implements OutputLines.Receiver, HandlerOutput {
         return masked(line, redactor::redact);
     }
 
-    /** Readers remove color codes and apply carriage returns, which can join the pieces of a secret. */
+    /**
+     * Masks a line, including secrets that appear only when it is displayed. Removing color codes or applying carriage
+     * returns can join the pieces of a secret.
+     */
     static String masked(String line, UnaryOperator<String> mask) {
         return maskedIfRevealing(
                 maskedIfRevealing(mask.apply(line), mask, PrintableText::withoutColors),
@@ -111,7 +118,7 @@ final class RunOutput implements OutputLines.Receiver, HandlerOutput {
         files.warnings().forEach(warning -> log(Level.WARN).log("envFile " + warning));
     }
 
-    /** The same for its mask files. */
+    /** Also masks the secrets of the job's mask files, and logs the warnings about them. */
     void hide(MaskFile files) {
         redactor = redactor.withSecrets(files.secrets());
         files.warnings().forEach(warning -> log(Level.WARN).log("maskFile " + warning));
@@ -138,7 +145,10 @@ final class RunOutput implements OutputLines.Receiver, HandlerOutput {
         return sharesOutput ? ErrorLine.of(outputs.of(runId).orElse("")) : "";
     }
 
-    /** The error or the last line that the command has printed; empty if it has printed only blank lines. */
+    /**
+     * Returns the error line of the output, or else its last line. The text is blank if no output may leave this node.
+     * Empty if the command has printed only blank lines.
+     */
     Optional<String> notableLine() {
         return lastLine.isEmpty()
                 ? Optional.empty()

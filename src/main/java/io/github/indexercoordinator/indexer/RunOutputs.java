@@ -15,13 +15,13 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Receives the masked output of this node's runs. It keeps the last 64 KiB of each running run and of the last 100 in
- * memory, and passes every line to the archive. Thread-safe.
+ * Receives the masked output of this node's runs. It keeps in memory the last 64 KiB of each run in progress and of the
+ * last 100 finished runs, and passes every line to the archive. Thread-safe.
  */
 public final class RunOutputs {
     private final BootClock clock;
     private final Map<String, Output> outputs = new HashMap<>();
-    // Run ids, in the order of their ends.
+    // The ids of finished runs, in the order in which they ended.
     private final Set<String> ended = new LinkedHashSet<>();
     private final Set<String> frequent = new LinkedHashSet<>();
 
@@ -35,13 +35,13 @@ public final class RunOutputs {
 
         default void append(String runId, String line) {}
 
-        /** The output lacks something that was never appended. */
+        /** Records why a part of the run's output was never appended. */
         default void markPartial(String runId, String reason) {}
 
-        /** No more lines follow. */
+        /** Reports that no more lines of the run follow. */
         default void closeOutput(String runId) {}
 
-        /** No more events follow either. */
+        /** Reports that the run has ended, so that no more lines or events follow. */
         default void end(String runId) {}
     }
 
@@ -85,7 +85,7 @@ public final class RunOutputs {
             last = clock.now();
         }
 
-        /** The supplier refers to the whole run, which is no longer needed. */
+        /** Replaces the supplier with its value, because the supplier would keep the whole run in memory. */
         private synchronized void detachFromRun() {
             String line = unfinished.get();
             unfinished = () -> line;
@@ -96,7 +96,7 @@ public final class RunOutputs {
         }
     }
 
-    /** Takes the lines of a new run, on any thread. */
+    /** Registers a new run, and returns the consumer for its lines. The consumer may be called on any thread. */
     public synchronized Consumer<String> begin(String runId) {
         Output output = new Output();
         outputs.put(runId, output);
@@ -109,13 +109,17 @@ public final class RunOutputs {
     /**
      * Shows a line that has no newline yet, until the next line is added.
      *
-     * @param masked called only when somebody reads the output, because a progress bar changes it very often
+     * @param masked supplies the masked line. It is called only on demand, because a progress bar changes the line very
+     *     often.
      */
     synchronized void setUnfinished(String runId, Supplier<String> masked) {
         Optional.ofNullable(outputs.get(runId)).ifPresent(output -> output.setUnfinished(masked));
     }
 
-    /** The run's commands have exited. Call this before its end is published, so that readers find the output final. */
+    /**
+     * Marks the output as final, after the run's commands have exited. Call this before the run's end is published, so
+     * that a reader who receives that event finds the final output.
+     */
     public synchronized void close(String runId) {
         Optional.ofNullable(outputs.get(runId)).ifPresent(output -> output.open = false);
         archive.closeOutput(runId);
@@ -136,7 +140,7 @@ public final class RunOutputs {
         return output.open ? List.of(OutputChunk.STILL_RUNNING) : List.copyOf(output.omissions);
     }
 
-    /** The run is over; the one that has been so for longest goes for it. */
+    /** Marks a run as finished. If too many finished runs are kept, the output of the oldest one is evicted. */
     public synchronized void end(String runId, TriggerOrigin origin) {
         close(runId);
         archive.end(runId);
@@ -149,7 +153,7 @@ public final class RunOutputs {
             }
         }
         if (ended.size() > Limits.OUTPUTS) {
-            // Frequent runs may use only a quarter of the space.
+            // Runs of the changelog watcher are evicted first if they use more than a quarter of the space.
             String oldest = (frequent.size() > Limits.OUTPUTS / 4 ? frequent : ended)
                     .iterator()
                     .next();
@@ -164,7 +168,7 @@ public final class RunOutputs {
         Optional.ofNullable(outputs.get(runId)).ifPresent(output -> output.failure = Optional.of(failure));
     }
 
-    /** That exception, at most once. */
+    /** Removes and returns the masked exception that a run's Java handler threw, if there is one. */
     public synchronized Optional<Throwable> takeFailure(String runId) {
         Optional<Output> output = Optional.ofNullable(outputs.get(runId));
         Optional<Throwable> failure = output.flatMap(kept -> kept.failure);
@@ -172,12 +176,12 @@ public final class RunOutputs {
         return failure;
     }
 
-    /** The output of a run, while it works or after; empty when it is not one of those kept. */
+    /** Returns the kept output of a current or finished run; empty if the run is unknown or has been evicted. */
     public synchronized Optional<String> of(String runId) {
         return Optional.ofNullable(outputs.get(runId)).map(output -> output.tail.text());
     }
 
-    /** The same after so many lines. */
+    /** Like {@link #of}, but skips the given number of lines from the start of the run's output. */
     public synchronized Optional<OutputPart> after(String runId, long lines) {
         return Optional.ofNullable(outputs.get(runId)).map(output -> output.after(lines));
     }

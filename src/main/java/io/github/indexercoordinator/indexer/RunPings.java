@@ -1,6 +1,9 @@
 package io.github.indexercoordinator.indexer;
 
-/** Calls a job's {@code ping} URL, if it has one, for a run that no node's worker publishes. Thread-safe. */
+/**
+ * Calls a job's {@code ping} URL, if it has one, for a run whose events no job worker publishes, such as an
+ * {@code exec --slot}. Thread-safe.
+ */
 public interface RunPings {
     void started(String job);
 

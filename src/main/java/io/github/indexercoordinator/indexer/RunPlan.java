@@ -13,19 +13,30 @@ import java.util.function.UnaryOperator;
  * called, and futures may complete, on any thread. The futures never fail.
  */
 public interface RunPlan {
-    /** Starts a report that a command prints for its plan. The rest of that line is not part of the run's output. */
+    /**
+     * The prefix of a report that a command prints for its plan. The rest of that line is not part of the run's output.
+     */
     String CONTROL_PREFIX = "[indexer-coordinator-pass:";
 
-    /** A command may print this once it has a database session, which the node otherwise finds at a heartbeat. */
+    /**
+     * A report that a command may print once it has a database session. The node then records the session at once,
+     * instead of at the next heartbeat.
+     */
     String CONNECTED = CONTROL_PREFIX + "connected]";
 
-    /** Starts a report after which the command continues. Any other report shows that its statements have ended. */
+    /**
+     * The prefix of a progress report, after which the command continues. Any report other than this and
+     * {@link #CONNECTED} shows that the command's database statements have ended.
+     */
     String RUNNING = CONTROL_PREFIX + "running";
 
     /** Returns the first step. */
     Future<Next> begin();
 
-    /** Returns the words with which to start a command, just before its start. Only the outermost plan is asked. */
+    /**
+     * Returns the final program and arguments of a command, just before it starts. If plans wrap each other, only the
+     * outermost one is called.
+     */
     default Future<List<String>> prepare(List<String> words) {
         return Future.succeededFuture(words);
     }
@@ -36,28 +47,34 @@ public interface RunPlan {
     /** Returns the next step, after the command has exited by itself and all of its processes are gone. */
     Future<Next> ended(int exitCode);
 
-    /** Called once, when no command is alive any more. Unlike {@link #ended}, it also follows a stop or a timeout. */
+    /**
+     * Returns the Magento indexes that the run has changed. Called once, after all commands have exited. Unlike
+     * {@link #ended}, it is also called after a stop or a timeout.
+     */
     default Future<IndexChanges> indexChanges() {
         return Future.succeededFuture(IndexChanges.NONE);
     }
 
     /**
      * Resets the state that the last command has left because it was stopped or killed, and returns the repaired
-     * indexers. The run waits only briefly for this.
+     * Magento indexers. The run waits only briefly for this.
      *
-     * @param mayWrite ask it just before a write; true if the run was stopped, its processes and statements have ended,
-     *     and it still holds its lock
+     * @param mayWrite call it just before each write; true if the run was stopped, its processes and statements have
+     *     ended, and it still holds its lock
      */
     default Future<List<String>> cleanUp(Supplier<Future<Boolean>> mayWrite) {
         return Future.succeededFuture(List.of());
     }
 
-    /** Advice for the operator after a stop or a kill, unless {@link #cleanUp} has confirmed that nothing is left. */
+    /**
+     * Returns advice for the operator after a stop or a kill. Empty if {@link #cleanUp} has confirmed that nothing
+     * needs repair.
+     */
     default Optional<String> remedy() {
         return Optional.empty();
     }
 
-    /** Called on the outermost plan when the run is over, however it has ended. */
+    /** Called when the run has ended, with any outcome. If plans wrap each other, only the outermost one is called. */
     default void close() {}
 
     /** A step of the plan. */
@@ -65,7 +82,8 @@ public interface RunPlan {
         /**
          * Starts a program with its arguments after a delay, during which the lease is kept.
          *
-         * @param progressSaved whether the previous command has saved its progress, so that the run may yield instead
+         * @param progressSaved whether the previous command has saved its progress, so that the run may stop here for a
+         *     waiting deployment
          */
         record Command(List<String> words, Duration delay, boolean progressSaved) implements Next {
             public Command {
@@ -88,12 +106,12 @@ public interface RunPlan {
         record Done(RunResult result) implements Next {}
     }
 
-    /** One command, which succeeds if it exits with one of these codes. */
+    /** Returns a plan with one command, which succeeds if its exit code is in {@code successCodes}. */
     static RunPlan of(List<String> words, List<Integer> successCodes) {
         return new OneCommandPlan(words, successCodes);
     }
 
-    /** A plan that is chosen in the background. */
+    /** Returns a plan that waits for {@code choice}, and then delegates its steps to the chosen plan. */
     static RunPlan deferred(Future<RunPlan> choice) {
         return new RunPlan() {
             @Override

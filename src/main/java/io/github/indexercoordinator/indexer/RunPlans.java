@@ -2,14 +2,14 @@ package io.github.indexercoordinator.indexer;
 
 import io.github.indexercoordinator.config.IndexerSettings;
 
-/** Makes the plan of each run. May be used from any thread. */
+/** Creates the {@link RunPlan} for each run of a job. Thread-safe. */
 @FunctionalInterface
 public interface RunPlans {
-    /** Each run is its indexer's command. */
+    /** Gives every run a plan that executes the job's configured command once. */
     RunPlans ONE_COMMAND =
             (run, settings) -> RunPlan.of(settings.command(), settings.policy().successCodes());
 
-    /** The plan of a run. */
+    /** Creates the plan for a run. */
     RunPlan of(RunStart run, IndexerSettings settings);
 
     /** Whether the job is known to reach the database through a Unix socket, where the node sees no sessions. */

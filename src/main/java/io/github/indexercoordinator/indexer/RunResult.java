@@ -8,11 +8,11 @@ import java.util.function.UnaryOperator;
 /**
  * The result of a run's commands.
  *
- * @param exitCode the last command's own; 128 + n after signal n
- * @param detail why it failed, where more is known than its exit code
- * @param repaired indexers whose stale status from an earlier run was reset
- * @param error what the command has reported as the cause; as confidential as its output
- * @param deferred whether the work was left for a later run, so that the lack of success is no failure
+ * @param exitCode the exit code of the last command; 128 + n after signal n
+ * @param detail why the run failed, if more is known than the exit code
+ * @param repaired the Magento indexers whose stale status from an earlier run was reset
+ * @param error the cause that the command has reported; as confidential as its output
+ * @param deferred whether the work was left for a later run, which counts as neither a success nor a failure
  */
 public record RunResult(
         int exitCode,
@@ -21,7 +21,7 @@ public record RunResult(
         List<String> repaired,
         Optional<String> error,
         boolean deferred) {
-    /** A higher exit code stands for a signal. */
+    /** An exit code above this value means that a signal killed the process. */
     static final int SIGNALS = 128;
 
     private static final int MOST_SIGNALS = 31;
@@ -40,7 +40,10 @@ public record RunResult(
         this(exitCode, succeeded, detail, repaired, error, /* deferred= */ false);
     }
 
-    /** This result for work that is left to a later run. Whatever has triggered this run must trigger that one. */
+    /**
+     * Returns this result, marked as left for a later run. No retry follows, so the source that triggered this run must
+     * also trigger the later one.
+     */
     public RunResult asDeferred() {
         return new RunResult(exitCode, /* succeeded= */ false, detail, repaired, error, /* deferred= */ true);
     }
@@ -54,24 +57,29 @@ public record RunResult(
         return signal > 0 && signal <= MOST_SIGNALS ? Optional.of("killed by signal " + signal) : Optional.empty();
     }
 
-    /** A command that could not be started, with the exit code that a shell gives then. */
+    /**
+     * Returns the result for a command that could not be started, with the exit code that a shell uses in that case.
+     */
     static RunResult notStarted(String why) {
         return new RunResult(126, false, Optional.of(why), List.of());
     }
 
-    /** A run that failed because of an exception in the node, after this result of its last command. */
+    /**
+     * Returns the result for a run that failed because of an exception in the node. It keeps the exit code and the
+     * repairs of the last command, if there was one.
+     */
     static RunResult internalError(Optional<RunResult> last) {
         RunResult error = notStarted("internal error; see the node's log");
         return last.map(ran -> new RunResult(ran.exitCode, false, error.detail, ran.repaired))
                 .orElse(error);
     }
 
-    /** A failure even with exit code 0, which may be a wrapper's. */
+    /** Returns a failure even for exit code 0, which may come from a wrapper script. */
     static RunResult failed(int exitCode) {
         return of(exitCode, List.of());
     }
 
-    /** Exit code 0 is success. */
+    /** Returns the result for an exit code, where only 0 is a success. */
     public static RunResult of(int exitCode) {
         return of(exitCode, List.of(0));
     }
@@ -85,7 +93,10 @@ public record RunResult(
         return new RunResult(exitCode, succeeded, detail, List.copyOf(indexers), error, deferred);
     }
 
-    /** A plan's detail is a fixed text that nodes compare, so a password such as "magento" must not change it. */
+    /**
+     * Masks the secrets in the error. The detail is not masked: it is a fixed text that nodes compare, so a password
+     * such as "magento" must not change it.
+     */
     RunResult masked(UnaryOperator<String> mask) {
         return new RunResult(exitCode, succeeded, detail, repaired, error.map(mask), deferred);
     }

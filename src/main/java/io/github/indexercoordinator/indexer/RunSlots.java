@@ -10,21 +10,28 @@ import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
 
-/** Enforces {@code maxRuns} for the jobs of one node. A freed slot goes to the job that has waited longest. Thread-safe. */
+/**
+ * Enforces {@code maxRuns} for the jobs of one node. A job needs a permit to run, and a released permit goes to the job
+ * that has waited longest. Thread-safe.
+ */
 public final class RunSlots {
     private final IntSupplier limit;
     private final Set<String> holders = new HashSet<>();
     private final Map<String, Runnable> waiters = new LinkedHashMap<>();
 
-    /** @param limit the current limit; 0 for none */
+    /**
+     * Creates the permits for a node.
+     *
+     * @param limit supplies the current number of permits; 0 means no limit
+     */
     public RunSlots(IntSupplier limit) {
         this.limit = limit;
     }
 
     /**
-     * Takes a slot for the job unless it has one already.
+     * Acquires a permit for the job, or else adds the job to the queue. Returns whether the job now has a permit.
      *
-     * @param onAssigned if none is free, runs on any thread once the job has been given one, which it must release
+     * @param onAssigned runs on any thread when the queued job is given a permit, which the job must release
      */
     synchronized boolean acquire(String job, Runnable onAssigned) {
         if (holders.contains(job) || (waiters.isEmpty() && hasRoom())) {
@@ -36,8 +43,8 @@ public final class RunSlots {
     }
 
     /**
-     * Returns how long the job should wait, given the number of other jobs that have a slot. If that is zero, it takes a
-     * free slot in the same step, so that jobs which are due together count each other.
+     * Returns how long the job should wait, given the number of other jobs that have a permit. If the wait is zero, the
+     * job acquires a free permit in the same step, so that jobs which are due together count each other.
      */
     synchronized Duration acquireUnlessDelayed(String job, IntFunction<Duration> delay) {
         Duration wait = delay.apply(holders.size() - (holders.contains(job) ? 1 : 0));
@@ -47,7 +54,7 @@ public final class RunSlots {
         return wait;
     }
 
-    /** Frees the job's slot if it has one. A waiting job keeps its place. */
+    /** Releases the job's permit if it has one. A waiting job keeps its place in the queue. */
     void release(String job) {
         synchronized (this) {
             holders.remove(job);
@@ -55,7 +62,7 @@ public final class RunSlots {
         assignFreeSlots();
     }
 
-    /** Frees the job's slot and its place in the queue. */
+    /** Releases the job's permit, and removes the job from the queue. */
     void leave(String job) {
         synchronized (this) {
             waiters.remove(job);
@@ -63,7 +70,7 @@ public final class RunSlots {
         release(job);
     }
 
-    /** Must also be called after the limit has changed. */
+    /** Gives the free permits to the jobs that have waited longest. Must also be called after the limit has changed. */
     public void assignFreeSlots() {
         List<Runnable> assigned = new ArrayList<>();
         synchronized (this) {
@@ -76,7 +83,7 @@ public final class RunSlots {
         assigned.forEach(Runnable::run);
     }
 
-    /** Whether a further job could start now. */
+    /** Whether a permit is free, so that another job could start now. */
     public synchronized boolean hasRoom() {
         int max = limit.getAsInt();
         return max == 0 || holders.size() < max;

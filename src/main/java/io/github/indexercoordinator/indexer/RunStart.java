@@ -3,18 +3,18 @@ package io.github.indexercoordinator.indexer;
 import io.github.indexercoordinator.lock.LastRun;
 
 /**
- * A run that begins.
+ * Describes a run that is about to start.
  *
- * @param before the last run before it
- * @param onlyInvalid whether it rebuilds the invalid Magento indexes of its group, instead of the job's own
+ * @param before the job's previous run
+ * @param onlyInvalid whether the run rebuilds the invalid Magento indexes of its group, instead of the job's own
  */
 public record RunStart(String indexer, LastRun run, LastRun before, boolean onlyInvalid) {
-    /** The run's id, {@code 0123456789abcdef}. */
+    /** Returns the run's id, such as {@code 0123456789abcdef}. */
     public String id() {
         return run.id();
     }
 
-    /** Whether it repeats a run that was not finished. */
+    /** Whether this run repeats an unfinished run. */
     public boolean repeats() {
         return !run.info().previousRun().isEmpty();
     }

@@ -3,7 +3,7 @@ package io.github.indexercoordinator.indexer;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.guard.RunProcessIds;
 
-/** Follows the processes of a node's runs, so that its successor can find them after a crash. Never blocks. */
+/** Tracks the processes of a node's runs, so that the restarted node can find them after a crash. Never blocks. */
 public interface RunTracker {
     RunTracker NONE = new RunTracker() {};
 

@@ -16,10 +16,10 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * What follows from the end of a run. It is stored in the write that releases the lock, so that no crash can separate
- * a result from its retry or its dependents.
+ * The ledger changes that follow from the end of a run. They are stored in the write that releases the lock, so that a
+ * crash cannot store a result without its retry or its dependents.
  *
- * @param change applies it to a ledger; idempotent
+ * @param change applies the changes to a ledger; idempotent
  * @param retryIn the delay before the retry, if one follows
  * @param abandoned whether an interrupted run will not be repeated
  * @param indexes the Magento indexes that the run has changed
@@ -37,7 +37,7 @@ record Settlement(UnaryOperator<Ledger> change, Optional<Duration> retryIn, bool
         return new Settlement(ledger -> Dependents.recordSuccess(settle(ledger, run), run.fence(), dependents));
     }
 
-    /** The run's triggers are settled, but neither a retry nor a dependent follows. */
+    /** The run's triggers are no longer pending, and neither a retry nor a dependent run follows. */
     static Settlement withoutFollowUp(LastRun run) {
         return new Settlement(ledger -> settle(ledger, run));
     }
@@ -65,7 +65,9 @@ record Settlement(UnaryOperator<Ledger> change, Optional<Duration> retryIn, bool
                 /* abandoned= */ true);
     }
 
-    /** Like any {@code exec}, it settles nothing: queued triggers and retries stay pending. */
+    /**
+     * The settlement of an {@code exec --slot}. As after any {@code exec}, queued triggers and retries stay pending.
+     */
     static Settlement ofSlotRun(LastRun run, RunOutcome outcome, List<String> dependents) {
         if (!outcome.completed()) {
             return new Settlement(
@@ -81,7 +83,7 @@ record Settlement(UnaryOperator<Ledger> change, Optional<Duration> retryIn, bool
         return AbandonedRun.withdraw(ledger, run.fence()).ended(run, /* completed= */ true);
     }
 
-    /** Changed indexes count whatever the run's outcome is. */
+    /** Adds the indexes that the run has changed. They are recorded whatever the run's outcome is. */
     Settlement with(IndexChanges changes, LastRun run, Function<String, List<String>> dependentsOf) {
         UnaryOperator<Ledger> recorder = changes.recorder(run.fence(), dependentsOf);
         return new Settlement(

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a series of short runs from starving a job that needs several groups at once. After five minutes of waiting,
- * the job reserves its groups for one minute in every ten. All nodes derive the same minutes from the ledger. Used from
- * the job's context.
+ * the job reserves its groups for one minute in every ten. All nodes derive the same reservation times from the ledger.
+ * Used from the job's context.
  */
 final class StarvationGuard {
     private static final Duration FIRST_AFTER = Duration.ofMinutes(5);
@@ -21,10 +21,10 @@ final class StarvationGuard {
     private final Reservation reservation;
     private final Timers timers;
 
-    /** The start of the job's wait at the last refusal, by the stores' clock. */
+    /** When the job started to wait, by the stores' clock, as read at the last refusal. */
     private Optional<Instant> waitingSince = Optional.empty();
 
-    /** Ends this node's part in the current reservation. */
+    /** The timer that frees the current reservation on this node. */
     private Timers.@Nullable Timer expiry;
 
     StarvationGuard(Reservation reservation, Timers timers) {
@@ -32,7 +32,10 @@ final class StarvationGuard {
         this.timers = timers;
     }
 
-    /** Reserves the groups if it is the job's minute. Returns the time until the next such minute starts. */
+    /**
+     * Reserves the groups if the job's reservation period is in progress. Returns the time until the next period
+     * starts.
+     */
     Duration onGroupTaken(Ledger ledger, Instant now) {
         waitingSince = ledger.waitingSince();
         Duration starved = starvedFor(now);
@@ -50,7 +53,10 @@ final class StarvationGuard {
         return Duration.between(waitingSince.orElse(now).plus(FIRST_AFTER), now);
     }
 
-    /** Repeats the write at each refusal, because a competitor may have had the reservation before. */
+    /**
+     * Writes the reservation. This is repeated at each refusal, because another job may have held the reservation
+     * before.
+     */
     private void reserve(Duration left) {
         var unused = reservation.hold(left);
         if (expiry == null) {

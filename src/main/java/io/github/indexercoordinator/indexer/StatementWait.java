@@ -19,17 +19,18 @@ import org.slf4j.spi.LoggingEventBuilder;
 
 /**
  * Kills the database sessions of a run whose processes have exited, and waits until they are gone, the lease has ended
- * or an operator has freed the lock. The lease is renewed only while the database's last answer shows a session in table
- * maintenance, which cannot be interrupted.
+ * or an operator has freed the lock. The lease is renewed only while the database's last response shows a session in
+ * table maintenance, which cannot be interrupted.
  *
- * <p>Statements are left behind if they cannot be identified or killed, if they may outlast the lease, or if this process
- * must exit. The wait then ends at once, so that the run's result is stored, and the locks are left to expire. However the
- * wait ends, the remaining sessions are still killed in the background. Use it from the host's context.
+ * <p>Statements are left running if they cannot be identified or killed, if they may outlast the lease, or if this
+ * process must exit. The wait then ends at once, so that the run's result is stored, and the locks are left to expire.
+ * In every case, attempts to kill the remaining sessions continue in the background unless they are known to be futile.
+ * Use it from the host's context.
  */
 final class StatementWait {
     private static final Logger LOG = LoggerFactory.getLogger(StatementWait.class);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
-    /** Table maintenance can take hours. */
+    /** Used for long waits, such as for table maintenance, which can take hours. */
     private static final Duration SLOW_POLL_INTERVAL = Duration.ofMillis(500);
 
     private static final String EXITING = "its holder is exiting before its statements have ended";
@@ -47,7 +48,7 @@ final class StatementWait {
     private boolean renewalEnded;
     private Duration nextLockCheck;
 
-    /** @param lease must be stopped */
+    /** @param lease the run's lease, whose renewals must already be stopped */
     StatementWait(WorkHost host, Lease lease, String lock, LastRun run, RunConnections connections) {
         this.host = host;
         this.lease = lease;
@@ -57,7 +58,9 @@ final class StatementWait {
         nextLockCheck = host.clock().now().plus(SLOW_POLL_INTERVAL);
     }
 
-    /** Completes when {@link Lease#release} may be called. Makes one attempt even if the lease has ended. Never fails. */
+    /**
+     * Completes when {@link Lease#release} may be called. Makes one attempt even if the lease has ended. Never fails.
+     */
     Future<Void> start() {
         poll();
         return done.future().andThen(ended -> sessions.killLater(lock, run.id()));
@@ -67,13 +70,13 @@ final class StatementWait {
         return sessions.haveEnded();
     }
 
-    /** The sessions are still killed, but the lease is not renewed again. */
+    /** Reports that the lease is lost. The sessions are still killed, but the lease is not renewed again. */
     void leaseLost() {
         renewalEnded = true;
         lease.stop();
     }
 
-    /** Leaves the remaining statements behind, but not before the first attempt to kill them. */
+    /** Stops waiting for the remaining statements, but not before the first attempt to kill them. */
     void abandon() {
         abandoned = true;
         if (attempted) {
@@ -118,7 +121,10 @@ final class StatementWait {
         return host.onContext(new LockOperations(host.stores()).status(lock)).map(this::wasFreed);
     }
 
-    /** A revocation raises the fencing token. A store that has merely lost the lock does not. */
+    /**
+     * Whether an operator has freed the run's lock. A revocation raises the fencing token, which distinguishes it from
+     * a store that has lost the lock.
+     */
     private boolean wasFreed(LockStatus status) {
         return status.storeErrors().isEmpty()
                 && status.ledger().fence() > run.fence()

@@ -31,7 +31,10 @@ final class TriggerReplies {
         this.coveredBy = coveredBy;
     }
 
-    /** The run has already published this event. */
+    /**
+     * Returns the reply for the trigger that started a run. The event is not published here, because it already has
+     * been.
+     */
     JsonObject won(CoordinatorEvent lockWon) {
         return resources.json().write(lockWon);
     }
@@ -40,7 +43,10 @@ final class TriggerReplies {
         return publish(events.get().queued(trigger, reason, wantedFence, holder));
     }
 
-    /** A trigger that met a run in progress is no duplicate, even if that run has ended during the race. */
+    /**
+     * Returns the reply for a skipped trigger. A trigger that arrived during a run is reported as {@code held}, not as
+     * {@code duplicate}, even if that run has ended during the race.
+     */
     JsonObject skipped(Trigger trigger, TriggerRequest request, Kind decision, Optional<Holder> holder) {
         if (decision == Kind.SETTLED) {
             Optional<Holder> earlier = coveredBy.apply(request);
@@ -64,7 +70,7 @@ final class TriggerReplies {
         return skip(trigger, SkipReason.UNAVAILABLE, Optional.empty(), Optional.of(waited));
     }
 
-    /** Skips a trigger for a reason that no race has decided. */
+    /** Skips a trigger without a race, for example because the job is disabled or the node is stopping. */
     void reject(Trigger trigger, SkipReason reason, Consumer<JsonObject> reply) {
         reply.accept(skip(trigger, reason, Optional.empty(), Optional.empty()));
     }
@@ -72,7 +78,8 @@ final class TriggerReplies {
     private JsonObject skip(Trigger trigger, SkipReason reason, Optional<Holder> holder, Optional<Duration> waited) {
         CoordinatorEvent skipped = events.get().skipped(trigger, reason, holder, waited);
         if (trigger.followUp().isPresent()) {
-            // Nothing was dropped: either another node's copy was accepted, or the follow-up is sent again.
+            // A skipped follow-up is not published, because no run is lost: either another node's copy was accepted, or
+            // the follow-up is sent again.
             return resources.json().write(skipped);
         }
         return publish(skipped);

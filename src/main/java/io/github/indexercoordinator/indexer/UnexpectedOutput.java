@@ -12,8 +12,8 @@ import java.util.Optional;
  * The newest successful run that printed something although its job has {@code warnOnOutput}. It is kept in the ledger.
  *
  * @param line one masked line of that output
- * @param since the end of the first such run after a silent one
- * @param cleared whether a later run has succeeded silently
+ * @param since the end of the first run with output since the last run without output
+ * @param cleared whether a later run has succeeded without output
  */
 public record UnexpectedOutput(String node, String runId, String line, Instant since, boolean cleared) {
     private static final LedgerField<UnexpectedOutput> FIELD =
@@ -26,9 +26,9 @@ public record UnexpectedOutput(String node, String runId, String line, Instant s
     }
 
     /**
-     * Records the end of a run. Only a success counts. Idempotent.
+     * Records the end of a run in the ledger. Only successful runs count. Idempotent.
      *
-     * @param line empty if the run was silent, or its job allows output
+     * @param line a line of the run's output; empty if the run printed nothing, or its job allows output
      */
     public static Ledger update(Ledger ledger, LastRun run, Optional<String> line) {
         Optional<UnexpectedOutput> open = in(ledger).filter(known -> !known.cleared);

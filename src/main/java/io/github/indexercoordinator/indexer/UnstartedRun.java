@@ -10,10 +10,13 @@ import io.github.indexercoordinator.time.Timers;
 import io.vertx.core.Future;
 import java.time.Duration;
 
-/** A grant for which no {@link Run} could be created. It uses none of that class's parts, which may be the cause. */
+/**
+ * Releases a grant for which no {@link Run} could be created. It avoids the helper classes of {@code Run}, because one
+ * of them may have caused the failure.
+ */
 record UnstartedRun(Grant grant, LockTerms terms, RunEvents events) implements Lease.Listener {
 
-    /** Leaves the run to any node. It counts toward the attempt limit. */
+    /** Releases the locks and leaves the run pending for any node. The run counts toward the attempt limit. */
     Future<?> release(LedgerMemory memory, RunResources resources, Timers timers) {
         LastRun ended = grant.run()
                 .execEnded(RunOutcome.INTERRUPTED, resources.wallClock().millis());

@@ -11,10 +11,10 @@ import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 
 /**
- * What a process needs to keep work under a lease.
+ * The services that a process needs to keep work under a lease.
  *
- * @param database where a killed command may leave statements running
- * @param context runs tasks from other threads on the context that owns the work
+ * @param database the database in which a killed command may leave statements running
+ * @param context executes a task, from any thread, on the context that owns the work
  */
 public record WorkHost(
         LockStores stores,
@@ -23,7 +23,10 @@ public record WorkHost(
         BootClock clock,
         RandomGenerator random,
         Executor context) {
-    /** The result of a future, which may complete on any thread, on the owning context. */
+    /**
+     * Returns a future with the same result that completes on the owning context. The given future may complete on any
+     * thread.
+     */
     <T> Future<T> onContext(Future<T> future) {
         Promise<T> here = Promise.promise();
         if (future.isComplete()) {

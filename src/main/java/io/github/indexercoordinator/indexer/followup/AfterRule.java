@@ -12,7 +12,10 @@ import java.util.Optional;
 
 /** Triggers a job once for each success of a job, or change of an index, in its {@code after} list. */
 final class AfterRule {
-    /** Longer than a pause, but shorter than Redis keeps the ledger that shows the success was already followed. */
+    /**
+     * An older success triggers nothing. The limit exceeds the longest pause. It is shorter than the time for which
+     * Redis keeps the dependent's ledger, which records that the success has already caused a run.
+     */
     private static final Duration MAX_AGE = Duration.ofDays(14);
 
     private AfterRule() {}
@@ -23,7 +26,10 @@ final class AfterRule {
                 .flatMap(followUp -> trigger(dependent, upstream, followUp));
     }
 
-    /** One trigger covers all of these indexes that the upstream job has changed. */
+    /**
+     * Returns the trigger that is due for changes of these indexes, if any. One trigger covers all of the indexes that
+     * the upstream job has changed.
+     */
     static Optional<Trigger> dueForIndexes(LockStatus dependent, LockStatus upstream, List<String> indexes) {
         return indexes.stream()
                 .flatMap(index -> Dependents.lastIndexedFence(upstream.ledger(), index, dependent.name())
@@ -40,7 +46,7 @@ final class AfterRule {
                 .map(followUp -> Trigger.ofFollowUp(dependent.name(), id(followUp), followUp));
     }
 
-    /** Hashes the job's name, which may be longer than a trigger id. */
+    /** Returns the trigger id. It is a hash, because the upstream job's name may be too long for an id. */
     private static String id(FollowUp followUp) {
         return "after-" + TriggerRequest.key(followUp.sequence() + "@" + followUp.position());
     }

@@ -12,7 +12,7 @@ import java.time.Instant;
  * Records since when a job's schedule has been in force. Earlier slots are never caught up.
  *
  * @param schedule a hash of the expression and its time zone; empty if catch-up is off
- * @param pauseNumber the job's last pause or resume at that time
+ * @param pauseNumber the sequence number of the job's last pause or resume when the baseline was recorded
  */
 record CatchUpBaseline(String schedule, long pauseNumber, Instant since) {
     static final CatchUpBaseline OFF = new CatchUpBaseline("", 0, Instant.EPOCH);
@@ -23,7 +23,10 @@ record CatchUpBaseline(String schedule, long pauseNumber, Instant since) {
         return ledger.get(FIELD).map(LedgerField.Tagged::value).orElse(OFF);
     }
 
-    /** This baseline if it still applies, otherwise one that starts with the new schedule or the resume. */
+    /**
+     * Returns this baseline if it still applies. After a change of the schedule or a resume, returns a baseline that
+     * starts then.
+     */
     CatchUpBaseline updatedFor(Timetable current, Pause pause, Instant now) {
         String hash =
                 TriggerRequest.key(current.expression() + " " + current.zone().normalized());

@@ -15,13 +15,16 @@ import java.util.Optional;
 
 /** Triggers the newest slot of one job's schedule if no node handled it. Not thread-safe. */
 final class CatchUpRule {
-    /** Leaves a slot to the regular schedule for this long. Both use the same trigger id, so a race is harmless. */
+    /**
+     * How long a slot is left to the regular schedule before it is caught up. Both use the same trigger id, so
+     * triggering the slot twice is harmless.
+     */
     private static final Duration GRACE = Duration.ofSeconds(3);
 
     private final Timetable schedule;
     private final Duration window;
 
-    // Evaluating a cron expression is too slow to repeat at every poll.
+    // The newest slot is cached, because evaluating a cron expression is too slow to repeat at every poll.
     private Optional<Instant> newestSlot = Optional.empty();
     private Instant cachedFrom = Instant.MIN;
     private Instant cachedUntil = Instant.MIN;
@@ -69,7 +72,10 @@ final class CatchUpRule {
         return newestSlot;
     }
 
-    /** Bisects the window, because a schedule only yields later slots and the window may hold thousands. */
+    /**
+     * Finds the newest slot in the catch-up window. Uses binary search, because a schedule can only compute the next
+     * slot, and the window may hold thousands.
+     */
     private Optional<Instant> search(Instant now) {
         Instant found = schedule.next(now.minus(window));
         if (found.isAfter(now)) {

@@ -38,8 +38,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Polls the ledgers of jobs that have follow-ups and sends the triggers that are due. Events only bring a check
- * forward, and a trigger that was not accepted is sent again. Used from one context.
+ * Polls the ledgers of jobs that have follow-ups (retries, catch-ups or dependent runs), and sends the triggers that
+ * are due. Events only make a check happen earlier, and a trigger that was not accepted is sent again. Used from one
+ * context.
  *
  * <p>All jobs that are due are read together. A check always refreshes the {@link LedgerCache}, because the age of a
  * cached entry would add to the delay of a follow-up.
@@ -67,7 +68,12 @@ public final class FollowUpLoop {
     private boolean checking;
     private boolean stopped;
 
-    /** @param polled stays true after a reload, because a run that started before it can still store a retry */
+    /**
+     * A job and the settings that determine its follow-ups.
+     *
+     * @param polled whether the job is checked at every poll. This stays true if a reload removes its follow-ups,
+     *     because a run that started before the reload can still store a retry.
+     */
     private record WatchedJob(
             JobPolicy policy,
             boolean eligible,
@@ -93,13 +99,16 @@ public final class FollowUpLoop {
         pollTimer = RepeatingTimer.of(timers, "the poll for follow-ups", () -> pollInterval, this::poll);
     }
 
-    /** Replaces the set of jobs. Each old and new job is checked once, for state from an earlier configuration. */
+    /**
+     * Replaces the set of watched jobs. Each old and new job is checked once, because its ledger may hold state from an
+     * earlier configuration.
+     */
     public void watch(Configuration configuration) {
         indexJobs = IndexSources.of(configuration).jobs();
         watch(configuration.indexers().values());
     }
 
-    /** The same for jobs that follow no index. */
+    /** Like {@link #watch(Configuration)}, for jobs that have no {@code index:NAME} in {@code after}. */
     public void watch(Collection<IndexerSettings> current) {
         Map<String, WatchedJob> previous = new LinkedHashMap<>(jobs);
         jobs.clear();
@@ -125,9 +134,10 @@ public final class FollowUpLoop {
         checkDueJobs();
     }
 
-    /** Checks the jobs that a finished run may have given a follow-up. */
+    /** Checks the jobs for which a finished run may have made a follow-up due. */
     public void onReleased(Released run) {
-        // A scheduled run that changes nothing can still complete the updates of earlier runs.
+        // A scheduled run that changes no index can still complete the updates of earlier runs, so its list of changed
+        // indexes is not used here.
         boolean mayHaveIndexed = indexJobs.contains(run.indexerId())
                 && TriggerOrigin.of(run.run().source()) != TriggerOrigin.CHANGELOG;
         jobs.forEach((id, job) -> {
@@ -214,7 +224,8 @@ public final class FollowUpLoop {
             return;
         }
         Optional<RetryRule.Planned> retry = RetryRule.next(status, node.name());
-        // A store can lose the mark, and a node with an outdated configuration can overwrite it.
+        // A disabled job stays polled: a store can lose its DisabledMark, and a node with an outdated configuration can
+        // overwrite the mark.
         boolean marked = !job.policy().enabled()
                 || status.ledger().get(DisabledMark.FIELD).isPresent();
         if (job.polled() || retry.isPresent() || marked) {
@@ -236,7 +247,10 @@ public final class FollowUpLoop {
         }
     }
 
-    /** A job is missing if a reload added it during the read. The reload causes another check. */
+    /**
+     * Returns the statuses that were read successfully. A job has no entry if a reload added it during the read; that
+     * reload causes another check.
+     */
     private static Stream<LockStatus> statuses(Collection<String> ids, Map<String, Entry> entries) {
         return ids.stream()
                 .map(entries::get)
@@ -249,7 +263,7 @@ public final class FollowUpLoop {
         includeInNextPoll(id);
     }
 
-    /** One timer serves all jobs, so that they stay in the same batches. */
+    /** Adds a job to the next poll. One timer serves all jobs, so that their ledgers are read in the same batch. */
     private void includeInNextPoll(String id) {
         polled.add(id);
         if (!pollTimer.isActive() && !stopped) {
@@ -257,7 +271,7 @@ public final class FollowUpLoop {
         }
     }
 
-    /** The check of a job decides whether it is polled again. */
+    /** Checks the polled jobs. Each check decides whether its job is polled again. */
     private void poll() {
         due.addAll(polled);
         polled.clear();

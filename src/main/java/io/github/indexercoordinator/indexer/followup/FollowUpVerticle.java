@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs a node's {@link FollowUpLoop}, and without Redis its {@link PendingRunWatch}. */
+/** Runs a node's {@link FollowUpLoop}. On a node without Redis, it also runs the {@link PendingRunWatch}. */
 public final class FollowUpVerticle extends VerticleBase {
     private static final Logger LOG = LoggerFactory.getLogger(FollowUpVerticle.class);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
@@ -77,7 +77,7 @@ public final class FollowUpVerticle extends VerticleBase {
         return Future.succeededFuture();
     }
 
-    /** Takes an event of any node. May be called from any thread. */
+    /** Handles an event that any node has published. May be called from any thread. */
     public void onEvent(CoordinatorEvent event) {
         FollowUpLoop started = loop;
         if (started != null && event instanceof Released released) {

@@ -14,8 +14,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Finds the runs that other nodes have stored for this one, when no events announce them. It reads all jobs that only
- * some nodes may run together, and wakes the workers that can start a run. Used from one context.
+ * Finds the runs that other nodes have stored for this node, when no events announce them. It reads in one batch the
+ * ledgers of all jobs that are restricted to some nodes, and wakes the workers that can start a run. Used from one
+ * context.
  */
 public final class PendingRunWatch {
     /** Leaves time for the worker's own poll, so that a run starts within three seconds. */

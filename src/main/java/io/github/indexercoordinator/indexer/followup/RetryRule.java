@@ -13,7 +13,7 @@ import java.util.Optional;
 final class RetryRule {
     private RetryRule() {}
 
-    /** A trigger and the time until it is due, which is zero once it is. */
+    /** A retry's trigger and the time until it is due. The time is zero if the retry is already due. */
     record Planned(Trigger trigger, Duration dueIn) {}
 
     static Optional<Planned> next(LockStatus job, String node) {
