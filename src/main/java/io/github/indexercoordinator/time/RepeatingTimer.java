@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class RepeatingTimer {
     private static final Logger LOG = LoggerFactory.getLogger(RepeatingTimer.class);
-    /** Applies if the interval cannot be computed. */
+    /** The delay to use if the interval supplier throws. */
     private static final Duration FALLBACK_INTERVAL = Duration.ofSeconds(1);
 
     private final Timers timers;
@@ -131,7 +131,7 @@ public final class RepeatingTimer {
     private void endTick(@Nullable Throwable failure) {
         boolean failedBefore = failing;
         failing = failure != null;
-        // Before the log entry, which can fail for the same reason as the tick.
+        // Schedule first, because logging can fail for the same reason as the tick.
         scheduleNextTick();
         if (failure == null) {
             return;

@@ -30,7 +30,7 @@ public final class SystemBootClock implements BootClock {
 
     static SystemBootClock ofFile(String path) {
         try {
-            // No FileChannel: an interrupt of one reader would close it for all.
+            // Not a FileChannel, because interrupting one reading thread would close the channel for all threads.
             RandomAccessFile file = new RandomAccessFile(path, "r");
             return new SystemBootClock(() -> read(file));
         } catch (FileNotFoundException e) {

@@ -3,17 +3,20 @@ package io.github.indexercoordinator.time;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.time.Duration;
 
-/** One-shot timers whose actions run on the context of whoever armed them. */
+/**
+ * One-shot timers. The implementation determines where an action runs: {@link VertxTimers} uses the Vert.x context that
+ * set the timer, and {@link ExecutorTimers} uses an executor.
+ */
 @FunctionalInterface
 public interface Timers {
     /** Runs an action once after a delay; a delay of zero or less means as soon as possible. */
     @CanIgnoreReturnValue
     Timer after(Duration delay, Runnable action);
 
-    /** A timer that was armed. */
+    /** A handle for a timer that has been set. */
     @FunctionalInterface
     interface Timer {
-        /** Nothing happens any more; harmless when it has happened. */
+        /** Cancels the action. Has no effect if the action has already run. */
         void cancel();
     }
 }
