@@ -14,13 +14,16 @@ public interface CallGrace {
     /** Lets no call wait. */
     CallGrace NONE = (job, age) -> Optional.empty();
 
-    /** Empty if the call does not wait. */
+    /**
+     * Returns the slot, with its grace period, for a call that was made {@code age} ago. Empty if the call does not
+     * wait.
+     */
     Optional<ScheduledSlot> slotOf(String job, Duration age);
 
     /**
-     * Lets calls wait unless the lock stores refuse this node's login, which no wait would change.
+     * Lets calls wait unless the lock stores refuse this node's login, which waiting would not fix.
      *
-     * @param wallClock the one by which the job's worker measures a slot's age
+     * @param wallClock the clock with which the job's worker measures a slot's age
      */
     static CallGrace of(LiveConfiguration live, InstantSource wallClock, BooleanSupplier loginIsRefused) {
         return (job, age) -> {

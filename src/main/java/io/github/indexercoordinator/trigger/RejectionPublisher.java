@@ -51,7 +51,7 @@ public final class RejectionPublisher {
 
     private synchronized boolean isWithinLimit(Cause cause, Instant now) {
         Window before = windows.getOrDefault(cause, new Window(Instant.EPOCH, 0));
-        // The wall clock may have been set back: that must not silence a cause for hours.
+        // The absolute difference is used, so that setting the wall clock back does not suppress events for hours.
         boolean same = Duration.between(before.since, now).abs().compareTo(WINDOW) < 0;
         windows.put(cause, same ? new Window(before.since, before.count + 1) : new Window(now, 1));
         return !same || before.count < MAX_PER_WINDOW;

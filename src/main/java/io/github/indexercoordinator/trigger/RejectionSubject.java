@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * What a {@code trigger-rejected} event refers to. The event has some of this only in its error text, and this is the
- * only class that interprets that text.
+ * The trigger id and the unknown job that a {@code trigger-rejected} event refers to. The event may contain these only
+ * in its error text, and this is the only class that parses that text.
  *
  * @param unknownJob the name that the node did not know, as an excerpt; empty if the rejection has a different cause
  */

@@ -15,8 +15,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Sends a trigger for each schedule slot that has come. Every node does so with the same id, so a slot has one run,
- * on whichever node is up. For a whole minute, it is the id that {@code trigger --slot} gives. Not thread-safe.
+ * Sends a trigger for each schedule slot that becomes due. Every node does so with the same trigger id, so each slot
+ * causes one run on any node that is up. For a slot on a whole minute, the id is the one that {@code trigger --slot}
+ * uses. Not thread-safe.
  */
 public final class SchedulePoller {
     /** The source of a scheduled run. */
@@ -38,7 +39,7 @@ public final class SchedulePoller {
         lastPoll = start;
     }
 
-    /** Triggers the slots that have come since the previous poll. */
+    /** Triggers the slots that have become due since the previous poll. */
     public void poll(Instant now) {
         updateWatches();
         lastPoll = now;

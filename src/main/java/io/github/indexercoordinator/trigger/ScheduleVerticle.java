@@ -24,13 +24,13 @@ public final class ScheduleVerticle extends VerticleBase {
     private final TriggerIntake intake;
     private final InstantSource wallClock;
     private final BootClock clock;
-    /** Empty while this verticle is not deployed. */
+    /** The time of the last completed poll, by the boot clock. Empty while this verticle is not deployed. */
     private volatile Optional<Duration> lastTick = Optional.empty();
 
     private @Nullable RepeatingTimer timer;
 
     /**
-     * A source of triggers for the jobs that have a schedule.
+     * Creates the source of triggers for the jobs that have a schedule.
      *
      * @param outdated whether the slots of a job are skipped, because a newer node has changed or removed its schedule
      */
@@ -73,7 +73,10 @@ public final class ScheduleVerticle extends VerticleBase {
         return lastTick.map(tick -> clock.now().minus(tick)).orElse(Duration.ZERO);
     }
 
-    /** A timer for the next slot would not do: the wall clock may be set meanwhile, and Vert.x timers ignore it. */
+    /**
+     * Returns the delay until the next poll. A single timer for the next slot could fire at the wrong time, because
+     * Vert.x timers ignore changes of the wall clock.
+     */
     private Duration untilNextSecond() {
         return Duration.ofMillis(1000 - wallClock.millis() % 1000);
     }

@@ -5,10 +5,10 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * The time at which a job's schedule, or a crontab line with {@code trigger --slot}, has asked for a run.
+ * The time at which a job's schedule, or a crontab line with {@code trigger --slot}, has requested a run.
  *
- * @param grace how long after that time its trigger still waits for the lock stores
- * @param isCall whether it is from {@code trigger --slot}, whose caller repeats it until it is decided
+ * @param grace how long after that time the trigger still waits for the lock stores
+ * @param isCall whether the request comes from {@code trigger --slot}, which repeats it until it is decided
  */
 public record ScheduledSlot(Instant at, Duration grace, boolean isCall) {
     static ScheduledSlot fromJson(JsonObject json) {

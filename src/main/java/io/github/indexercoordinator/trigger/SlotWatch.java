@@ -6,34 +6,37 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Which slots of a schedule have come, by a wall clock that may jump. A slot is told once, unless the clock is set back: then it
- * comes again. Not thread-safe.
+ * Detects when the slots of one schedule become due, by a wall clock that may jump. Each slot is reported at most once,
+ * unless the clock is set back to before it. Not thread-safe.
  */
 final class SlotWatch {
-    /** A slot that is found this late was slept through: to begin its run now could surprise whoever chose the time. */
+    /**
+     * A slot that is detected this late counts as missed, because the operator would not expect a run long after its
+     * scheduled time.
+     */
     static final Duration LATEST = Duration.ofMinutes(1);
 
     private final Timetable schedule;
     private Instant due;
     private Instant seen;
 
-    /** Watches from a moment on: a slot of that very moment is past. */
+    /** Watches for slots after {@code from}. A slot at exactly that time is not reported. */
     SlotWatch(Timetable schedule, Instant from) {
         this.schedule = schedule;
         due = schedule.next(from);
         seen = from;
     }
 
-    /** What has come. */
+    /** The result of a poll that found at least one slot. */
     sealed interface Sight {
-        /** A slot has come; of several that came at once, the last. */
+        /** A slot is due. If several became due since the last poll, this is the newest. */
         record Come(Instant slot) implements Sight {}
 
-        /** From this slot on all were slept through. */
+        /** All slots from {@code first} on were detected too late to run. */
         record Missed(Instant first) implements Sight {}
     }
 
-    /** What the clock shows; empty: nothing has come since the last look. */
+    /** Checks the schedule at the given time. Empty if no slot has become due since the previous call. */
     Optional<Sight> look(Instant now) {
         Instant slot = due;
         boolean setBack = now.isBefore(seen);

@@ -10,12 +10,13 @@ import java.util.Optional;
  * A request for a run of one job. Immutable.
  *
  * @param job the name of a configured job
- * @param id triggers with the same id cause one run, on whichever nodes they arrive; 1 to 128 printable ASCII
- *     characters
+ * @param id 1 to 128 printable ASCII characters. Triggers with the same id cause one run, even if they arrive on
+ *     different nodes.
  * @param source {@code redis}, {@code eventbus}, {@code http}, or a text that the sender chose
  * @param broadcast whether every node receives the same trigger
  * @param followUp present for a retry, a catch-up or a dependent run, which nodes derive from stored state
- * @param slot present if the job's schedule or {@code trigger --slot} has raised it, so that it outlasts a store outage
+ * @param slot present if the trigger comes from the job's schedule or from {@code trigger --slot}, and can therefore
+ *     wait through a store outage
  */
 public record Trigger(
         String job,
@@ -41,7 +42,7 @@ public record Trigger(
         this(job, id, source, broadcast, followUp, Optional.empty());
     }
 
-    /** A slot of the job's schedule, which every node raises with the same id. */
+    /** Creates the trigger for a slot of the job's schedule. Every node creates it with the same id. */
     static Trigger ofSlot(String job, String id, ScheduledSlot slot) {
         return new Trigger(
                 job,
@@ -52,7 +53,7 @@ public record Trigger(
                 Optional.of(slot));
     }
 
-    /** A trigger that this node raises itself, and whose origin selects how the run is handled. */
+    /** Creates a trigger that this node sends itself. The origin determines how the run is handled. */
     public static Trigger from(TriggerOrigin origin, String job, String id) {
         return new Trigger(job, Optional.of(id), origin.source());
     }

@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The rule, shared by all transports, for when a node's answer to a trigger counts as success. */
+/** Interprets a node's reply to a trigger. All transports share its rule for which replies count as success. */
 public final class TriggerDecisions {
     /** The field that says for how many more milliseconds a slot waits for a lock store. */
     public static final String REMAINING_WAIT_MS = "remainingWaitMs";
@@ -25,7 +25,7 @@ public final class TriggerDecisions {
                 .isPresent();
     }
 
-    /** The same for a typed event. */
+    /** Like {@link #confirms(JsonObject)}, for a typed event. */
     public static boolean confirms(CoordinatorEvent decision) {
         return decision instanceof LockWon
                 || decision instanceof Queued
@@ -33,7 +33,8 @@ public final class TriggerDecisions {
     }
 
     /**
-     * The answer to a slot that waits for a lock store. It is no event, and it confirms nothing.
+     * Creates the reply for a slot that waits for a lock store. The reply is not published as an event, and does not
+     * confirm the trigger.
      *
      * @param remaining how much longer the slot waits
      */
@@ -53,7 +54,7 @@ public final class TriggerDecisions {
         return Optional.ofNullable(answer.getLong(REMAINING_WAIT_MS)).map(Duration::ofMillis);
     }
 
-    /** Empty unless the trigger was skipped. */
+    /** Returns why the trigger was skipped; empty if the decision is not a skip. */
     public static Optional<SkipReason> skipReason(JsonObject decision) {
         return Stream.of(SkipReason.values())
                 .filter(reason -> "skipped".equals(decision.getString("event"))

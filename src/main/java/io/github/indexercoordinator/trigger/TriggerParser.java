@@ -26,7 +26,10 @@ public final class TriggerParser {
     /** The JSON field with which {@code reindex} asks for {@link TriggerOrigin#REINDEX_REQUIRED}. */
     public static final String ONLY_INVALID = "onlyInvalid";
 
-    /** The JSON field with which {@code trigger --slot} asks to wait for the lock stores: the age of its call. */
+    /**
+     * The JSON field that holds the age of a {@code trigger --slot} call in milliseconds. Its presence asks the node to
+     * wait for the lock stores.
+     */
     public static final String CALLED_MS_AGO = "calledMsAgo";
 
     private static final Duration OLDEST_CALL = Duration.ofDays(1);
@@ -34,7 +37,8 @@ public final class TriggerParser {
     /** A trigger id has 1 to 128 printable ASCII characters. */
     public static final Pattern VALID_ID = Pattern.compile("[ -~]{1," + Limits.TRIGGER_ID_CHARACTERS + "}");
 
-    // A message of 64 KiB can hold 32,000 unknown names, each of which is compared with every known one.
+    // Limits the work for one message. 64 KiB can hold 32,000 unknown names, and each rejected name is compared with
+    // every job name to find a suggestion.
     private static final int MOST_REJECTIONS = 8;
 
     private final KnownJobs known;
@@ -132,7 +136,7 @@ public final class TriggerParser {
         return byName(names, Optional.empty(), source);
     }
 
-    /** What the JSON field {@code indexer} holds: a name, or an array of names. */
+    /** Parses the value of the JSON field {@code indexer}, which is a name or an array of names. */
     private ParsedTriggers byValue(@Nullable Object value, Optional<String> id, String source) {
         if (value instanceof String name) {
             return byName(List.of(name), id, source);
@@ -144,7 +148,7 @@ public final class TriggerParser {
         return rejected(Cause.MALFORMED, "\"indexer\" must be a name or a list of names; it is " + found);
     }
 
-    /** Each name once, in the order of the message. */
+    /** Creates one trigger for each distinct job name, in the order of the message, and rejects unknown names. */
     private ParsedTriggers byName(List<String> names, Optional<String> id, String source) {
         Set<String> distinct = new LinkedHashSet<>(names);
         if (distinct.isEmpty()) {
@@ -157,7 +161,10 @@ public final class TriggerParser {
         return new ParsedTriggers(triggers, rejections(distinct, id));
     }
 
-    /** A message whose id is bad, for the indexer it names. */
+    /**
+     * Rejects a message because of its id. The rejection names the job if {@code value} is the name of a configured
+     * job.
+     */
     private ParsedTriggers rejectId(@Nullable Object value, Optional<String> id, String error) {
         Optional<String> indexer =
                 value instanceof String name && known.contains(name) ? Optional.of(name) : Optional.empty();

@@ -24,7 +24,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Not thread-safe: each source of triggers has its own router and uses it from one Vert.x context.
  */
 public final class TriggerRouter {
-    /** In order of arrival. Equal triggers share one entry and one decision. */
+    /**
+     * The triggers that have not been sent yet, in order of arrival. Equal triggers share one entry and one decision.
+     */
     private final Map<Trigger, Promise<JsonObject>> waiting = new LinkedHashMap<>();
 
     private final Map<String, Integer> waitingPerJob = new HashMap<>();
@@ -130,7 +132,7 @@ public final class TriggerRouter {
                     case NO_HANDLERS ->
                         "job \"%s\" does not accept triggers on this node now; the node is starting or stopping"
                                 .formatted(job);
-                    // The event bus also reports a timeout when it closes, so the time waited is unknown.
+                    // The message states no duration, because the event bus also reports a timeout when it closes.
                     case TIMEOUT -> "job \"%s\" received the trigger, but has not decided yet".formatted(job);
                     default -> "job \"%s\" could not process the trigger: %s".formatted(job, failure.getMessage());
                 };

@@ -40,7 +40,10 @@ public record TriggerSlot(Duration length) {
         }
     }
 
-    /** The id of a schedule's slot. It has seconds unless the slot is a whole minute in the schedule's zone. */
+    /**
+     * Returns the trigger id for a schedule's slot. The id includes seconds unless the slot is on a whole minute in the
+     * schedule's time zone.
+     */
     public static String ofScheduled(Instant slot, Timetable schedule) {
         return (slot.atZone(schedule.zone()).getSecond() == 0 ? MINUTES : SECONDS).format(slot);
     }
@@ -71,7 +74,10 @@ public record TriggerSlot(Duration length) {
         return period.toSeconds() % length.toSeconds() == 0;
     }
 
-    /** The id of the slot that contains a time: {@code 2026-11-30T02:10Z}, with seconds if the length has any. */
+    /**
+     * Returns the id of the slot that contains a time, such as {@code 2026-11-30T02:10Z}. The id includes seconds
+     * unless the slot length is a whole number of minutes.
+     */
     public String id(Instant now) {
         long seconds = Math.floorDiv(now.getEpochSecond(), length.toSeconds()) * length.toSeconds();
         DateTimeFormatter form = length.toSecondsPart() == 0 ? MINUTES : SECONDS;

@@ -85,7 +85,7 @@ public final class RedisTriggerVerticle extends VerticleBase implements RedisSub
         return listening != null && listening.isConfirmed();
     }
 
-    /** Empty until this verticle has started. Thread-safe. */
+    /** Returns the subscription; empty until this verticle has started. Thread-safe. */
     public Optional<RedisSubscription> subscription() {
         return Optional.ofNullable(subscription);
     }
