@@ -28,8 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file that is in a node's state directory while the node runs. One that is found at the start means a crash, or a
- * disk that refused its deletion; {@link CrashReport} decides which. Thread-safe, and never blocks.
+ * A file that exists in a node's state directory while the node runs. A marker found at startup means that the node
+ * crashed, or that the disk refused to delete the file; {@link CrashReport} decides which. Thread-safe, and never
+ * blocks.
  */
 final class CrashMarker {
     private static final Logger LOG = LoggerFactory.getLogger(CrashMarker.class);
@@ -40,7 +41,7 @@ final class CrashMarker {
 
     private final Instant nodeStart;
 
-    /** One thread keeps the writes in order, and is all that a hung disk can occupy. */
+    /** A single thread keeps the writes in order, and a hung disk blocks only this thread. */
     private final Executor writer = DaemonThreads.queue("crash-marker", 1);
 
     // Only the writer uses these.
@@ -62,7 +63,7 @@ final class CrashMarker {
         this.nodeStart = nodeStart;
     }
 
-    /** Creates the file, and passes on one that it finds. Call it once the node has started. */
+    /** Creates the marker, and passes a leftover marker to the listener. Call it once the node has started. */
     void start(Consumer<Leftover> listener) {
         var unused = onDisk(() -> {
             Optional<JsonFields> earlier = Files.exists(file) ? Optional.of(read()) : Optional.empty();
@@ -101,7 +102,7 @@ final class CrashMarker {
     private static boolean isAlive(JsonFields marker) {
         long pid = marker.number("pid");
         String recorded = marker.text("process");
-        // Versions up to 0.5.0 record only the start by the wall clock, which changes when that clock is set.
+        // Versions up to 0.5.0 record only the process's wall-clock start time, which changes when the clock is set.
         return identityOf(pid)
                 .filter(live ->
                         recorded.isEmpty() ? startOf(pid).equals(marker.text("started")) : live.equals(recorded))
@@ -144,7 +145,7 @@ final class CrashMarker {
                 Files.deleteIfExists(file);
             }
         });
-        // A timeout of the original would cancel a deletion that has not started.
+        // Time out a copy, because completing the original future would cancel a deletion that has not started.
         return Timeouts.complete(deleted.copy(), null, CLOSE_TIMEOUT);
     }
 

@@ -18,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether a leftover {@link CrashMarker} means {@code node-crashed}. Neither source is enough alone: a clean stop
- * leaves its marker on a read-only disk, and its heartbeat in a store that is down. Thread-safe.
+ * Decides whether a leftover {@link CrashMarker} means {@code node-crashed}, by comparing the marker with the node's
+ * last heartbeat. Neither is enough alone: a clean stop leaves the marker behind if the disk is read-only, and the
+ * heartbeat if the store is down. Thread-safe.
  */
 final class CrashReport {
     private static final Logger LOG = LoggerFactory.getLogger(CrashReport.class);
@@ -41,7 +42,7 @@ final class CrashReport {
         this.interrupted = interrupted;
     }
 
-    /** Takes the record that the stores had under this node's name, as soon as it is read. */
+    /** Receives the record that the stores held under this node's name at startup. */
     void observePredecessor(Optional<LastRecord> stored) {
         predecessor.complete(stored.map(last ->
                 new Predecessor(last.heartbeat().isEmpty(), clock.instant().minus(last.age()))));
@@ -86,7 +87,7 @@ final class CrashReport {
                 .withExpiry(now.plus(SHOWN_FOR)));
     }
 
-    /** The crash before this start, until it expires. */
+    /** Returns the problem that reports a crash before this start, until that problem expires. */
     List<Problem> problems() {
         return crash.stream()
                 .filter(problem -> problem.notes()

@@ -25,8 +25,9 @@ record DnsSearch(List<String> domains, int ndots) {
     private static final int MAX_NDOTS = 15;
 
     /**
-     * A name with this many dots is first tried as written, because an unanswered search domain ends Netty's lookup.
-     * Shorter names, such as {@code redis-0.redis.shop.svc}, need the search list, and could also be public hosts.
+     * A name with at least this many dots is first tried as written, because Netty gives up when the query for a search
+     * domain times out. Shorter names, such as {@code redis-0.redis.shop.svc}, need the search list first, because they
+     * could also be public hosts.
      */
     private static final int QUALIFIED_DOTS = 4;
 

@@ -14,11 +14,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks Magento's {@code env.php} soon after an edit, and once a minute for the files that it includes. It needs no
- * lock store, because MySQL may be refusing the old password.
+ * Checks Magento's {@code env.php} soon after an edit, and also once a minute to detect changes in the files that it
+ * includes. The check needs no lock store, because MySQL may be refusing the old password.
  */
 final class EnvPhpWatch extends VerticleBase {
-    /** Short enough that a lease survives a rotation that also closes the connections. */
+    /** Short enough that a lease survives a password rotation that also closes the connections. */
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(3);
 
     private static final long POLLS_PER_CHECK = Duration.ofMinutes(1).dividedBy(POLL_INTERVAL);

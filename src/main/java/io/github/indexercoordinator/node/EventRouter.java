@@ -110,7 +110,8 @@ final class EventRouter implements EventPublisher {
         all.add(subscribers.failedRuns());
         all.add(subscribers.monitor());
         if (!StoreConnections.hasSharedStore(live.current())) {
-            // No Redis delivers it, so a cancelled run would continue until its next heartbeat.
+            // Without Redis, the job would not receive the revocation, and a cancelled run would continue until its
+            // next heartbeat.
             all.add((event, publishedByStore) -> {
                 if (event instanceof CoordinatorEvent.LockRevoked) {
                     IndexerVerticle.heard(vertx.eventBus(), event.indexer().orElseThrow(), json.write(event));
@@ -136,8 +137,8 @@ final class EventRouter implements EventPublisher {
     }
 
     /**
-     * Sends a request at once, but has its reply delivered to the node's context. The worker that publishes an event may
-     * be undeployed before Redis answers, and Vert.x would then drop the reply.
+     * Sends a request at once, but has its reply delivered to the node's context. The worker that publishes an event
+     * may be undeployed before Redis answers, and Vert.x would then drop the reply.
      */
     private Future<?> onBehalfOfNode(Supplier<Future<?>> request) {
         ContextInternal caller = context.beginDispatch();
@@ -156,7 +157,7 @@ final class EventRouter implements EventPublisher {
         destinations.publish(event, publishedByStore);
     }
 
-    /** Ends the publishing to Redis, after the node's last event. Never fails. */
+    /** Stops publishing to Redis. Call it after the node's last event. Never fails. */
     Future<?> close() {
         return Future.join(redisPublishers.stream().map(RedisPublisher::close).toList())
                 .eventually(history.losses()::leave);

@@ -26,7 +26,7 @@ final class ForeignMessages {
         this.own = own;
     }
 
-    /** Whether a message names this database or none. Any other message is noted. */
+    /** Returns whether a message names this database or none. Any other message is recorded for {@link #problems}. */
     boolean accept(Buffer message) {
         Optional<Integer> foreign = own.foreignIn(message);
         if (foreign.isPresent()) {
@@ -43,7 +43,8 @@ final class ForeignMessages {
             problem = Optional.empty();
         }
         if (received.isPresent()) {
-            // Each change of a problem costs a heartbeat, so its text stays and its expiry moves in whole minutes.
+            // Each change to a problem causes an extra heartbeat, so keep the text and extend the expiry in whole
+            // minutes.
             expiry = now.truncatedTo(ChronoUnit.MINUTES).plusSeconds(60).plus(REPORTED_FOR);
             problem = Optional.of(problem.orElse(DatabaseMismatchRule.ofRedis(own.database(), received.get())
                             .withSince(now))

@@ -28,7 +28,7 @@ public record HistoryFactory(Vertx vertx, Configuration configuration, StoreConn
     /** How long to wait for a node's output. It allows for a node that has to read a slow disk. */
     private static final Duration RELAY_PATIENCE = Duration.ofSeconds(5);
 
-    /** The history from all sources. A query that names no job reads the ledgers of these jobs. */
+    /** Returns the history from all sources. A query that names no job reads the ledgers of {@code jobs}. */
     public FleetHistory fleet(Supplier<Collection<String>> jobs, FleetHistory.Local local) {
         return fleet(jobs, local, link -> Future.succeededFuture());
     }
@@ -39,7 +39,10 @@ public record HistoryFactory(Vertx vertx, Configuration configuration, StoreConn
         return fleet(jobs, local, RELAY_PATIENCE, beforeRead);
     }
 
-    /** Reads only from Redis, and waits only this long for a node's output. Empty without Redis. */
+    /**
+     * Returns a history that reads only from Redis, and waits at most the given time for a node's output. Empty without
+     * Redis.
+     */
     public Optional<FleetHistory> inRedis(Duration patience) {
         return stores.redis()
                 .any()

@@ -84,7 +84,8 @@ final class JobRegistry {
     /** Starts no more runs, while all jobs keep accepting triggers. Completes when all runs have ended. */
     Future<?> drain() {
         stopped = true;
-        // The drain can take hours, so it waits for earlier changes without holding up the refusal of later ones.
+        // The drain can take hours. It runs outside the queue, after earlier changes, so that later changes are refused
+        // at once.
         return enqueue(Future::succeededFuture)
                 .compose(applied -> Future.join(jobs.values().stream()
                         .map(job -> job.verticle().drain())
@@ -100,7 +101,7 @@ final class JobRegistry {
                 .toList()));
     }
 
-    /** The removed jobs that still run, or have triggers to decide. */
+    /** The removed jobs that are still running or have undecided triggers. */
     List<RemovedJob> retiring() {
         return retirements.keySet().stream()
                 .flatMap(id -> Stream.ofNullable(jobs.get(id)))
@@ -108,7 +109,7 @@ final class JobRegistry {
                 .toList();
     }
 
-    /** What this node remembers of a job's lock. Fails if the job has no worker here. */
+    /** Returns a job's lock as this node last saw it. Fails if the job has no worker on this node. */
     Future<LockStatus> lastKnownLock(String id) {
         DeployedJob job = jobs.get(id);
         return job == null

@@ -44,7 +44,7 @@ final class LocalSocket {
         return servers.stores();
     }
 
-    /** @param nodeContext on which triggers are passed to the node */
+    /** @param nodeContext the context on which triggers are passed to the node */
     Future<?> listen(
             TriggerSources triggers,
             NodeStatus status,

@@ -45,7 +45,7 @@ final class LossReporters {
         links.values().forEach(link -> reporters.put(link, reporter.apply(link)));
     }
 
-    /** Reports until {@link #leave}. */
+    /** Starts the periodic reports, which continue until {@link #leave}. */
     void start() {
         reporters.values().forEach(reporter -> repeat(reporter::renew, CHECK_INTERVAL));
     }
@@ -55,7 +55,10 @@ final class LossReporters {
         repeat(() -> ofCommands.collect(this::observeLoss), Membership.HEARTBEAT);
     }
 
-    /** Takes the events of an {@code exec} on the local socket. If Redis has missed its start, it misses its end too. */
+    /**
+     * Receives the events of an {@code exec} on the local socket. If Redis missed the start event, the end event also
+     * counts as lost.
+     */
     void observeExec(CoordinatorEvent event) {
         if (event instanceof CoordinatorEvent.LockWon start
                 && !start.run().stores().containsAll(links.keySet())) {
@@ -110,7 +113,10 @@ final class LossReporters {
         return Optional.ofNullable(links.get(store)).map(this::of);
     }
 
-    /** Notes the outages that only other nodes have, including nodes of earlier releases. */
+    /**
+     * Records Redis outages from the fleet's heartbeats. This covers outages that affect only other nodes, including
+     * nodes of earlier releases.
+     */
     void observeFleet(Membership nodes) {
         links.forEach((store, link) -> of(link).observeFleet(nodes.anyLacks(store)));
     }

@@ -38,7 +38,7 @@ final class MovedStores extends VerticleBase {
         return Future.succeededFuture();
     }
 
-    /** Any thread. */
+    /** May be called from any thread. */
     List<Problem> problems() {
         List<Problem> problems = new ArrayList<>();
         watches.forEach((store, watch) -> watch.move()

@@ -16,11 +16,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns of modules of Netty 4.1 beside the 4.2 that the node needs. A build tool raises only the modules that Vert.x
- * depends on, so the node can work while the application's own clients fail.
+ * Logs a warning if the class path has Netty 4.1 modules alongside the 4.2 that the node needs. A build tool upgrades
+ * only the modules that Vert.x depends on, so the node can work while the application's own clients fail.
  *
- * <p>It reads each module's Maven metadata, and only in jars that contain Netty's own package. Netty's list of versions
- * would mislead: a merged jar keeps only one module's list, and gRPC keeps that of its relocated copy.
+ * <p>The check reads each module's Maven metadata, and only in jars that contain Netty's own package. Netty's version
+ * list would be misleading: a merged jar keeps only one module's list, and gRPC ships the list of its relocated copy.
  */
 public final class NettyMixture {
     private static final Logger LOG = LoggerFactory.getLogger(NettyMixture.class);

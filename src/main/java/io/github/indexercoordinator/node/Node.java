@@ -61,7 +61,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Constructs the parts of a node and connects them to each other. {@link NodeVerticle} starts and stops them. Only the
- * store connections are active before that.
+ * store connections are active before the node starts.
  */
 final class Node implements StoreHealth.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
@@ -244,7 +244,10 @@ final class Node implements StoreHealth.Listener {
         return peers.slots().hasRoom() ? NodeState.READY : NodeState.FULL;
     }
 
-    /** Gives the notifiers the results of the last runs, whose jobs may exist on no other node. Never fails. */
+    /**
+     * Evaluates the fleet's health once more during a stop, so that the results of the last runs are notified. Their
+     * jobs may exist on no other node. Never fails.
+     */
     Future<?> evaluateLastRuns(Context caller) {
         if (live.current().notifications().targets().isEmpty() || !readiness.canLock()) {
             return Future.succeededFuture();

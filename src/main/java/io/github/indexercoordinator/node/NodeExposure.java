@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where a node offers its API, meters and events. This is internal, so it is not set by a public method of {@link
- * NodeVerticle}.
+ * Where a node exposes its API, meters and events. These settings are internal, so {@link NodeVerticle} has no public
+ * setter for them.
  *
  * @param http whether the node runs its HTTP server
  * @param applicationMeters a registry that also receives the node's meters, until the node stops
@@ -50,7 +50,10 @@ public record NodeExposure(
                 .toList());
     }
 
-    /** The composite knows which meters are the node's, so the node never removes one of the application's. */
+    /**
+     * Returns the registry for the node's meters. A composite registry tracks which meters are the node's, so that the
+     * node never removes a meter of the application.
+     */
     MeterRegistry openMeters(HostResources host) {
         if (http && applicationMeters.isEmpty()) {
             return host.metrics();

@@ -39,7 +39,10 @@ import java.util.stream.Stream;
 
 /** Connects a node's memory and disk to the history of the fleet. Thread-safe. */
 final class NodeHistory {
-    /** Read for each line of output. The host's clock costs two system calls, under a lock that heartbeats need. */
+    /**
+     * The clock that is read for each line of output. The host's clock is avoided, because it makes two system calls
+     * under a lock that heartbeats need.
+     */
     private static final BootClock OUTPUT_CLOCK = () -> Duration.ofNanos(System.nanoTime());
 
     private final LiveConfiguration live;
@@ -122,7 +125,7 @@ final class NodeHistory {
                 .toList());
     }
 
-    /** Knows whether this node had crashed before it started. */
+    /** Reports whether this node crashed before its current start. Empty without a state directory. */
     Optional<CrashReport> crashes() {
         return crashes;
     }

@@ -40,7 +40,7 @@ final class NodeLiveness {
         }
     }
 
-    /** Checks in the background until {@link #close}, so that a fault is logged even if no probe asks. */
+    /** Checks in the background until {@link #close}, so that a fault is logged even without a liveness probe. */
     void start() {
         checker.start();
     }

@@ -31,7 +31,10 @@ final class NodeReadiness implements Readiness {
         started = true;
     }
 
-    /** A rollout stops an old node as soon as this one is ready, so the other nodes must know of it by then. */
+    /**
+     * A node is not ready before its first heartbeat. A rollout stops an old node as soon as the new one is ready, so
+     * the other nodes must know the new node by then.
+     */
     @Override
     public List<String> whyNotReady() {
         List<String> reasons = Readiness.super.whyNotReady();
@@ -77,7 +80,10 @@ final class NodeReadiness implements Readiness {
         return stores.health().whyUnavailable(stores.locks()).isEmpty();
     }
 
-    /** For the heartbeat, which would otherwise say "unready" for seconds after the first probe has passed. */
+    /**
+     * The readiness that the heartbeat reports. A node that is still subscribing counts as ready, or its heartbeat
+     * would report "unready" for seconds after the first readiness probe has passed.
+     */
     boolean isReadyOrSubscribing() {
         return (isSubscribing() && canLock()) || reasons().isEmpty();
     }

@@ -227,7 +227,8 @@ public final class NodeVerticle extends VerticleBase {
                                 node.fleet.monitor()::slotMissed,
                                 context)))
                 .compose(listening -> node.stores.redis().checkSetup())
-                // Last, so that a node that fails to start never touches the heartbeat of a running namesake.
+                // Deployed last, so that a failed start never touches the heartbeat of a running node with the same
+                // name.
                 .compose(checked -> deploy(node.fleet.monitor(), NodeMonitoring.deployment(), reporters))
                 .compose(deployed -> node.stores.checkLibraries())
                 .onSuccess(checked -> {
@@ -333,7 +334,7 @@ public final class NodeVerticle extends VerticleBase {
     }
 
     private Future<String> deploy(Deployable verticle, DeploymentOptions options) {
-        // Deployed from this context, they would be our children, which Vert.x undeploys all at once before stop().
+        // Verticles deployed from this context would be its children, which Vert.x undeploys all at once before stop().
         CompletionStage<Future<String>> elsewhere =
                 CompletableFuture.supplyAsync(() -> vertx.deployVerticle(verticle, options), deployer);
         // Composing on the other thread would wrap a failure in a CompletionException.
@@ -358,7 +359,8 @@ public final class NodeVerticle extends VerticleBase {
         }
         node.readiness.enter(NodePhase.DRAINING);
         node.fleet.monitor().wakeNow();
-        // Follow-ups are already stored. Queuing one here would hide it from the other nodes' frequent follow-up polls.
+        // Follow-ups are already stored. If this node queued one, the other nodes' frequent follow-up polls would miss
+        // it.
         Future<?> followUpsStopped = undeployAll(followUps);
         // Without a lock store, a stored trigger would be lost with this process, so triggers are refused at once.
         Future<?> drained =
@@ -386,7 +388,7 @@ public final class NodeVerticle extends VerticleBase {
     private Future<Void> releaseThreads() {
         ThreadLifetime.release();
         if (exposure.ownsJvm()) {
-            return Future.succeededFuture(); // They end with the process.
+            return Future.succeededFuture(); // The threads end with the process.
         }
         return ThreadLifetime.endUnused(vertx);
     }

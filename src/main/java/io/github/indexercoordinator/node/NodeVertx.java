@@ -8,17 +8,20 @@ import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
 import java.util.concurrent.CompletableFuture;
 
-/** The Vert.x of a node: what strangers ask for must not take the processor from heartbeats. */
+/**
+ * Creates a node's Vert.x instances, configured so that requests from external clients cannot starve heartbeats of CPU
+ * time.
+ */
 public final class NodeVertx {
     private static final int EVENT_LOOPS = 8;
-    /** For metrics and files, which anybody may ask for. Indexers have threads of their own. */
+    /** The size of the worker pool for metrics and files, which any client may request. Jobs have their own threads. */
     private static final int WORKERS = 2;
 
     private NodeVertx() {}
 
-    /** Starts it; it counts in a registry. */
+    /** Starts the instance of a standalone node, which records its metrics in the given registry. */
     public static Vertx start(PrometheusMeterRegistry registry) {
-        // Netty would go on with what is to be done for a whole second before it looks at timers and connections.
+        // By default, Netty runs queued tasks for up to a second before it handles timers and I/O.
         System.setProperty("io.netty.eventLoop.maxTaskProcessingQuantumMs", "100");
         return NodeRegistry.counting(options(), registry);
     }
@@ -28,10 +31,10 @@ public final class NodeVertx {
         return Vertx.vertx(options().setWorkerPoolSize(VertxOptions.DEFAULT_WORKER_POOL_SIZE));
     }
 
-    /** Another one with a single thread. */
+    /** Starts a separate instance for the local socket, with one event loop and one worker thread. */
     static Vertx ofDoor() {
         VertxOptions one = options().setEventLoopPoolSize(1).setWorkerPoolSize(1);
-        // Vert.x warns when one of its own threads makes another.
+        // Vert.x logs a warning if an instance is created on a Vert.x thread.
         return CompletableFuture.supplyAsync(() -> Vertx.vertx(one), task -> DaemonThreads.start("socket-setup", task))
                 .join();
     }
@@ -44,11 +47,11 @@ public final class NodeVertx {
         return new VertxOptions()
                 .setEventLoopPoolSize(Math.max(EVENT_LOOPS, VertxOptions.DEFAULT_EVENT_LOOP_POOL_SIZE))
                 .setWorkerPoolSize(WORKERS)
-                // Nothing is served from files; and a killed node would leave the cache's folder behind each time.
+                // Nothing is served from files, and a killed node would leave the cache directory behind.
                 .setFileSystemOptions(
                         new FileSystemOptions().setFileCachingEnabled(false).setClassPathResolvingEnabled(false))
-                // A server's address may move: each new connection asks for it, in /etc/hosts (ns) and in the network
-                // (s).
+                // A server's address may change, so each new connection resolves it again. The hosts period is in
+                // nanoseconds, the DNS cache TTL in seconds.
                 .setAddressResolverOptions(
                         search.resolverOptions().setHostsRefreshPeriod(1).setCacheMaxTimeToLive(0));
     }

@@ -11,7 +11,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Logs each problem once when it opens, because an embedded node has no dashboard or alert target by default. Quiet
- * problems are included: two applications take each other's runs long before their mismatch is notified.
+ * (display-only) problems are included, because two applications can take each other's runs long before their mismatch
+ * causes a notification.
  */
 final class ProblemLog implements Consumer<HealthReport> {
     private static final Logger LOG = LoggerFactory.getLogger(ProblemLog.class);

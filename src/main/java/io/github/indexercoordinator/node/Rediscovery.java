@@ -8,13 +8,13 @@ import io.vertx.core.VerticleBase;
 import java.util.concurrent.ThreadPoolExecutor;
 
 /**
- * Updates a node's jobs when {@link MagentoModule} suspects that Magento's indexers have changed. Asking Magento can take
- * half a minute, so it happens on a daemon thread, which delays neither Vert.x nor a shutdown.
+ * Updates a node's jobs when {@link MagentoModule} suspects that Magento's indexers have changed. Asking Magento can
+ * take half a minute, so it happens on a daemon thread, which delays neither Vert.x nor a shutdown.
  */
 final class Rediscovery extends VerticleBase {
     private final Reloader reloader;
     private final ConfigurationLoader loader;
-    /** One request can wait. Further ones would find the same indexers. */
+    /** Queues at most one request, because further requests would find the same indexers. */
     private final ThreadPoolExecutor executor = DaemonThreads.queue("discovery", /* threads= */ 1, /* capacity= */ 1);
 
     Rediscovery(Reloader reloader, ConfigurationLoader loader) {

@@ -74,7 +74,10 @@ public final class Reloader {
         }
     }
 
-    /** The loader waits for a pipe without a limit, for a passphrase at the start. A reload must not. */
+    /**
+     * Loads the file, with a timeout if it is a pipe. The loader itself waits for a pipe indefinitely, so that a
+     * passphrase can be entered at startup.
+     */
     private static Configuration load(ConfigurationSource source, Path file) throws ConfigurationException {
         try {
             return FileAccess.to(file).call(() -> Files.isRegularFile(file))
@@ -119,7 +122,10 @@ public final class Reloader {
         warnOfRenames(before, after);
     }
 
-    /** A job's lock has its name, so the new name does not wait for a run under the old one. */
+    /**
+     * Warns if a running job was renamed. The lock is named after the job, so a run under the new name does not wait
+     * for the old run.
+     */
     private void warnOfRenames(Map<String, IndexerSettings> before, Map<String, IndexerSettings> after) {
         Map<List<Object>, String> added = new HashMap<>();
         after.values().stream()

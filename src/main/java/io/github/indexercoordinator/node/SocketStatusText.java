@@ -20,7 +20,10 @@ import java.util.Map;
  * configuration, so it contains no commands, and job output only in masked form.
  */
 record SocketStatusText(NodeStatus node, Redactor redactor, Vertx vertx) implements HostResources.StatusPage {
-    /** Reads the lock stores as the command does, so that the page shows what a command has just changed. */
+    /**
+     * Reads the lock stores as the {@code status} command does, so that the page reflects a change that another command
+     * has just made.
+     */
     @Override
     public Future<List<String>> read(
             Configuration configuration, Servers servers, List<String> jobs, boolean coloured) {
@@ -51,7 +54,7 @@ record SocketStatusText(NodeStatus node, Redactor redactor, Vertx vertx) impleme
         });
     }
 
-    /** An older node that ran the job may have masked less. */
+    /** Masks secrets again, because the job may have run on an older node that masks fewer of them. */
     private OutputPart masked(OutputPart part) {
         return new OutputPart(
                 part.from(),

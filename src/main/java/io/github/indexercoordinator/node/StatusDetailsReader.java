@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 
 /** Reads what {@code status} shows besides the jobs: skip counts, socket locks, Magento backlogs and job output. */
 public record StatusDetailsReader(Configuration configuration, Servers servers) implements StatusDetails {
-    /** Together with the current hour, one day. */
+    /** The skip counts cover one day: these hours and the current hour. */
     private static final Duration HOURS_BEFORE = Duration.ofHours(23);
 
     /** Reads a whole report from the lock stores. See {@link StoreStatusReader#read}. */

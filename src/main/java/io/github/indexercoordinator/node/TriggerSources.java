@@ -32,10 +32,13 @@ import java.util.stream.IntStream;
 
 /** Builds the verticles through which a node receives triggers: the event bus, Redis pub/sub and the schedules. */
 final class TriggerSources {
-    /** Lets a trigger wait for its turn in a burst, but ends before an event bus request's default timeout. */
+    /**
+     * Long enough for a trigger to wait its turn in a burst, but shorter than the default timeout of an event bus
+     * request.
+     */
     static final Duration DECISION_TIMEOUT = Duration.ofSeconds(25);
 
-    /** HTTP and socket clients get a reply sooner. Their trigger stays pending. */
+    /** The shorter timeout for HTTP and socket clients. Their trigger stays pending after it expires. */
     private static final Duration CLIENT_TIMEOUT = Duration.ofSeconds(5);
 
     private final LiveConfiguration live;

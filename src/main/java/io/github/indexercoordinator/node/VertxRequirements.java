@@ -40,7 +40,8 @@ public final class VertxRequirements {
         if (!hasClass("io.netty.channel.MultiThreadIoEventLoopGroup")) {
             return nettyTooOld("a node", "4.2.0", "netty-transport");
         }
-        // A class that only SLF4J 2 has would prove nothing, because 1.7 can precede it on the class path.
+        // Checks a method, because a class that only SLF4J 2 has would also be found if 1.7 precedes it on the class
+        // path.
         if (!hasMethod("org.slf4j.Logger", "atLevel")) {
             return refusal("a node needs SLF4J 2.0 or newer, but found slf4j-api "
                     + versionIn("META-INF/maven/org.slf4j/slf4j-api/pom.properties")
@@ -69,7 +70,7 @@ public final class VertxRequirements {
             return Optional.empty();
         }
         try {
-            // These refer to constants of Netty. Which ones depends on the version of Vert.x.
+            // These classes refer to Netty constants, which differ between versions of Vert.x.
             Class.forName("io.vertx.core.http.HttpMethod", true, LOADER);
             Class.forName("io.vertx.core.http.HttpHeaders", true, LOADER);
             return Optional.empty();
@@ -96,7 +97,7 @@ public final class VertxRequirements {
         if (!hasClass("io.vertx.sqlclient.spi.connection.Connection")) {
             return Optional.of(SQL_CLIENT);
         }
-        // It is the SQL client that needs this class, from version 5.2.
+        // The SQL client needs this vertx-core class from version 5.2 on.
         boolean coreSuffices = hasClass("io.vertx.core.internal.Closeable")
                 || version(SQL_CLIENT).startsWith("5.1.");
         return coreSuffices ? Optional.empty() : Optional.of(CORE);
@@ -135,7 +136,7 @@ public final class VertxRequirements {
                         .formatted(user, required, nettyVersion(module), NETTY_FOR_HTTP));
     }
 
-    /** Each of Netty's jars has this file, with its own version. */
+    /** Reads a module's version from the properties file that each Netty jar contains. */
     private static String nettyVersion(String module) {
         Properties versions = new Properties();
         try {
@@ -145,7 +146,7 @@ public final class VertxRequirements {
                 }
             }
         } catch (IOException unreadable) {
-            // The versions that were read until then may include this one.
+            // The files read so far may include the module's version.
         }
         return versions.getProperty(module + ".version", "an unknown version");
     }

@@ -6,17 +6,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Whether the clocks agree. */
+/** Checks that the clocks of this host and the lock stores agree. */
 public final class ClockChecks {
-    /** More than this lets fences of two stores go back, and cuts slots apart. */
+    /** With a larger difference, fencing tokens can decrease across stores, and servers can select different slots. */
     static final Duration TOLERATED = Duration.ofSeconds(1);
 
     private ClockChecks() {}
 
     /**
-     * Compares.
+     * Compares each store's clock with this host's. If there are two stores, also compares them with each other.
      *
-     * @param clocks how far each store's clock is ahead of this host's, by name; negative: behind
+     * @param clocks how far each store's clock is ahead of this host's, by store name; negative if it is behind
      */
     public static List<Finding> of(Map<String, Duration> clocks) {
         List<Finding> findings = new ArrayList<>();
@@ -30,7 +30,10 @@ public final class ClockChecks {
         return findings;
     }
 
-    /** How far a store's clock is ahead, taken at the middle of the question's way. */
+    /**
+     * Returns how far a store's clock is ahead of this host's, assuming that it was read halfway through the round
+     * trip.
+     */
     public static Duration ahead(Instant asked, Instant told, Instant answered) {
         return Duration.between(asked.plus(Duration.between(asked, answered).dividedBy(2)), told);
     }

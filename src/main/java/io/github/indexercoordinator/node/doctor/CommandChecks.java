@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Whether the indexers' commands can be started here. Reads the file system.
+ * Checks whether the jobs' commands can be started on this host. Reads the file system.
  *
  * @param searchPath the value of {@code PATH} that a node would be started with
  * @param user the node's user
@@ -69,7 +69,10 @@ public record CommandChecks(String searchPath, String user, boolean asNodeUser, 
         return findings;
     }
 
-    /** Only a warning, because the shell starts whatever its line contains. */
+    /**
+     * Checks the first program in a job's shell command line. A fault is only a warning, because the shell itself still
+     * starts.
+     */
     private Optional<Finding> ofShellLine(IndexerSettings job) {
         Start shell = start(job);
         return ShellLine.firstProgram(job.command())

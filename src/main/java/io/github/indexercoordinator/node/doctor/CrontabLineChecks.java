@@ -21,9 +21,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Decides whether a crontab line overlaps, repeats or displaces the runs of a job, and which remedy keeps them. */
+/**
+ * Decides whether a crontab line overlaps, repeats or displaces the runs of a job, and suggests a remedy that loses no
+ * runs.
+ */
 final class CrontabLineChecks {
-    /** A Friday, so that the first calls of a frequent line include a night and a weekend. */
+    /**
+     * The start of the period in which a line's times are compared with a schedule. It is a Friday, so that the first
+     * calls of a frequent line include a night and a weekend.
+     */
     private static final Instant START = Instant.parse("2027-01-01T00:00:00Z");
 
     private static final Duration SPAN = Duration.ofDays(366);
@@ -36,7 +42,7 @@ final class CrontabLineChecks {
     private final boolean hasSharedStore;
     private final Map<String, Invocation> commands = new HashMap<>();
 
-    /** A crontab line, whose times are empty for {@code @reboot} and for those that cannot be translated. */
+    /** A crontab line. Its {@code times} are empty for {@code @reboot} and for a schedule that cannot be translated. */
     private record Line(String place, Crontab.Entry entry, Optional<Timetable> times, boolean sleeps) {
         boolean atReboot() {
             return entry.times().equals("@reboot");
@@ -97,7 +103,7 @@ final class CrontabLineChecks {
         } catch (UnfitException | IllegalArgumentException callIsRejected) {
             return Optional.empty();
         }
-        // The import gives each user's line its own job, even if their commands are equal.
+        // The crontab import creates a separate job for each user's line, even if the commands are equal.
         String exception = call.locksOneJob() && !call.jobs().contains(job.id())
                 ? "keep the line if its user, variables or input make it do different work; otherwise "
                 : "";
@@ -116,7 +122,10 @@ final class CrontabLineChecks {
                         + " on every server" + (call.isExec() ? SKIPPED_CALL : "")));
     }
 
-    /** False for a trigger that reacts to other work, and for an {@code exec} that only borrows the job's lock. */
+    /**
+     * Whether the call starts the job. False for a trigger that follows other work in its line, and for an {@code exec}
+     * that runs a different command under the job's lock.
+     */
     private boolean starts(CoordinatorCall call, IndexerSettings job) {
         boolean named = call.jobs().contains(job.id());
         if (!call.isExec()) {
@@ -143,7 +152,10 @@ final class CrontabLineChecks {
                         : "; if you need the line's times, add them to the job's schedule, in its scheduleZone");
     }
 
-    /** The shell keeps {@code cd}, pipes and redirections under the lock. */
+    /**
+     * Returns the advice to prefix the line with {@code exec}. It wraps the command in a shell, so that {@code cd},
+     * pipes and redirections also run under the lock.
+     */
     private String prefix(Line line, IndexerSettings job) {
         boolean usesSlot = hasSharedStore && !line.atReboot();
         String shell = line.entry().variables().getOrDefault("SHELL", "/bin/sh").endsWith("/sh") ? "sh" : "$SHELL";

@@ -29,7 +29,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Asks the stores what {@code doctor} wants to know. For one use, on the command's event loop. */
+/** Queries the stores for the checks of {@code doctor}. Use each instance once, on the command's event loop. */
 public final class DoctorReading {
 
     private final Configuration configuration;
@@ -39,7 +39,7 @@ public final class DoctorReading {
     private final Map<String, Duration> clocks = new LinkedHashMap<>();
     private Optional<MagentoModule.Extensions> lastRun = Optional.empty();
 
-    /** The findings, and what the last scheduled run of {@code index_cron} has found in the shop */
+    /** The findings, and the report of the last scheduled run of {@code index_cron} on the shop's extensions. */
     public record Result(List<Finding> findings, Optional<MagentoModule.Extensions> lastRun) {}
 
     public DoctorReading(Configuration configuration, StoreConnections stores, MagentoModule shop) {
@@ -48,7 +48,7 @@ public final class DoctorReading {
         this.shop = shop;
     }
 
-    /** What was found, the silent stores first. Never fails. */
+    /** Runs the checks. Stores that could not be connected come first in the findings. Never fails. */
     public Future<Result> read() {
         stores.locks().members().forEach(this::silence);
         return redis().compose(done -> mysql())
@@ -103,7 +103,7 @@ public final class DoctorReading {
                 .mapEmpty();
     }
 
-    /** With Redlock each server counts. */
+    /** Checks the other Redis servers that are up, because Redlock relies on all of them. */
     private Future<?> others(RedisLink first) {
         Future<?> told = Future.succeededFuture();
         for (RedisLink other : stores.redis().all()) {

@@ -64,7 +64,10 @@ record FileCacheChecks(Configuration configuration, Map<String, String> environm
                 advice);
     }
 
-    /** Empty if it is unknown, because systemd creates it only when the node first starts. */
+    /**
+     * The node's state directory. Empty if it is unknown, because systemd creates the directory only when the node
+     * first starts.
+     */
     private Optional<Path> stateDirectory() {
         Path state = StateFolder.usual(environment, Path.of(System.getProperty("user.home")));
         return Optional.of(state).filter(path -> environment.containsKey("XDG_STATE_HOME") || Files.isReadable(path));

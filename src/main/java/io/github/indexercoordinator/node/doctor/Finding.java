@@ -3,24 +3,25 @@ package io.github.indexercoordinator.node.doctor;
 import java.util.Locale;
 
 /**
- * One thing that was looked at.
+ * The result of one check.
  *
- * @param subject what it belongs to: {@code redis}, {@code mysql}, {@code clock}, {@code nodes}, {@code host}, {@code command} …
- * @param what what was seen, for a person
- * @param advice what to do about it; empty when all is well
+ * @param subject the area that was checked, such as {@code redis}, {@code mysql}, {@code clock}, {@code nodes},
+ *     {@code host} or {@code command}
+ * @param what the result, worded for the operator
+ * @param advice what to do about it; may be empty
  */
 public record Finding(Grade grade, String subject, String what, String advice) {
-    /** How bad it is. */
+    /** The severity of a finding. */
     public enum Grade {
-        /** As it should be. */
+        /** The check passed. */
         OK,
-        /** It works, but a promise is weaker than it could be, or could not be checked. */
+        /** The setup works, but a guarantee is weaker than it could be, or could not be checked. */
         WARNING,
         /** A node is down. Unlike a problem, this needs no change to the setup. */
         NODE_DOWN,
-        /** It does not work until somebody has changed something. */
+        /** The setup does not work until the operator changes it. */
         PROBLEM,
-        /** It does not respond, so nothing else is known of it. */
+        /** A store does not respond, so it could not be checked further. */
         SILENT;
 
         /** The name in JSON: {@code ok}, {@code warning}, {@code problem}, {@code silent}. */
@@ -34,22 +35,21 @@ public record Finding(Grade grade, String subject, String what, String advice) {
         return advice.isEmpty() ? what : what + "; " + advice;
     }
 
-    /** All is well. */
+    /** Creates a finding for a check that passed. */
     public static Finding ok(String subject, String what) {
         return new Finding(Grade.OK, subject, what, "");
     }
 
-    /** Somebody should know. */
     public static Finding warning(String subject, String what, String advice) {
         return new Finding(Grade.WARNING, subject, what, advice);
     }
 
-    /** It must be brought to answer. */
+    /** Creates a finding for a store that does not respond. */
     public static Finding silent(String subject, String what, String advice) {
         return new Finding(Grade.SILENT, subject, what, advice);
     }
 
-    /** Somebody must act. */
+    /** Creates a finding that the operator must act on. */
     public static Finding problem(String subject, String what, String advice) {
         return new Finding(Grade.PROBLEM, subject, what, advice);
     }

@@ -15,7 +15,11 @@ import java.util.stream.Stream;
 public final class JobChecks {
     private JobChecks() {}
 
-    /** With {@code asNodeUser}, this process has the node's access to files. */
+    /**
+     * Checks the enabled jobs' env files, mask files and alerts.
+     *
+     * @param asNodeUser whether this process has the node's access to files
+     */
     public static List<Finding> of(Configuration configuration, boolean asNodeUser) {
         List<Finding> findings = new ArrayList<>();
         enabledJobs(configuration).stream()

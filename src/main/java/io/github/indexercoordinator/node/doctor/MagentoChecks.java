@@ -32,7 +32,7 @@ public final class MagentoChecks {
                         SUBJECT, "cannot read the edition and version from " + root.resolve("composer.lock"), advice));
     }
 
-    /** Checks the shop's code now, or else repeats what the last run has found. Blocks while it starts PHP. */
+    /** Inspects the shop's code. If that fails, falls back to the report of the last run. Blocks while it runs PHP. */
     public static List<Finding> code(
             Configuration configuration,
             Map<String, String> environment,

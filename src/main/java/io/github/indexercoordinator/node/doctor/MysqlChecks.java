@@ -10,7 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** What can be wrong with a MySQL that answers and grants leases; why one does not, it says by itself. */
+/** Checks a MySQL server that responds and grants leases. A server that does not is reported by its own error. */
 public final class MysqlChecks {
     private static final String MYSQL = "mysql";
     private static final Pattern ON_THE_SERVER = Pattern.compile("GRANT ([A-Za-z_, ]+) ON \\*\\.\\* TO ");
@@ -32,10 +32,10 @@ public final class MysqlChecks {
     private MysqlChecks() {}
 
     /**
-     * All that was found, the good as well.
+     * Returns the results of all checks, including those that passed.
      *
-     * @param sharesUser whether commands use it as the same user, who sees and may end all his own sessions
-     * @param identifiesSessions whether this host can tell which sessions are a job's.
+     * @param sharesUser whether commands connect as the node's MySQL user, which can see and kill its own sessions
+     * @param identifiesSessions whether this host can identify a job's sessions
      * @param shopUsesSocket whether Magento connects through a Unix socket
      */
     public static List<Finding> of(
@@ -91,7 +91,10 @@ public final class MysqlChecks {
         return facts.grants().stream().flatMap(MysqlChecks::everywhere).anyMatch(enough::contains);
     }
 
-    /** What a line grants on the whole server; names of users, schemas and tables may read like privileges. */
+    /**
+     * Returns the global privileges in a line of {@code SHOW GRANTS}. Only the privilege list is read, because the name
+     * of a user, schema or table can look like a privilege.
+     */
     private static Stream<String> everywhere(String grant) {
         Matcher line = ON_THE_SERVER.matcher(grant);
         return line.lookingAt()

@@ -10,19 +10,19 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a server says of itself, for a person who looks for what is wrong.
+ * The properties of a MySQL server that {@code doctor} checks.
  *
  * @param address host and port
- * @param now by its clock
+ * @param now the time by the server's clock
  * @param flushAtCommit {@code innodb_flush_log_at_trx_commit}
- * @param grants of our user, without what identifies it
+ * @param grants the grants of the connected user, without their {@code IDENTIFIED} clauses
  */
 public record MysqlServer(String address, String version, Instant now, long flushAtCommit, List<String> grants) {
     public MysqlServer {
         grants = List.copyOf(grants);
     }
 
-    /** Asks a server. */
+    /** Queries a server for its properties. */
     public static Future<MysqlServer> ask(MysqlLink link) {
         return link.query("SELECT VERSION(), CAST(UNIX_TIMESTAMP(NOW(6)) * 1000000 AS SIGNED),"
                         + " @@innodb_flush_log_at_trx_commit")

@@ -39,7 +39,10 @@ public final class NodeChecks {
         return findings;
     }
 
-    /** A clean stop is no problem of the fleet. The health rules report a fleet without any node. */
+    /**
+     * Whether other nodes are running, but this server's node is not. The health rules do not report a node that
+     * stopped cleanly, but they do report a fleet without any node.
+     */
     private static boolean lacksLocalNode(FleetSnapshot fleet) {
         List<String> running = fleet.liveNodes().stream().map(Member::name).toList();
         return !running.isEmpty()
@@ -68,7 +71,7 @@ public final class NodeChecks {
                         "upgrade the older one: only adjacent minor versions are tested together");
     }
 
-    /** The store checks have already quoted this error. */
+    /** Removes a refused login's error from the text, because the store checks have already quoted it. */
     private static String withoutRefusedLogin(String text, FleetSnapshot fleet) {
         return fleet.stores().stream()
                 .flatMap(store -> store.error().stream())
@@ -78,7 +81,10 @@ public final class NodeChecks {
                 .orElse(text);
     }
 
-    /** The exit code describes the installation, so a failing job or a node that has yet to start only warns. */
+    /**
+     * Converts a problem to a finding. The exit code of {@code doctor} describes the installation, so a failing job or
+     * a node that has yet to start is only a warning.
+     */
     private static Finding finding(Problem problem, FleetSnapshot fleet) {
         String what = problem.summary() + " [" + problem.kind() + (problem.isSilenced() ? ", silenced]" : "]");
         if (fleet.configuration().indexers().containsKey(problem.subject())) {

@@ -9,7 +9,9 @@ import io.vertx.core.Future;
 import io.vertx.redis.client.Command;
 import io.vertx.redis.client.Request;
 
-/** What an operator can still do about a Redis without an append-only file, which many managed services lack. */
+/**
+ * Advice for the operator of a Redis server that has no append-only file, a feature that many managed services lack.
+ */
 record PersistenceAdvice(ConfigCommand config, OtherStores others) {
     private static final String REDIS = "redis";
 
@@ -20,7 +22,7 @@ record PersistenceAdvice(ConfigCommand config, OtherStores others) {
         REMOVED
     }
 
-    /** What else holds the locks. */
+    /** The other stores that also hold the locks. */
     enum OtherStores {
         NONE,
         OPTIONAL_MYSQL,

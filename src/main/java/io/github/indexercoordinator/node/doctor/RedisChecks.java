@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What can be wrong with a Redis that answers. */
+/** Checks the version, settings and permissions of a Redis server that responds. */
 public final class RedisChecks {
 
     private static final String REDIS = "redis";

@@ -6,12 +6,13 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * What a Redis or Valkey server says of itself; what its user may not ask is empty.
+ * The properties of a Redis or Valkey server that {@code doctor} checks. Those that the user may not query are empty.
  *
  * @param address host and port
- * @param info its answer to {@code INFO}, by name
- * @param refused what of all that a coordinator sends its user may not, as {@code SET indexer_lock:price}; empty: the server cannot be asked that
- * @param magentoKeys what a search of the database has found
+ * @param info the fields of the {@code INFO} response, by name
+ * @param refused the required commands that the user may not run, such as {@code SET indexer_lock:price}; an empty
+ *     optional if the server cannot check permissions
+ * @param magentoKeys the result of a search of the database for Magento's keys
  */
 public record RedisFacts(
         String address, Map<String, String> info, Optional<List<String>> refused, MagentoKeys magentoKeys) {
@@ -19,7 +20,7 @@ public record RedisFacts(
         info = Map.copyOf(info);
     }
 
-    /** Reads an answer to {@code INFO}. */
+    /** Parses an {@code INFO} response. */
     public static Map<String, String> read(String info) {
         return info.lines()
                 .map(line -> line.split(":", 2))
@@ -35,7 +36,7 @@ public record RedisFacts(
         return of(name).filter(value::equals).isPresent();
     }
 
-    /** Whether little is left of the memory that it may use. */
+    /** Whether more than 90% of {@code maxmemory} is in use. */
     boolean nearlyFull() {
         double limit = number("maxmemory");
         return limit > 0 && number("used_memory") > 0.9 * limit;
@@ -45,7 +46,7 @@ public record RedisFacts(
         return of(name).map(Double::parseDouble).orElse(0.0);
     }
 
-    /** Its name and version, {@code Redis 7.0.15}. */
+    /** The server's name and version, such as {@code Redis 7.0.15}. */
     String product() {
         return of("valkey_version")
                 .map(version -> "Valkey " + version)

@@ -13,13 +13,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Asks Redis which of a coordinator's commands our user may not send; sends none of them. */
+/** Asks Redis which of the required commands the connected user may not run, without running them. */
 final class RedisRights {
     private static final RedisScript MAY = RedisScript.ofResource("/lua/may.lua");
 
     private RedisRights() {}
 
-    /** Those that are refused; empty where the server cannot tell. */
+    /** Returns the refused commands, or an empty optional if the server cannot check permissions. */
     static Future<Optional<List<String>>> refused(RedisLink redis, Configuration configuration, EventNames events) {
         Request question = Request.cmd(Command.EVAL).arg(MAY.text()).arg(0);
         commands(configuration, events).forEach(question::arg);

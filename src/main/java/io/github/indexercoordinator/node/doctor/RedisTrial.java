@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
-/** Tries what a node needs from Redis, since a managed service can lack commands that its ACL allows. */
+/** Tests the Redis features that a node needs, because a managed service can lack commands that its ACL allows. */
 final class RedisTrial {
     private static final RedisScript MISSING = RedisScript.ofResource("/lua/missing.lua");
     private static final String REMEDY =
@@ -54,7 +54,9 @@ final class RedisTrial {
         return Finding.problem(RedisLockStore.NAME, redis.hostAndPort() + " does not support " + names, REMEDY);
     }
 
-    /** Subscribes to the events as a node does, which a proxy can refuse although the server supports it. Never fails. */
+    /**
+     * Subscribes to the events as a node does, which a proxy can refuse although the server supports it. Never fails.
+     */
     static Future<Optional<Finding>> subscription(Context context, Configuration configuration) {
         Confirmation confirmation = new Confirmation(new CompletableFuture<>());
         RedisSubscription subscription = new RedisSubscription(

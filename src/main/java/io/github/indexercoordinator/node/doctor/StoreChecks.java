@@ -52,7 +52,7 @@ public final class StoreChecks {
                 });
     }
 
-    /** As in docs/reference/guarantees.md. */
+    /** The longest Redis outage that a run of the job survives, as defined in docs/reference/guarantees.md. */
     private static Duration tolerated(IndexerSettings indexer) {
         return indexer.ttl()
                 .multipliedBy(99)

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Which versions may run side by side: two neighbouring minor ones. */
+/** Decides which versions may run in the same fleet: those that are at most one minor version apart. */
 final class Versions {
     private static final Pattern MAJOR_MINOR = Pattern.compile("(\\d{1,6})\\.(\\d{1,6})(?:\\D.*)?");
 

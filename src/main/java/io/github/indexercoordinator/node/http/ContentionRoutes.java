@@ -18,13 +18,16 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 
-/** {@code GET /api/contention?since=&indexer=}: who was skipped, where, how often, how late into the holder's run, and what to change. */
+/**
+ * {@code GET /api/contention?since=&indexer=}: reports which jobs were skipped, on which nodes, how often and how far
+ * into the lock holder's run, and recommends changes.
+ */
 public final class ContentionRoutes implements HttpRoutes {
     private static final Duration USUAL = Duration.ofHours(24);
     private static final int SKIPS_OF_NAMED = 10;
     private static final int SKIPS_OF_EACH = 3;
 
-    /** The timelines of full streams take over 20 MB. */
+    /** Only one period is cached, because its timelines take over 20 MB when the history streams are full. */
     private static final int CACHED_PERIODS = 1;
 
     private final Vertx vertx;
@@ -34,7 +37,7 @@ public final class ContentionRoutes implements HttpRoutes {
     private final ResponseCache<Contention> cache;
     private final HistoryReadLimiter limiter = new HistoryReadLimiter();
 
-    /** @param clock for how long ago a {@code since} is */
+    /** @param clock supplies the current time, from which a relative {@code since} is calculated */
     public ContentionRoutes(
             Vertx vertx, KnownJobs indexers, Function<Instant, Future<Contention>> contention, InstantSource clock) {
         this.vertx = vertx;
@@ -58,7 +61,8 @@ public final class ContentionRoutes implements HttpRoutes {
 
         int skips = named.isEmpty() ? SKIPS_OF_EACH : SKIPS_OF_NAMED;
         Instant since = since(request);
-        // What was asked in words is the same question a moment later.
+        // The cache key uses the parameter's text, because a relative time resolves to a different instant in each
+        // request.
         String question = Parameters.text(request, "since").orElse("");
         // A reload changes the set of jobs, and can also do so while the answer is being read.
         String key = question + " " + Set.copyOf(indexers.ids()).hashCode();
@@ -71,7 +75,7 @@ public final class ContentionRoutes implements HttpRoutes {
                 .onFailure(cause -> ErrorResponses.failHistoryRead(request, cause));
     }
 
-    /** On a worker thread, because a large fleet's report would block the event loop for a second. */
+    /** Renders on a worker thread, because a large fleet's report would block the event loop for a second. */
     private Future<Buffer> render(Contention known, List<String> named, int skips) {
         Collection<String> wanted = named.isEmpty() ? indexers.ids() : named;
         List<String> covered = wanted.stream().filter(known::covers).toList();

@@ -16,11 +16,11 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code GET /}: the dashboard, a page that the jar carries whole. It loads nothing from elsewhere and may not, and reads the same
- * addresses under {@code /api} as everybody.
+ * {@code GET /}: serves the dashboard, whose files are all in the jar. Its content security policy forbids loading
+ * anything from other origins. It uses the same routes under {@code /api} as any other client.
  */
 public final class DashboardRoutes implements HttpRoutes {
-    // Beside what the page needs, nothing: no inline script or style, and no text that becomes markup (Trusted Types).
+    // Allows only what the page needs: no inline script or style, and no strings parsed as markup (Trusted Types).
     private static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self';"
             + " connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
             + " require-trusted-types-for 'script'; trusted-types 'none'";
@@ -28,7 +28,7 @@ public final class DashboardRoutes implements HttpRoutes {
 
     private final Vertx vertx;
     private final String charts;
-    /** Those that somebody has asked for; the jar does not change. */
+    /** The assets requested so far, by path. They never expire, because the jar does not change. */
     private final Map<String, Asset> assets = new HashMap<>();
 
     /** @param uplot the version of the chart library in the jar */
@@ -65,7 +65,7 @@ public final class DashboardRoutes implements HttpRoutes {
     private static void send(RoutingContext request, Asset asset) {
         MultiMap headers = request.response().headers();
         headers.set("Content-Security-Policy", POLICY);
-        // Asked again each time, so that a new version's page never meets an old version's script.
+        // The browser revalidates each time, so that a new version's page never loads an old version's script.
         headers.set("Cache-Control", "no-cache");
         headers.set("ETag", asset.tag());
         if (asset.tag().equals(request.request().getHeader("If-None-Match"))) {
@@ -78,10 +78,10 @@ public final class DashboardRoutes implements HttpRoutes {
     }
 
     /**
-     * A file that the jar carries for browsers.
+     * A static file of the dashboard.
      *
-     * @param type its media type
-     * @param tag changes with its content, quoted as HTTP has it
+     * @param type the media type
+     * @param tag the quoted ETag, which is derived from the content
      */
     private record Asset(String type, String tag, Buffer content) {
         private static final Map<String, String> TYPES = Map.of(
@@ -90,7 +90,7 @@ public final class DashboardRoutes implements HttpRoutes {
                 "js", "text/javascript; charset=utf-8",
                 "svg", "image/svg+xml");
 
-        /** Reads it; empty when there is none under this path. Blocks on the file system. */
+        /** Reads an asset; empty if there is none at this path. Blocks on the file system. */
         static Optional<Asset> read(String path) throws IOException {
             try (@Nullable InputStream in = open(path)) {
                 return in == null ? Optional.empty() : Optional.of(of(path, in.readAllBytes()));

@@ -78,7 +78,7 @@ final class ErrorResponses {
         return response.closed() || response.ended();
     }
 
-    /** Fails a request after a read of the history: with 503 if its sources failed, and otherwise as usual. */
+    /** Fails a request whose history read failed. The status is 503 if the history is unavailable. */
     static void failHistoryRead(RoutingContext request, Throwable failure) {
         if (failure instanceof HistoryUnavailable) {
             request.fail(new HttpException(503, failure.getMessage()));

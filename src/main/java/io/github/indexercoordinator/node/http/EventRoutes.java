@@ -25,11 +25,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code GET /api/events?indexer=&heartbeats=}: the fleet's events as they come, as server-sent events, after those since {@code
- * Last-Event-ID}.
+ * {@code GET /api/events?indexer=&heartbeats=}: streams the fleet's events as server-sent events. With
+ * {@code Last-Event-ID}, it first replays the events after that id.
  */
 public final class EventRoutes implements HttpRoutes {
-    // Shorter than the server's own idle timeout, and than the minute of most proxies.
+    // Shorter than the server's own idle timeout, and than the one-minute timeout of most proxies.
     private static final Duration KEEP_ALIVE = Duration.ofSeconds(15);
 
     private final Vertx vertx;
@@ -37,7 +37,7 @@ public final class EventRoutes implements HttpRoutes {
     private final Optional<EventJournal> journal;
     private final String node;
     private final Map<EventStream, SubscriberFeed> clients = new HashMap<>();
-    /** Whether the clients will be told soon that there are events: however many come, they are told once. */
+    /** Whether a send to the subscribers is already scheduled, so that a burst of events causes only one. */
     private final AtomicBoolean due = new AtomicBoolean();
 
     private Runnable unfollow = () -> {};
@@ -56,7 +56,7 @@ public final class EventRoutes implements HttpRoutes {
         router.get("/api/events").handler(this::get);
         Context here = vertx.getOrCreateContext();
         unfollow = events.subscribe(event -> told(event, here));
-        // Ends with the verticle on whose context this is called.
+        // The timer stops when the calling verticle is undeployed.
         RepeatingTimer.of(new VertxTimers(vertx), "the keep-alive of event streams", () -> KEEP_ALIVE, this::keepAlive)
                 .start();
     }
@@ -75,7 +75,8 @@ public final class EventRoutes implements HttpRoutes {
     }
 
     private void get(RoutingContext request) {
-        // A new EventSource cannot set the header. When it reconnects, the header is newer than its URL.
+        // A new EventSource cannot set the header, so it uses the parameter. After a reconnect, the header has the
+        // newer id.
         @Nullable
         String seen = Optional.ofNullable(request.request().getHeader("Last-Event-ID"))
                 .or(() -> Parameters.text(request, "lastEventId"))
@@ -126,7 +127,7 @@ public final class EventRoutes implements HttpRoutes {
                 .put("reason", reason.name().toLowerCase(Locale.ROOT));
     }
 
-    /** On any thread. */
+    /** Schedules the delivery of an event on the HTTP verticle's context. May be called from any thread. */
     private void told(EncodedEvent event, Context here) {
         if (event.isHeartbeat()) {
             here.runOnContext(hop -> clients.keySet().forEach(client -> client.heartbeat(event)));

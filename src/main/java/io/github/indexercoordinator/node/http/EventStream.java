@@ -23,10 +23,10 @@ final class EventStream {
     private boolean over;
 
     /**
-     * What a client wants to hear.
+     * Selects what a subscriber receives.
      *
-     * @param indexer whose events; empty: all
-     * @param outputs whether it may see what commands have printed
+     * @param indexer the job whose events are sent; empty for all jobs
+     * @param outputs whether the subscriber may see command output
      */
     record Wish(String indexer, boolean heartbeats, boolean outputs) {
         boolean fits(EncodedEvent event) {
@@ -92,14 +92,14 @@ final class EventStream {
         return id.map(known -> "id: " + known + "\n").orElse("");
     }
 
-    /** One that comes while the client does not read is left out. */
+    /** Sends a heartbeat event if the subscriber wants it. The event is dropped if the stream is not writable. */
     void heartbeat(EncodedEvent event) {
         if (wish.heartbeats() && wish.fits(event)) {
             beside("data: " + event.text() + "\n\n");
         }
     }
 
-    /** Says nothing, so that nobody on the way takes the connection for dead. */
+    /** Sends a comment line, so that proxies do not close the connection as idle. */
     void keepAlive() {
         // Moves a subscriber with a filter past the events that it did not ask for.
         beside(":\n" + idLine(lastFilteredOut) + "\n");
@@ -117,7 +117,7 @@ final class EventStream {
         }
     }
 
-    /** Ends it without waiting for a client that does not read. */
+    /** Ends the stream. If the stream is not writable, closes the connection instead of waiting for the client. */
     void end() {
         if (over) {
             return;
@@ -135,7 +135,7 @@ final class EventStream {
         unwatched(connection.close());
     }
 
-    /** The client is gone. */
+    /** Records that the client has disconnected. */
     void gone() {
         over = true;
     }

@@ -11,13 +11,17 @@ import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
 
-/** Probes: live says that the process needs no restart, ready that the node can do its work. */
+/**
+ * The health probes. {@code /health/live} reports that the process needs no restart, and {@code /health/ready} that the
+ * node can do its work.
+ */
 public record HealthRoutes(Readiness readiness) implements HttpRoutes {
     private static final Pattern PATHS = Pattern.compile("/health/(live|ready)/?");
 
     /**
-     * Load balancers such as HAProxy send no {@code Host}. Browsers always do, so this allows no DNS rebinding. Call it
-     * before the router, which rejects HTTP/1.1 without that header.
+     * Adds a {@code Host} header to a probe that has none, as sent by load balancers such as HAProxy. Browsers always
+     * send one, so this does not enable DNS rebinding. Call it before the router, which rejects HTTP/1.1 requests
+     * without that header.
      */
     static void supplyMissingHost(HttpServerRequest request) {
         String host = Objects.requireNonNullElse(request.getHeader(HttpHeaders.HOST), "");

@@ -14,7 +14,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 
-/** {@code GET /api/history?indexer=&since=&until=&limit=&skips=}: what has happened, the newest first. */
+/** {@code GET /api/history?indexer=&since=&until=&limit=&skips=}: returns past events, newest first. */
 public final class HistoryRoutes implements HttpRoutes {
     private static final int USUAL = 100;
 
@@ -22,7 +22,7 @@ public final class HistoryRoutes implements HttpRoutes {
     private final InstantSource clock;
     private final HistoryReadLimiter limiter = new HistoryReadLimiter();
 
-    /** @param clock for how long ago a {@code since} is */
+    /** @param clock supplies the current time, from which a relative {@code since} or {@code until} is calculated */
     public HistoryRoutes(History history, InstantSource clock) {
         this.history = history;
         this.clock = clock;
@@ -62,7 +62,10 @@ public final class HistoryRoutes implements HttpRoutes {
                 Parameters.flag(request, "skips"));
     }
 
-    /** A place that an earlier answer named, or the one after all of a moment. */
+    /**
+     * Converts {@code until} to an exclusive upper bound. The parameter is either the {@code next} id of an earlier
+     * response, or a time whose events are included.
+     */
     private Optional<EventId> before(RoutingContext request) {
         return Parameters.text(request, "until")
                 .flatMap(EventId::parse)

@@ -2,12 +2,15 @@ package io.github.indexercoordinator.node.http;
 
 import io.vertx.ext.web.Router;
 
-/** A part of the HTTP interface. */
+/** A group of routes of the HTTP API. */
 @FunctionalInterface
 public interface HttpRoutes {
-    /** Adds its routes; called once, on the verticle's context. */
+    /** Adds the routes to the router. Called once, on the verticle's context. */
     void mount(Router router);
 
-    /** Ends the answers that would go on for ever; called once, before the server closes, on the verticle's context. */
+    /**
+     * Ends open-ended responses, such as event streams. Called once, on the verticle's context, before the server
+     * closes.
+     */
     default void end() {}
 }

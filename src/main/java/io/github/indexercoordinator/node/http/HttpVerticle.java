@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves the HTTP interface: the rules that hold for every request, then the routes it is given. */
+/** The node's HTTP server. It applies the checks that are common to all requests, and then the given routes. */
 public final class HttpVerticle extends VerticleBase {
     private static final Logger LOG = LoggerFactory.getLogger(HttpVerticle.class);
 
@@ -45,9 +45,9 @@ public final class HttpVerticle extends VerticleBase {
     private volatile int port;
 
     /**
-     * A server, not yet listening.
+     * Creates a server that starts to listen when it is deployed.
      *
-     * @param token the configured token, or the one of the {@link TokenFile}
+     * @param token the configured token, or the one from the {@link TokenFile}
      * @param patience how long a request may take to arrive
      */
     public HttpVerticle(
@@ -61,7 +61,7 @@ public final class HttpVerticle extends VerticleBase {
         this.routes = List.copyOf(routes);
     }
 
-    /** Fails, naming the address, when it cannot be listened on. */
+    /** Starts to listen. If that is not possible, fails with a message that names the address. */
     @Override
     public Future<?> start() {
         keys.poll();
@@ -79,14 +79,17 @@ public final class HttpVerticle extends VerticleBase {
                 .recover(failure -> Future.failedFuture(cannotListen(failure)));
     }
 
-    /** Takes no more connections, and gives the answers on their way a moment. */
+    /** Stops accepting connections, and gives responses in progress two seconds to complete. */
     @Override
     public Future<?> stop() {
         routes.forEach(HttpRoutes::end);
         return server == null ? Future.succeededFuture() : server.shutdown(2, TimeUnit.SECONDS);
     }
 
-    /** The port listened on, once started: another than configured if that is 0. May be asked from any thread. */
+    /**
+     * The port on which the started server listens. It differs from the configured port if that is 0. May be called
+     * from any thread.
+     */
     public int port() {
         return port;
     }
@@ -131,7 +134,7 @@ public final class HttpVerticle extends VerticleBase {
                 failure);
     }
 
-    /** Headers that keep browsers from guessing, storing, framing or embedding what they get here. */
+    /** Adds headers that keep browsers from sniffing, caching, framing or embedding the responses. */
     private static void addSecurityHeaders(RoutingContext request) {
         MultiMap headers = request.response().headers();
         headers.set("X-Content-Type-Options", "nosniff");
@@ -178,7 +181,7 @@ public final class HttpVerticle extends VerticleBase {
                 || NetUtil.isValidIpV6Address(host);
     }
 
-    /** Keeps out all other foreign pages. */
+    /** Rejects cross-origin browser requests. {@link #checkHost} covers DNS rebinding, which passes this check. */
     private void checkOrigin(RoutingContext request) {
         @Nullable String origin = request.request().getHeader(HttpHeaders.ORIGIN);
         @Nullable String host = request.request().getHeader(HttpHeaders.HOST);
@@ -195,7 +198,10 @@ public final class HttpVerticle extends VerticleBase {
         request.next();
     }
 
-    /** Answers a wrong method with those that a path takes, as HTTP asks for (RFC 9110, 15.5.6). To be called after all routes are mounted. */
+    /**
+     * Responds to an unsupported method with 405 and the allowed methods (RFC 9110, 15.5.6). Call it after all routes
+     * are mounted.
+     */
     private static void refuseOtherMethods(Router router) {
         Map<String, TreeSet<String>> methods = new TreeMap<>();
         for (Route route : router.getRoutes()) {

@@ -17,9 +17,14 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * {@code GET /api/indexers}: how every indexer is on this node, what it reindexes and when it is scheduled, without asking a store; {@code GET /api/indexers/{indexer}}: how
- * one is here, who holds its lock anywhere, its last run, and whether it is paused; with {@code ?triggerId=} also whether that
- * trigger's run has completed, {@code done}.
+ * Reports the state of jobs.
+ * <ul>
+ *   <li>{@code GET /api/indexers}: each job's state on this node, what it reindexes and when it is scheduled. No store
+ *       is queried.
+ *   <li>{@code GET /api/indexers/{indexer}}: the same for one job, plus its lock holder in the fleet, its last run and
+ *       whether it is paused. With {@code ?triggerId=}, the field {@code done} reports whether that trigger's run has
+ *       completed.
+ * </ul>
  */
 public final class IndexerRoutes implements HttpRoutes {
     private static final Duration PATIENCE = Duration.ofSeconds(1);
@@ -31,7 +36,7 @@ public final class IndexerRoutes implements HttpRoutes {
     private final Function<String, JsonObject> settings;
     private final HistoryReadLimiter limiter = new HistoryReadLimiter();
 
-    /** @param settings what of an indexer's settings is shown */
+    /** @param settings returns the settings to show for a job */
     public IndexerRoutes(
             String node,
             KnownJobs indexers,

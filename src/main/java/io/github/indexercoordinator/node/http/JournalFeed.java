@@ -21,8 +21,8 @@ import java.util.UUID;
 /**
  * Feeds a subscriber from the shared {@link EventJournal}, so that it can resume on any node.
  *
- * <p>The events in this node's memory normally only signal that the journal has grown. One that does not appear there,
- * because Redis is down or full, is sent from memory without advancing the subscriber's position.
+ * <p>The events in this node's memory normally only signal that the journal has grown. An event that does not appear in
+ * the journal, because Redis is down or full, is sent from memory without advancing the subscriber's position.
  */
 final class JournalFeed implements SubscriberFeed {
     /** How long an event may take to appear in the journal. */
@@ -59,7 +59,8 @@ final class JournalFeed implements SubscriberFeed {
         journal.readAfter(lastSeen).onComplete(read -> {
             position = lastSeen.orElse(read.succeeded() ? read.result().end() : position);
             if (lastSeen.isEmpty() || read.failed()) {
-                // Before the stream opens, because other threads can add an event that the subscriber then expects.
+                // Set before the stream opens, because the subscriber expects every event that other threads add after
+                // that.
                 memoryPosition = memory.resumePosition(lastSeen);
             }
             // A subscriber that loses its connection before the first event also needs an id to resume from.
@@ -154,7 +155,10 @@ final class JournalFeed implements SubscriberFeed {
         return new EventId(position.epochMillis(), position.sequence() - used + next);
     }
 
-    /** Digests of the latest events sent: more than the node keeps in memory, so each of those is recognized. */
+    /**
+     * Digests of the most recently sent events. It holds more than the node keeps in memory, so that every sent event
+     * that is still in memory is recognized.
+     */
     private static final class SentEvents {
         private final Set<Long> digests = new LinkedHashSet<>();
 

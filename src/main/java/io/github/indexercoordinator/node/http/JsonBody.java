@@ -11,7 +11,7 @@ import io.vertx.ext.web.handler.HttpException;
 final class JsonBody {
     private JsonBody() {}
 
-    /** Makes a value of the body. An empty body is an empty object. */
+    /** Converts the body to a value. An empty body is passed as an empty object. */
     @FunctionalInterface
     interface Reader<T> {
         /** Throws {@link UnfitException} if {@code for} is not a duration. */

@@ -18,8 +18,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code DELETE /api/locks/{indexer}}: takes the lock from whoever holds it; with {@code ?now=true} it is free at once. May be
- * repeated: a free or revoked lock is left as it is.
+ * {@code DELETE /api/locks/{indexer}}: revokes a job's lock from its current holder. With {@code ?now=true}, the lock
+ * is freed at once. The request is safe to repeat: it does not change a free lock, nor an already revoked one unless
+ * {@code now} is set.
  */
 public record LockRoutes(KnownJobs indexers, LockOperations locks, Revoker revoker, EventPublisher events)
         implements HttpRoutes {
@@ -56,7 +57,7 @@ public record LockRoutes(KnownJobs indexers, LockOperations locks, Revoker revok
                 .put("free", status.holder().isEmpty());
     }
 
-    /** Empty when the lock changed hands. */
+    /** Revokes the lock and publishes the event. Empty if the holder has changed in the meantime. */
     private Future<Optional<JsonObject>> revoke(Holder holder, boolean now, String by) {
         return revoker.revoke(holder, now, by).map(answer -> {
             if (answer.revocation() instanceof Revocation.Revoked told) {

@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** {@code GET /metrics}: in the text format of Prometheus, to whoever may connect. */
+/** {@code GET /metrics}: returns the metrics in the Prometheus text format. No token is required. */
 public final class MetricsRoutes implements HttpRoutes {
     private static final String TEXT = "text/plain; version=0.0.4; charset=utf-8";
 
@@ -19,7 +19,7 @@ public final class MetricsRoutes implements HttpRoutes {
     private final Supplier<Buffer> scrape;
     private final ResponseCache<Buffer> cache;
 
-    /** @param scrape prints the metrics; called on a worker thread, for with a thousand indexers it takes a while */
+    /** @param scrape renders the metrics; called on a worker thread, because it is slow with a thousand jobs */
     public MetricsRoutes(Vertx vertx, Supplier<Buffer> scrape) {
         this.vertx = vertx;
         this.scrape = scrape;

@@ -18,8 +18,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 
 /**
- * A copy of the generated HTTP token next to the local socket, for the {@link OperatorGroup}. Its members cannot enter the
- * node's state directory, and need the token to read output without Redis. The methods block.
+ * A copy of the generated HTTP token next to the local socket, for the {@link OperatorGroup}. Its members cannot enter
+ * the node's state directory, and need the token to read output without Redis. The methods block.
  */
 public final class OperatorToken {
     private static final int MAX_BYTES = 1024;
@@ -54,7 +54,8 @@ public final class OperatorToken {
 
     /** The local node's token, or {@link Secret#NONE} if this user cannot read a copy. */
     public static Secret read(Configuration configuration) {
-        // The token is sent to the node, whose user could otherwise link the copy to any file of the caller.
+        // Links are not followed. The token is sent to the node, so the node's user could otherwise obtain any of the
+        // caller's files by linking to it.
         Optional<Path> file = file(configuration).filter(path -> Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS));
         if (file.isEmpty()) {
             return Secret.NONE;

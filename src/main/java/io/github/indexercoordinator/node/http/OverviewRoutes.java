@@ -36,8 +36,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * {@code GET /api/overview}: what every indexer has done lately; {@code GET /api/locks}: who holds what now, anywhere, and how the
- * stores are. Both together are what the dashboard shows before events tell it more.
+ * {@code GET /api/overview} returns each job's recent activity. {@code GET /api/locks} returns the current lock holders
+ * in the fleet and the state of the stores. The dashboard loads both as its initial state, and then applies events.
  */
 public final class OverviewRoutes implements HttpRoutes {
     private static final int HOURS = 24;
@@ -60,7 +60,7 @@ public final class OverviewRoutes implements HttpRoutes {
     private Future<Map<String, Entry>> reading = Future.succeededFuture(Map.of());
     private Instant refreshedAt = Instant.MIN;
 
-    /** @param fleet which nodes there are, and what is wrong with them */
+    /** @param fleet supplies the list of nodes and the warnings about them */
     public OverviewRoutes(
             Vertx vertx,
             String node,
@@ -187,8 +187,9 @@ public final class OverviewRoutes implements HttpRoutes {
     }
 
     /**
-     * Pauses and external locks publish no event, so a request does not rely on older reads for health checks or
-     * follow-ups. Requests within {@link #MAX_AGE} share one read, except for the locks that events have invalidated.
+     * Reads the locks from the stores. Pauses and external locks publish no event, so the entries that were cached for
+     * health checks or follow-ups may be stale. Requests within {@link #MAX_AGE} share one read, except for the locks
+     * that events have invalidated.
      */
     private Future<Map<String, Entry>> readLocks() {
         if (reading.isComplete()) {

@@ -13,24 +13,24 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Optional;
 
-/** Reads what an address asks for; what cannot be meant is answered with 400 or 404. */
+/** Reads a request's path and query parameters. An invalid value fails the request with 400 or 404. */
 final class Parameters {
-    /** With times far from here one cannot reckon. */
+    /** Later times are clamped to this one, so that time arithmetic cannot overflow. */
     private static final Instant LATEST = Instant.parse("2200-01-01T00:00:00Z");
 
     private Parameters() {}
 
-    /** The first value of this name; an empty one is as good as none. */
+    /** Returns the first value of a query parameter. An empty value counts as absent. */
     static Optional<String> text(RoutingContext request, String name) {
         return request.queryParam(name).stream().findFirst().filter(value -> !value.isEmpty());
     }
 
-    /** Whether it says {@code true}. */
+    /** Whether a query parameter has the value {@code true}. */
     static boolean flag(RoutingContext request, String name) {
         return text(request, name).filter("true"::equals).isPresent();
     }
 
-    /** An indexer that was named, if there is one of that name. */
+    /** Returns the job's name, or fails the request with 404 if there is no such job. */
     static String known(String indexer, KnownJobs indexers) {
         if (!indexers.contains(indexer)) {
             throw new HttpException(404, indexers.unknownJobError(indexer));
@@ -45,12 +45,12 @@ final class Parameters {
                 : RemovedJob.isRunning(job, locks).map(running -> running ? job : known(job, jobs));
     }
 
-    /** Since when: a duration before now, or a time. */
+    /** Reads the parameter {@code since}; see {@link #time(RoutingContext, String, Instant)}. */
     static Optional<Instant> since(RoutingContext request, Instant now) {
         return time(request, "since", now);
     }
 
-    /** A time in the same words under another name. */
+    /** Reads a query parameter that is either a timestamp or a duration before {@code now}. */
     static Optional<Instant> time(RoutingContext request, String name, Instant now) {
         return text(request, name).map(text -> time(name, text, now));
     }

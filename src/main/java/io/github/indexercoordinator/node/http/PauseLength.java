@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** Reads the length of a pause. A misnamed length is refused, because the default could end the pause early. */
+/**
+ * Reads the length of a pause. A length under a wrong field name is refused, because the default length could end the
+ * pause too early.
+ */
 final class PauseLength {
     private static final String UNIT = "(ms|millis|(milli)?seconds|secs?|minutes|mins?|hours|hrs|days|weeks)";
 

@@ -21,8 +21,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * {@code PUT /api/pauses/{indexer}}: has an indexer start nothing on any node for a while; {@code DELETE}: ends that. Both may be
- * repeated.
+ * {@code PUT /api/pauses/{indexer}} pauses a job on all nodes for a limited time, and {@code DELETE} resumes it. Both
+ * are safe to repeat.
  */
 public record PauseRoutes(
         KnownJobs indexers,

@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Accepts the user that a reverse proxy has authenticated. The proxy adds the token to everything that the user's
- * browser sends, including requests that another site causes. The token therefore proves only the name, and the
- * request must also have the host of {@code http.publicUrl}, and its origin unless it only reads.
+ * Accepts the user that a reverse proxy has authenticated. The proxy adds the token to every request from the user's
+ * browser, including cross-site requests. The token therefore proves only the user's name. The request must also have
+ * the host of {@code http.publicUrl} and, unless it is read-only, that URL's origin.
  */
 record ProxyLogin(Optional<URI> publicUrl, TokenRule tokenRule) implements HttpRoutes {
     private static final Logger LOG = LoggerFactory.getLogger(ProxyLogin.class);

@@ -4,12 +4,20 @@ import io.github.indexercoordinator.indexer.NodePhase;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Whether the node can do its work. Asked from any thread; answers at once, from what is known. */
+/**
+ * Reports whether the node can do its work. The methods may be called from any thread, and return at once from the
+ * known state.
+ */
 public interface Readiness {
-    /** What is missing, for people, one reason each: a store that does not respond, a subscription not confirmed. */
+    /**
+     * The reasons why the node cannot work, worded for the operator, such as a store that does not respond or an
+     * unconfirmed subscription.
+     */
     List<String> reasons();
 
-    /** The faults that call for a restart, such as an event loop that has ended. They are among the {@link #reasons}. */
+    /**
+     * The faults that call for a restart, such as an event loop that has ended. They are among the {@link #reasons}.
+     */
     List<String> whyNotLive();
 
     /** Whether the node is running or shutting down. */

@@ -9,8 +9,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shares an expensive result between requests. It is cached long enough that computing it takes at most a twentieth of
- * the time, regardless of the request rate. Used on the HTTP verticle's context only.
+ * Shares an expensive result between requests. A result is cached for twenty times as long as it took to compute, which
+ * limits the load regardless of the request rate. Used on the HTTP verticle's context only.
  */
 final class ResponseCache<T> {
     private static final int TTL_PER_LOAD_TIME = 20;

@@ -61,7 +61,10 @@ public final class RunRoutes implements HttpRoutes {
                                         .orElse("It may have expired, or its node may be down")));
     }
 
-    /** With {@code after}, it returns the lines after that many as JSON, or an empty object if there is no output. */
+    /**
+     * Returns the last lines of output as text. With {@code after=N}, returns the lines after the first N as JSON, or
+     * an empty object if there is no output.
+     */
     private void tail(RoutingContext request) {
         String runId = request.pathParam("runId");
         Optional<Long> after = Parameters.text(request, "after")
@@ -69,7 +72,8 @@ public final class RunRoutes implements HttpRoutes {
                 .map(Long::valueOf);
         Optional<String> job = Parameters.text(request, "indexer");
         RunReference run = RunReference.of(job.orElse(""), runId);
-        // A client that follows a run polls often and needs no reason, so the history is not searched for it.
+        // A client that follows a run polls often and needs no explanation for missing output, so the history is not
+        // searched.
         Future<RunReference> located = job.isEmpty() || after.orElse(0L) > 0
                 ? Future.succeededFuture(run)
                 : limiter.submit(() -> history.locate(run.job(), runId)).otherwise(run);
@@ -85,7 +89,7 @@ public final class RunRoutes implements HttpRoutes {
         });
     }
 
-    /** Only a request for all lines can tell which of them explains a failure. */
+    /** Adds the line that explains a failure. That line can be chosen only if all lines were requested. */
     private static JsonObject withErrorLine(JsonObject tail, long after) {
         return after > 0
                 ? tail

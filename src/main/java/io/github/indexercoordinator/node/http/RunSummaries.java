@@ -26,7 +26,10 @@ final class RunSummaries {
 
     private RunSummaries() {}
 
-    /** Both the events and the result are ordered newest first. An exec of several jobs is no run of this one. */
+    /**
+     * Summarizes a job's runs. Both the events and the result are ordered newest first. An {@code exec} that locks
+     * several jobs does not count as a run.
+     */
     static JsonArray of(List<JsonObject> events) {
         List<PublishedEvent> ofThisJob = events.stream()
                 .filter(json -> !json.containsKey("scope"))

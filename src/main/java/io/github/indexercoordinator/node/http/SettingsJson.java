@@ -7,14 +7,14 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 
-/** Writes what the configuration says of an indexer that is of use beside its state. */
+/** Writes the settings of a job that the API shows alongside its state. */
 public final class SettingsJson {
     private SettingsJson() {}
 
     /**
-     * What its trigger reindexes, and when it is scheduled next; {@code null} where it is not.
+     * Writes what the job reindexes, and its next scheduled time, which is {@code null} without a schedule.
      *
-     * @param now from when on
+     * @param now the time after which the next scheduled time is sought
      */
     public static JsonObject write(Configuration configuration, String indexer, Instant now) {
         JsonObject json = JsonObject.of("reindexes", new JsonArray(configuration.reindexes(indexer)));

@@ -18,10 +18,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps clients that send slowly, or not at all, from keeping others out. Each request has a limited time to arrive, its head and then its
- * body, however busily its bytes drip in; an idle timeout alone would wait for ever. There is a limited number of connections, and a new one
- * always gets in: for whoever has not finished a request for longest, or else has waited for an answer for longest. Used on the HTTP
- * verticle's context only.
+ * Prevents slow or idle clients from blocking other clients. A request's headers and then its body must each arrive
+ * within a time limit, because an idle timeout alone never expires while bytes trickle in.
+ *
+ * <p>The number of connections is limited, but a new connection is always accepted. It replaces the connection that has
+ * gone longest without completing a request or, if there is none, the one that has waited longest for a response. Used
+ * on the HTTP verticle's context only.
  */
 final class SlowClients implements HttpRoutes {
     private static final Logger LOG = LoggerFactory.getLogger(SlowClients.class);
@@ -29,17 +31,17 @@ final class SlowClients implements HttpRoutes {
     private final Vertx vertx;
     private final Duration patience;
     private final Function<HttpServerRequest, Future<Void>> preparation;
-    /** Those that were heard of last come last. */
+    /** Ordered by last activity, oldest first. */
     private final Map<HttpConnection, Client> clients = new LinkedHashMap<>();
 
     private long unread;
 
     /**
-     * What is known of a connection.
+     * The state of a connection.
      *
-     * @param finished whether its last request has arrived as a whole, and is not yet answered
-     * @param timer says when that is late
-     * @param answer bytes of the last answer: whether they were read shows when the next request comes
+     * @param finished whether its last request has fully arrived and still awaits a response
+     * @param timer the id of the timer that fires when the request is overdue
+     * @param answer the size of the last response in bytes, which counts as unread until the next request arrives
      */
     private record Client(BooleanSupplier finished, long timer, long answer) {}
 
@@ -50,7 +52,7 @@ final class SlowClients implements HttpRoutes {
         this.preparation = preparation;
     }
 
-    /** To be called with each new connection. */
+    /** Registers a connection. Call it for each new connection. */
     void connected(HttpConnection connection) {
         if (clients.size() >= Limits.CONNECTIONS) {
             close(slowest());
@@ -68,7 +70,7 @@ final class SlowClients implements HttpRoutes {
     }
 
     private void close(HttpConnection connection) {
-        forget(connection); // now: the next may come before it is closed
+        forget(connection); // now, because another client may connect before the close completes
         connection.close().onFailure(failure -> LOG.debug("A slow client's connection did not close", failure));
     }
 
@@ -95,7 +97,10 @@ final class SlowClients implements HttpRoutes {
         });
     }
 
-    /** A client may send a hundred requests at once, and all of them would be answered before anybody else had the event loop. */
+    /**
+     * Yields the event loop before routing a request. Otherwise a client that pipelines a hundred requests would have
+     * all of them handled before any other client's.
+     */
     private void inItsTurn(RoutingContext request) {
         vertx.runOnContext(turn -> {
             request.next();
@@ -103,7 +108,10 @@ final class SlowClients implements HttpRoutes {
         });
     }
 
-    /** Answers that nobody reads fill the memory; whoever got one last may be reading it. */
+    /**
+     * Closes the oldest connections while unread responses take too much memory. The connection with the latest
+     * response is kept, because its client may still be reading.
+     */
     private void closeUnread(HttpConnection last) {
         while (unread > Limits.UNREAD_BYTES) {
             Optional<HttpConnection> oldest = clients.entrySet().stream()

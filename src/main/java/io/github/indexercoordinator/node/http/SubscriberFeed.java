@@ -8,6 +8,6 @@ interface SubscriberFeed {
     /** Opens the stream, to continue after the given event or else with the next one. */
     void start(Optional<EventId> lastSeen);
 
-    /** Sends the events that have arrived since the last call, as far as the subscriber reads them. */
+    /** Sends the events that have arrived since the last call, as long as the stream is writable. */
     void send();
 }

@@ -21,8 +21,8 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * The HTTP token of nodes that have none configured: made at first start, read by the node's command line, never logged. Nodes of
- * one user on one host share it. Methods block on the file system.
+ * The file that holds the HTTP token if none is configured. The token is generated at the first start, read by the
+ * command line and never logged. Nodes of one user on one host share it. The methods block on the file system.
  */
 public final class TokenFile {
     private static final Path SYSTEM = Path.of("/var/lib");
@@ -31,17 +31,14 @@ public final class TokenFile {
 
     private final Path file;
 
-    /** The token in this file. */
     public TokenFile(Path file) {
         this.file = file;
     }
 
     /**
-     * The file in its usual place: {@code $XDG_STATE_HOME/indexer-coordinator/http-token}; if that is not set, in {@code
-     * /var/lib/indexer-coordinator} where we may write there, as root and services do; else in {@code
-     * ~/.local/state/indexer-coordinator}.
+     * Returns the file {@code http-token} in the default state directory; see {@link StateFolder}.
      *
-     * @param environment the process's
+     * @param environment the process's environment variables
      * @param home the user's home directory
      */
     public static TokenFile usual(Map<String, String> environment, Path home) {
@@ -52,16 +49,16 @@ public final class TokenFile {
         return new TokenFile(StateFolder.usual(environment, home, system).resolve("http-token"));
     }
 
-    /** Where it is. */
     public Path path() {
         return file;
     }
 
     /**
-     * The token; made if there is none yet. Of several nodes that start at once one makes it.
+     * Returns the token, and creates it first if there is none. Nodes that start at the same time all get the same
+     * token.
      *
-     * @param random must be a secure one
-     * @throws IOException if it can be neither read nor made, or others could read it; says what to do
+     * @param random must be cryptographically secure
+     * @throws IOException if the token can be neither read nor created, or other users can access it
      */
     public Secret readOrCreate(RandomGenerator random) throws IOException {
         try {
@@ -84,13 +81,14 @@ public final class TokenFile {
     }
 
     /**
-     * The token.
+     * Reads the token.
      *
-     * @throws IOException if there is none, it cannot be read, or others could read it too
+     * @throws IOException if the file is missing, empty, unreadable or accessible to other users
      */
     public Secret read() throws IOException {
         Set<PosixFilePermission> permissions = new HashSet<>(
-                // Those of a link are never the owner's only: where it leads may be chosen by somebody else.
+                // This also rejects a symbolic link, whose mode is never owner-only. Another user may control its
+                // target.
                 Files.getPosixFilePermissions(file, LinkOption.NOFOLLOW_LINKS));
         permissions.removeAll(OWNER_ONLY);
         if (!permissions.isEmpty()) {
@@ -114,11 +112,11 @@ public final class TokenFile {
         }
         Path draft = NewFile.write(file, token(random) + "\n");
         try {
-            // Unlike a rename a link never replaces a token that another node has made meanwhile, and never shows half
-            // of one.
+            // Unlike a rename, a hard link never replaces a token that another node has just created. It also never
+            // exposes a partly written file.
             Files.createLink(file, draft);
         } catch (FileAlreadyExistsException another) {
-            // Theirs is as good.
+            // Another node created the token first, so use that one.
         } finally {
             Files.delete(draft);
         }

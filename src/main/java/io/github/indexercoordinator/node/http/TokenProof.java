@@ -14,12 +14,13 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Lets commands show that they know the token without showing it: while a node is down anybody may listen on its port. The node challenges
- * them, and they answer with a keyed hash (HMAC-SHA256) of the challenge and the request; so the answer is of no use for another request,
- * and whoever passes both on learns nothing.
+ * Lets a command prove that it knows the token without sending it, because any process can listen on a node's port
+ * while the node is down. The node sends a challenge, and the command responds with a keyed hash (HMAC-SHA256) of the
+ * challenge and the request. The proof is therefore useless for a different request, and an intermediary does not learn
+ * the token.
  */
 public final class TokenProof {
-    /** What the headers {@code WWW-Authenticate} and {@code Authorization} begin with. */
+    /** The prefix of a challenge in {@code WWW-Authenticate}, and of a proof in {@code Authorization}. */
     public static final String SCHEME = "Proof ";
 
     private static final Duration FRESH = Duration.ofSeconds(30);
@@ -27,7 +28,9 @@ public final class TokenProof {
     private static final Pattern PROOF = Pattern.compile(SCHEME + "([0-9]{1,18})-([0-9a-f]{64}) [0-9a-f]{64}");
 
     private final Secret token;
-    /** A challenge that was signed with the token would help to guess it. */
+    /**
+     * Challenges are signed with separate keys, because a signature made with the token would help to guess the token.
+     */
     private final ChallengeKeys keys;
 
     /** @param time the key's age in milliseconds when the challenge was made */
@@ -46,12 +49,15 @@ public final class TokenProof {
         this.keys = keys;
     }
 
-    /** A header that asks for a proof. */
+    /** Returns a new challenge, as a value for {@code WWW-Authenticate}. */
     String challenge() {
         return Challenge.of(keys.current(), keys.age(keys.current()).toMillis()).header();
     }
 
-    /** Reads the keys that a request needs. Only a client with the token can have one looked up. Never fails. */
+    /**
+     * Loads the keys that a request needs. Only a client that knows the token can cause the lookup of an unknown key.
+     * Never fails.
+     */
     Future<Void> loadKeys(String authorization, String request) {
         Optional<Challenge> challenge = answered(authorization, request);
         if (challenge.isEmpty()) {
@@ -74,7 +80,10 @@ public final class TokenProof {
                 .isPresent();
     }
 
-    /** The challenge that a header answers with the right token. An impostor may have invented it. */
+    /**
+     * Returns the challenge that a header answers with the right token. The challenge itself is not verified here, so
+     * an impostor node may have issued it.
+     */
     private Optional<Challenge> answered(String authorization, String request) {
         Matcher proof = PROOF.matcher(authorization);
         if (!proof.matches()) {
@@ -93,16 +102,19 @@ public final class TokenProof {
     }
 
     /**
-     * The header that answers a challenge.
+     * Returns the {@code Authorization} value that answers a challenge.
      *
-     * @param challenge the header that asks for it
-     * @param request its method and address, {@code GET /api/indexers}
+     * @param challenge the challenge from {@code WWW-Authenticate}
+     * @param request the request's method and URI, such as {@code GET /api/indexers}
      */
     public static String answer(Secret token, String challenge, String request) {
         return challenge + " " + hash(token, challenge + " " + request);
     }
 
-    /** An ordinary comparison ends sooner the earlier the first wrong character is. */
+    /**
+     * Compares in constant time. The duration of an ordinary comparison would reveal the position of the first wrong
+     * character.
+     */
     static boolean equal(String one, String other) {
         return MessageDigest.isEqual(one.getBytes(StandardCharsets.UTF_8), other.getBytes(StandardCharsets.UTF_8));
     }

@@ -20,8 +20,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks for the token under {@code /api} when the node listens elsewhere than on loopback, and wherever it listens from who would
- * pause, revoke or read what commands have printed. Commands show by a {@link TokenProof} that they know it. Probes lie outside {@code /api}.
+ * Decides which requests need the token. If the node listens on a non-loopback address, every request under
+ * {@code /api} needs it. On loopback, only PUT, DELETE, cancellations and requests for command output need it. Commands
+ * send a {@link TokenProof} instead of the token. The health probes are outside {@code /api}.
  */
 final class TokenRule implements HttpRoutes {
     /** Replaces Authorization where a reverse proxy needs that header for its own login. */
@@ -29,7 +30,7 @@ final class TokenRule implements HttpRoutes {
 
     private static final String SCHEME = "bearer ";
 
-    /** What commands have printed may hold secrets that nobody has told us of. */
+    /** Command output needs the token, because it may contain secrets that the node does not know to mask. */
     private static final String OUTPUTS = "/api/runs/";
 
     private static final String OUTPUT = "outputTail";
@@ -62,7 +63,7 @@ final class TokenRule implements HttpRoutes {
         boolean known = knows(request.request());
         request.put(KNOWN, known);
         if (!known) {
-            challenge(request); // whoever can show that he knows the token asks again, and sees more
+            challenge(request); // a client that has the token can retry with a proof, and then sees output too
         }
         if (INTERVENING.contains(request.request().method())
                 || request.normalizedPath().startsWith(CancelRoutes.PATH)
@@ -73,7 +74,10 @@ final class TokenRule implements HttpRoutes {
         }
     }
 
-    /** A run's own path has only its events, which are treated like the history. Everything below it is output. */
+    /**
+     * Whether a path returns command output. A run's own path returns only its events, like the history. All paths
+     * below it return output.
+     */
     private static boolean isOutput(String path) {
         return path.startsWith(OUTPUTS) && path.indexOf('/', OUTPUTS.length()) >= 0;
     }
@@ -96,17 +100,20 @@ final class TokenRule implements HttpRoutes {
         request.response().putHeader("WWW-Authenticate", List.<String>of("Bearer", proof.challenge()));
     }
 
-    /** Whether who asks knows the token; others may see events, but {@linkplain #withoutOutput not what commands have printed}. */
+    /**
+     * Whether the client has shown that it knows the token. Other clients see events
+     * {@linkplain #withoutOutput without command output}.
+     */
     static boolean known(RoutingContext request) {
         return Boolean.TRUE.equals(request.get(KNOWN));
     }
 
-    /** Events as this client may see them. */
+    /** Returns the events, without command output if the client has not shown the token. */
     static JsonArray visible(RoutingContext request, Stream<JsonObject> events) {
         return new JsonArray((known(request) ? events : events.map(TokenRule::withoutOutput)).toList());
     }
 
-    /** Takes out of what is told of a lock what this client may not see. */
+    /** Removes the last run's error text from a lock's JSON if the client has not shown the token. */
     static void hideOutput(RoutingContext request, JsonObject lock) {
         if (!known(request) && lock.getValue("lastRun") instanceof JsonObject run) {
             run.putNull("error");
@@ -151,7 +158,7 @@ final class TokenRule implements HttpRoutes {
         return request.method() + " " + request.uri();
     }
 
-    /** Whether an address is loopback for certain; a name that only DNS knows is not. */
+    /** Whether a host is certainly a loopback address. A name that needs a DNS lookup does not count. */
     private static boolean loopback(String host) {
         if (host.equalsIgnoreCase("localhost")) {
             return true;

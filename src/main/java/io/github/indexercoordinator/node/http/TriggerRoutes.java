@@ -29,10 +29,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code POST /api/triggers/{indexer}}: requests a run, and responds without waiting for the run to finish. With {@code
- * ?decision=true}, the response includes the job's decision.
+ * {@code POST /api/triggers/{indexer}}: requests a run, and responds without waiting for the run to finish. With
+ * {@code ?decision=true}, the response includes the job's decision.
  *
- * @param triggers its decision timeout should be acceptable to an HTTP client
+ * @param triggers a router whose decision timeout is short enough for an HTTP client
  * @param newId generates the id of a trigger that has none
  */
 public record TriggerRoutes(
@@ -131,7 +131,10 @@ public record TriggerRoutes(
         };
     }
 
-    /** A store may have applied the lock's write although its reply was lost. The caller may not know the id. */
+    /**
+     * The job may still run, because a store may have granted the lock although its reply was lost. The message
+     * includes the trigger id, which the node may have generated.
+     */
     private static JsonObject unavailable(Trigger trigger) {
         return error(
                 SkipReason.UNAVAILABLE,

@@ -8,12 +8,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * How a restarted node recognizes a socket client and finds out whether it is still alive.
+ * The data by which a restarted node recognizes a socket client and finds out whether it is still alive.
  *
- * @param pid as the client reports it, which may be in another PID namespace
+ * @param pid the process id that the client reports, which may be from another PID namespace
  * @param connection the rest of the client's {@code process} line
  * @param start the start time of the process in clock ticks, or {@link #NOT_VISIBLE}
- * @param user as the kernel reports it
+ * @param user the client's user, as the kernel reports it
  * @param lifeline for a process that is not visible, the name of its file in {@link Lifelines}; otherwise empty
  */
 record ClientIdentity(long pid, String connection, long start, String user, String lifeline) {

@@ -105,7 +105,7 @@ final class ClientLock implements Exec.Workload, GuardedProcess {
         return fence;
     }
 
-    /** Until when the program may work, by the boot clock. */
+    /** The deadline until which the client may work, by the boot clock. */
     Duration until() {
         return until;
     }
@@ -115,7 +115,7 @@ final class ClientLock implements Exec.Workload, GuardedProcess {
         return result.isComplete();
     }
 
-    /** Whether the program may still work. */
+    /** Whether the client may still work. */
     boolean held() {
         return !lost && !ended.future().isComplete() && clock.now().compareTo(until) < 0;
     }
@@ -135,7 +135,7 @@ final class ClientLock implements Exec.Workload, GuardedProcess {
         client.ifPresent(identity -> files.save(new ClientLockFiles.Entry(names, token, until, identity)));
     }
 
-    /** The lease is lost. The client may not know yet, and can work until its deadline. */
+    /** Called when the lease is lost. The client may not know that yet, so it counts as running until its deadline. */
     @Override
     public void stop() {
         lost = true;

@@ -20,10 +20,13 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One file for each set of socket locks, from which a restarted node resumes them. Meaningless after a reboot. */
+/**
+ * Stores one file for each set of socket locks, from which a restarted node resumes them. The files have no meaning
+ * after a reboot.
+ */
 record ClientLockFiles(Path directory) {
     private static final Logger LOG = LoggerFactory.getLogger(ClientLockFiles.class);
-    /** Also the format of a file that names none. */
+    /** The current format. A file without a {@code format} field also has this format. */
     private static final int FORMAT = 2;
 
     /** @param until when the lease expires, by the boot clock */
@@ -39,7 +42,7 @@ record ClientLockFiles(Path directory) {
         }
     }
 
-    /** All socket clients share one thread, whose renewals must not wait long. */
+    /** Uses a short timeout, because a hung disk would block the one thread that renews all socket clients' leases. */
     private FileAccess access() {
         return FileAccess.to(directory).within(Duration.ofSeconds(1));
     }
@@ -69,7 +72,10 @@ record ClientLockFiles(Path directory) {
         }
     }
 
-    /** Reads what an earlier node has left. A corrupt or newer file is reported and left in place. */
+    /**
+     * Reads the files that an earlier node process has left. A file that is corrupt or in a newer format is logged and
+     * left in place.
+     */
     List<Entry> load() throws IOException {
         Files.createDirectories(
                 directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));

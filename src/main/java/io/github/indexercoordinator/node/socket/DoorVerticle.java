@@ -82,15 +82,15 @@ public final class DoorVerticle extends VerticleBase {
     private Supplier<Future<?>> abandonStatements = Future::succeededFuture;
     private boolean stopping;
 
-    /** Receives each try of an {@code exec --slot} that found the stores down. */
+    /** Receives each attempt of an {@code exec --slot} that found the stores down. */
     @FunctionalInterface
     public interface MissedSlots {
-        /** Records a try of a call that has waited for this long. */
+        /** Records a failed attempt. The call has been waiting for {@code waited} so far. */
         void add(String job, Instant slotStart, Duration waited);
     }
 
     /**
-     * The lock stores, their health, and the database in which a killed command may disconnect statements running.
+     * The lock stores, their health, and the database in which a killed command may leave statements running.
      *
      * @param execHistory receives the start and the end of each {@code exec}
      */
@@ -100,7 +100,10 @@ public final class DoorVerticle extends VerticleBase {
             Optional<DatabaseSessions> database,
             EventPublisher execHistory,
             MissedSlots missedSlots) {
-        /** Removes expired locks. Skips a store that is down, because the node has already reported the cause. */
+        /**
+         * Removes expired named socket locks. Skips a store that is down, because the node has already reported the
+         * cause.
+         */
         void sweep() {
             locks.members().stream()
                     .filter(member -> health.error(member.name()).isEmpty())
@@ -144,7 +147,7 @@ public final class DoorVerticle extends VerticleBase {
         known = new KnownJobs(configuration);
     }
 
-    /** Fails, naming the socket, when it cannot be listened on. */
+    /** Starts to listen. If that is not possible, fails with a message that names the socket. */
     @Override
     public Future<?> start() throws IOException {
         Path place = Path.of(settings.socket());
@@ -209,7 +212,10 @@ public final class DoorVerticle extends VerticleBase {
         }
     }
 
-    /** Releases no lock. The restarted node resumes those of known clients, and the others expire. */
+    /**
+     * Disconnects the clients without releasing their locks. The restarted node resumes the locks of clients that have
+     * identified their process, and the other locks expire.
+     */
     @Override
     public Future<?> stop() {
         stopping = true;
@@ -271,7 +277,7 @@ public final class DoorVerticle extends VerticleBase {
     }
 
     /**
-     * Asks for runs; completes with a decision for each.
+     * Triggers jobs, and completes with a decision for each.
      *
      * @param id triggers with the same id get one run
      * @param age present for a call of {@code trigger --slot} that waits for the lock stores
@@ -317,7 +323,10 @@ public final class DoorVerticle extends VerticleBase {
         stores.missedSlots().add(job, slotStart, waited);
     }
 
-    /** Has the job's worker read the ledger, so that it can restore the run if the stores lose it. */
+    /**
+     * Makes the job's worker reread the ledger, so that the worker can restore the record of the run if the stores lose
+     * it.
+     */
     void slotRunEnded(String job) {
         IndexerVerticle.ledgerChanged(triggerContext.owner().eventBus(), job);
     }

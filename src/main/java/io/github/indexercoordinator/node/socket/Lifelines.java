@@ -34,7 +34,7 @@ record Lifelines(Path directory) {
         return access().call(this::createFile);
     }
 
-    /** All socket clients share one thread, whose renewals must not wait long. */
+    /** Uses a short timeout, because a hung disk would block the one thread that renews all socket clients' leases. */
     private FileAccess access() {
         return FileAccess.to(directory).within(Duration.ofSeconds(2));
     }
@@ -47,7 +47,10 @@ record Lifelines(Path directory) {
         return name;
     }
 
-    /** Blocks. Uses the flock program, because Java's file locks are of a different kind and do not see these. */
+    /**
+     * Checks whether the client still holds its lifeline. Blocks. Uses the {@code flock} program, because Java's file
+     * locks are of a different kind and do not conflict with {@code flock} locks.
+     */
     Liveness probe(String name) throws IOException, InterruptedException {
         Process flock = new ProcessBuilder("flock", "-n", "0")
                 .redirectInput(directory.resolve(name).toFile())

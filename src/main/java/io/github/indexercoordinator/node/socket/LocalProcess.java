@@ -8,16 +8,16 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * A process of this host.
+ * A process on this host.
  *
- * @param start when it began, in ticks since boot: a later process of the same number has another
- * @param user who owns it
- * @param name at most 15 characters, as the process has chosen it
+ * @param start the start time in clock ticks since boot, which distinguishes it from a later process with the same id
+ * @param user the process's owner
+ * @param name the name that the process has chosen, at most 15 characters
  */
 record LocalProcess(long pid, long start, String user, String name) {
     private static final Path PROC = Path.of("/proc");
 
-    /** The living process of this number, if there is one that we may see. */
+    /** Returns the live process with this id, if it exists and is visible to the node. */
     static Optional<LocalProcess> of(long pid) {
         Path folder = PROC.resolve(Long.toString(pid));
         try {

@@ -35,7 +35,10 @@ final class OrphanedLocks {
         private final ClientIdentity client;
         private final RepeatingTimer checks = new RepeatingTimer(
                 new VertxTimers(vertx), "the check of a socket client", () -> CHECK_INTERVAL, () -> check(this));
-        /** Without a sign of life, the locks are kept until then. Never before the time promised to the client. */
+        /**
+         * The time until which the locks are kept if the client is not seen alive. It is never earlier than the
+         * deadline that the client was given.
+         */
         private Duration keepUntil;
         /** Until the client is seen alive, a free lifeline may only mean that the client never locked it. */
         private boolean seenAlive;

@@ -101,7 +101,7 @@ final class RelayedCommand implements Exec.Workload {
     @Override
     public GuardedProcess start(LastRun run, GuardTerm first) {
         if (!resumes) {
-            // After this long without a renewal, the client still has time to resume the lease elsewhere.
+            // The client waits this many seconds for a renewal, which leaves it time to resume the lease elsewhere.
             long patience = first.killBy().minus(clock.now()).dividedBy(2).toSeconds() + 1;
             toClient.accept("guard " + patience + "\0" + (locksInMemory ? "INDEXER_LOCKS_IN_MEMORY=1\0" : "")
                     + String.join("\0", guards.recipe(target.command(run, List.of())))

@@ -2,9 +2,12 @@ package io.github.indexercoordinator.node.socket;
 
 import java.util.Locale;
 
-/** A socket request that a retry cannot fix. The launcher asks for its kind, and chooses an exit code from it. */
+/**
+ * An error in a socket request that a retry cannot fix. The launcher requests the error's kind, and chooses its exit
+ * code accordingly.
+ */
 public final class RequestError extends IllegalArgumentException {
-    /** Any other exception is reported as {@code unavailable}. */
+    /** The kinds that {@code error-kind} reports. Any other exception is reported as {@code unavailable}. */
     public enum Kind {
         USAGE,
         CONFIGURATION,

@@ -10,10 +10,13 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 
-/** The socket's {@code slot} request, which is one try of {@code exec --slot}. */
+/** The socket's {@code slot} request, which is one attempt of {@code exec --slot}. */
 record SlotRequest(String job, Instant slotStart, SlotCall call) {
     private static final String CANNOT_START = "cannot-start";
-    /** Followed by the seconds for which the lock stores have answered this call since their outage. */
+    /**
+     * The prefix of the option that gives the seconds for which the lock stores have responded to this call since their
+     * outage.
+     */
     private static final String LATE = "late=";
 
     /**
@@ -53,7 +56,7 @@ record SlotRequest(String job, Instant slotStart, SlotCall call) {
         return calledTime;
     }
 
-    /** How long before this time of the boot clock the call was made. */
+    /** The time from the call until {@code now}, by the boot clock. Never negative. */
     Duration age(Duration now) {
         return Collections.max(List.of(Duration.ZERO, now.minus(call.calledAt())));
     }

@@ -27,9 +27,14 @@ import java.util.UUID;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Serves one connection to the local socket. Each request line gets one reply, in order. Used from the socket's context. */
+/**
+ * Serves one connection to the local socket. Each request line gets one reply, in order. Used from the socket's
+ * context.
+ */
 final class SocketClient {
-    /** The wait for a negative timeout. It ends when the client disconnects. */
+    /**
+     * How long a {@code lock} request with a negative timeout waits. The wait also ends when the client disconnects.
+     */
     private static final Duration ENDLESS = Duration.ofDays(365);
 
     private static final String OK = "ok";
@@ -74,7 +79,7 @@ final class SocketClient {
         socket.handler(lines);
     }
 
-    /** Whether it has neither a lock nor a request in progress. */
+    /** Whether the client has neither a lock nor a request in progress. */
     boolean isIdle() {
         return pendingRequests == 0 && (lock == null || lock.over());
     }
@@ -95,7 +100,7 @@ final class SocketClient {
         }
     }
 
-    /** Never pauses the socket, because a disconnect is detected only by reading. */
+    /** Handles one line from the client. Never pauses the socket, because a disconnect is detected only by reading. */
     private void onLine(Buffer line) {
         if (command != null) {
             command.onLine(line.toString());
@@ -197,7 +202,7 @@ final class SocketClient {
         });
     }
 
-    /** What {@code status} prints, with tabs between the lines. */
+    /** Replies with the output of {@code status}, with tabs between the lines. */
     private Future<String> page(List<String> words) {
         return server.page(words.subList(1, words.size()), words.get(0).equals("colour"))
                 .map(lines -> OK + " " + String.join("\t", lines));
@@ -220,7 +225,7 @@ final class SocketClient {
         socket.write(line + "\n").onFailure(closed -> {});
     }
 
-    /** One try of {@code exec --slot}. The client repeats it for as long as it waits. */
+    /** Handles one attempt of {@code exec --slot}. The client repeats the request for as long as it waits. */
     private Future<String> slot(List<String> words) {
         SlotRequest request = SlotRequest.parse(words, user, server.uptime());
         IndexerSettings settings = server.indexer(request.job());
@@ -242,7 +247,7 @@ final class SocketClient {
         return relay(requested, result -> slotRefused(result, messages));
     }
 
-    /** For how many seconds an {@code exec --slot} waits for the lock stores. */
+    /** Replies with the number of seconds for which an {@code exec --slot} may wait for the lock stores. */
     private Future<String> grace(List<String> words) {
         if (words.size() != 2) {
             return Future.failedFuture("usage: grace UNIX_TIME JOB");
@@ -282,7 +287,10 @@ final class SocketClient {
                 : Future.failedFuture("usage: resume-slot OWNER JOB");
     }
 
-    /** Continues an {@code exec} after a node restart. The node's user is trusted, because it could kill the command too. */
+    /**
+     * Continues an {@code exec} after a node restart. The node's user is trusted, because it could kill the command
+     * too.
+     */
     private Future<String> resume(List<String> words) {
         return user.equals(ThisUser.nameOrUid())
                 ? exec(words.subList(1, words.size()), Optional.of(words.get(0)))
@@ -317,7 +325,7 @@ final class SocketClient {
         return (allWait ? "wait" : NO) + " " + text;
     }
 
-    /** From {@code id=ID}, or from the length of a slot in seconds, where 0 means no slot. */
+    /** Derives the trigger id from {@code id=ID}, or from the length of a slot in seconds, where 0 means no slot. */
     private static String triggerId(String word) {
         if (word.startsWith("id=")) {
             return word.substring("id=".length());
@@ -341,7 +349,7 @@ final class SocketClient {
         return "silent no lock store responds" + reason.map(text -> ": " + text).orElse("");
     }
 
-    /** {@code price is held by web2 for 53 s}. */
+    /** Describes a holder, such as {@code price is held by web2 for 53 s}. */
     private static String describe(Holder holder) {
         String who = holder.node().orElseGet(() -> PrintableText.excerpt(holder.ownerToken()));
         return holder.name() + " is held by " + who

@@ -30,7 +30,7 @@ import java.util.function.Supplier;
 
 /** Takes locks for socket clients and for {@code exec} without a JVM. Used from the socket's context. */
 final class SocketLocks {
-    /** A waiting client learns after this long that the lock stores are down. */
+    /** How long a client waits before it receives the error that the lock stores are down. */
     private static final Duration STORE_PATIENCE = Duration.ofSeconds(2);
 
     private final LiveConfiguration configuration;
@@ -41,7 +41,7 @@ final class SocketLocks {
     private final ClientLockFiles files;
     private final SecureRandom random = new SecureRandom();
     private final Map<Exec, Future<?>> active = new HashMap<>();
-    /** Of the most recently used locks. */
+    /** The ledgers that the node remembers for the most recently used locks. */
     private final Map<String, LedgerMemory> memories = new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true) {
         @Override
         protected boolean removeEldestEntry(Map.Entry<String, LedgerMemory> eldest) {
@@ -102,7 +102,10 @@ final class SocketLocks {
         return start(order, names, resumed, lines);
     }
 
-    /** One try of {@code exec --slot}. If it is granted, this holds the locks until the client's command has exited. */
+    /**
+     * Makes one attempt of {@code exec --slot}. If it is granted, the locks are held until the client's command has
+     * exited.
+     */
     RelayedCommand slot(String job, SlotCall call, Consumer<String> lines) {
         if (locksAreInMemory()) {
             // Every server would win the slot.
@@ -151,7 +154,10 @@ final class SocketLocks {
         active.keySet().forEach(Exec::renewNow);
     }
 
-    /** Ends every wait for statements. Completes when the results of those commands are stored. */
+    /**
+     * Stops waiting for the SQL statements that commands have left running. Completes when the results of those
+     * commands are stored.
+     */
     Future<?> abandonStatements() {
         List<Future<?>> results = new ArrayList<>();
         Map.copyOf(active).forEach((exec, result) -> {

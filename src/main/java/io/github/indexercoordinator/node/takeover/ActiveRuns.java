@@ -36,7 +36,10 @@ import org.slf4j.LoggerFactory;
 /** Keeps the {@link RunRecord} of each run up to date. One thread does all the work, so a hung disk delays no run. */
 final class ActiveRuns implements RunTracker {
     private static final Logger LOG = LoggerFactory.getLogger(ActiveRuns.class);
-    /** The interval grows with the age of the newest run, because most commands connect right after their start. */
+    /**
+     * The sampling interval starts at this value and grows with the age of the newest run, because most commands
+     * connect right after they start.
+     */
     private static final Duration SHORTEST_INTERVAL = Duration.ofMillis(100);
 
     private static final Duration USUAL_INTERVAL = Duration.ofSeconds(1);
@@ -55,7 +58,10 @@ final class ActiveRuns implements RunTracker {
     private final ScheduledExecutorService thread;
     private final RepeatingTimer samples;
     private final Map<String, Entry> runs = new HashMap<>();
-    /** By job, a doubtful connection of any of its runs. The next run may connect just before a crash, unseen. */
+    /**
+     * For each job, the reason why a connection of one of its runs prevents an early takeover. It also applies to later
+     * runs, which may connect just before a crash without being sampled.
+     */
     private final Map<String, String> doubtfulConnections = new HashMap<>();
 
     private boolean sampleScheduled;
@@ -137,7 +143,7 @@ final class ActiveRuns implements RunTracker {
         thread.shutdown();
     }
 
-    /** Keeps a sample that is due earlier. */
+    /** Schedules the next sample, unless one is already due earlier. */
     private void scheduleSample() {
         Duration now = clock.now();
         Duration interval = Collections.min(List.of(now.minus(newestStart), USUAL_INTERVAL));
@@ -178,7 +184,10 @@ final class ActiveRuns implements RunTracker {
         }
     }
 
-    /** A port identifies a session only while its connection is open, so a remembered connection is not enough. */
+    /**
+     * Whether a run has a MySQL connection whose session is not identified yet. The sampler must then reread the TCP
+     * table, because a port identifies a session only while its connection is open.
+     */
     private boolean hasUnidentifiedClient(RunProcessIds processes, RunSockets sockets) {
         Entry run = requireNonNull(runs.get(processes.runId()));
         return database.isPresent() && !run.identifiedClients.containsAll(clientsOf(database.get(), sockets));

@@ -59,7 +59,7 @@ public final class EarlyTakeover {
                 });
     }
 
-    /** Empty if the locks end with the node anyway, or if this host cannot prove that a process has exited. */
+    /** Empty if the locks are only in the node's memory, or if this host cannot prove that a process has exited. */
     public static Optional<EarlyTakeover> of(
             Path stateDirectory, EventBus bus, LiveConfiguration live, StoreConnections stores, BootClock clock) {
         Configuration configuration = live.current();
@@ -112,7 +112,7 @@ public final class EarlyTakeover {
         }
     }
 
-    /** One run after the other, so that hundreds of them do not flood the stores. */
+    /** Advances the runs one at a time, so that hundreds of them do not flood the stores. */
     private void advance(List<OrphanedRun> pending) throws InterruptedException {
         ProcessTable processes = new ProcessTable(PROC);
         for (OrphanedRun run : pending) {

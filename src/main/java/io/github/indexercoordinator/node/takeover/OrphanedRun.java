@@ -29,8 +29,8 @@ import org.slf4j.event.Level;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * A run whose node process has exited. Each call of {@link #advance} goes as far as the evidence allows: its processes
- * have exited, then its SQL statements have ended, and then its locks are freed. Calls must not overlap.
+ * A run whose node process has exited. Successive calls of {@link #advance} verify that the run's processes have
+ * exited, then that its SQL statements have ended, and then free its locks. Calls must not overlap.
  */
 final class OrphanedRun {
     static final String TURNED_OFF = "earlyTakeover is false";
@@ -38,7 +38,10 @@ final class OrphanedRun {
     private static final Logger LOG = LoggerFactory.getLogger(OrphanedRun.class);
     private static final Duration SILENT_WAIT = Duration.ofSeconds(3);
     private static final int EMPTY_SEARCHES = 3;
-    /** A session also appears idle between two statements that its client had sent together. */
+    /**
+     * A session must be seen idle this many times, because it also appears idle between two statements that its client
+     * sent together.
+     */
     private static final int IDLE_SIGHTINGS = 2;
 
     private final RunRecord run;
@@ -57,11 +60,11 @@ final class OrphanedRun {
     private boolean finished;
 
     /**
-     * What the restarted node provides.
+     * The services that the restarted node provides.
      *
-     * @param allowsEarlyTakeover whether a job's current settings do
-     * @param usesNodesAccount whether a job logs in to MySQL as the node does, which makes its sessions visible
-     * @param onFreed wakes the nodes
+     * @param allowsEarlyTakeover whether a job's current settings allow an early takeover
+     * @param usesNodesAccount whether a job logs in to MySQL with the node's account, which makes its sessions visible
+     * @param onFreed notifies the nodes that a run's locks are free
      */
     record Services(
             LockOperations locks,
@@ -134,8 +137,9 @@ final class OrphanedRun {
     }
 
     /**
-     * Kills the recorded sessions, even if the locks stay. The run may have had others, between two samples or through a
-     * proxy, so every statement that was running on the server must end too.
+     * Kills the run's recorded sessions, even if its locks will not be freed early. The run may have had other
+     * sessions, between two samples or through a proxy. The locks are therefore freed only after every statement that
+     * was running on the server has ended.
      */
     private Future<?> endStatements(DatabaseSessions database, Map<Session, Boolean> busy) {
         Set<Session> remaining = narrowSuspects(busy);
@@ -143,7 +147,7 @@ final class OrphanedRun {
                 + remaining.stream().map(Session::id).sorted().toList();
         Set<Session> own = run.sessions().stream().filter(busy::containsKey).collect(Collectors.toSet());
         if (!own.isEmpty()) {
-            // Version 0.5 also recorded sessions behind a proxy, where they may be anyone's.
+            // Version 0.5 also recorded sessions behind a proxy, which may belong to other clients.
             return database.canIdentify()
                     .compose(proved -> proved ? kill(database, own) : leaveToExpire(DatabaseSessions.UNIDENTIFIABLE));
         }
@@ -168,7 +172,10 @@ final class OrphanedRun {
         });
     }
 
-    /** The list's TIME column is no evidence, because it restarts with each statement of a batch or procedure. */
+    /**
+     * Returns the sessions that may still be running one of the run's statements. The process list's TIME column is not
+     * used, because it restarts with each statement of a batch or procedure.
+     */
     private Set<Session> narrowSuspects(Map<Session, Boolean> busy) {
         if (suspects == null) {
             suspects = busy.keySet().stream()

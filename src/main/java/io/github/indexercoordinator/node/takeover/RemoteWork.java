@@ -10,11 +10,17 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Recognizes a run whose work may continue after its processes have exited. Each result is a reason for the log. */
+/**
+ * Recognizes a run whose work may continue after its processes have exited. The methods return the reason, worded for
+ * the log.
+ */
 final class RemoteWork {
     private static final Pattern PROGRAMS = Pattern.compile("\\b(ssh|docker|podman|kubectl)\\b");
 
-    /** Mail, DNS, HTTP, Varnish, AMQP, Redis, search and Memcached. A database can listen on any other port. */
+    /**
+     * The ports of mail, DNS, HTTP, Varnish, AMQP, Redis, search and Memcached. Any other port may belong to a
+     * database.
+     */
     private static final Set<Integer> OTHER_SERVICES =
             Set.of(25, 465, 587, 53, 80, 443, 8080, 8443, 6081, 5671, 5672, 6379, 6380, 26379, 9200, 11211);
 

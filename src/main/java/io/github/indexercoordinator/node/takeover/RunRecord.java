@@ -15,12 +15,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What a node's successor needs to know about a run in progress.
+ * The data about a run in progress that the node needs after a restart.
  *
- * @param locks the job's own lock first
+ * @param locks the run's locks, with the job's own lock first
  * @param sessions the run's sessions on the MySQL lock store
- * @param obstacle why the locks must not be freed early; empty if nothing is known against it
- * @param currentUntil by the boot clock. If the lease was renewed later, the node has failed to update this record.
+ * @param obstacle why the locks must not be freed early; empty if no reason is known
+ * @param currentUntil the time until which this record is valid, by the boot clock. If the lease was renewed later, the
+ *     node has failed to update the record.
  */
 record RunRecord(
         String ownerToken,

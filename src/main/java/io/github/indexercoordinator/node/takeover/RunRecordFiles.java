@@ -88,7 +88,10 @@ final class RunRecordFiles {
         }
     }
 
-    /** The runs whose node process has exited. Deletes the files that cannot prove this; a live node rewrites its own. */
+    /**
+     * Returns the runs whose node process has exited. Deletes files that are unusable or from a different scope, which
+     * is safe because a live node rewrites its own files.
+     */
     List<RunRecord> orphans() throws IOException {
         if (!Files.isDirectory(directory)) {
             return List.of();
@@ -103,7 +106,7 @@ final class RunRecordFiles {
         try {
             JsonObject json = new JsonObject(UntrustedFile.read(file));
             if (json.getInteger("format") == FORMAT && scope.equals(json.getString("scope"))) {
-                // A frozen node is not dead, and two nodes can have the same name.
+                // Skip the run of a live process: it may be a frozen node, or a second node with the same name.
                 if (new ProcessTable(proc).startOf(json.getLong("pid")).equals(Optional.of(json.getLong("started")))) {
                     return Optional.empty();
                 }
