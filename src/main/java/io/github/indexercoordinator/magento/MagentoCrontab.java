@@ -10,13 +10,16 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Builds the crontab lines that run every Magento cron group except {@code index}. Executes none of the shop's code. */
+/**
+ * Builds the crontab lines that run every Magento cron group except {@code index}. Executes none of the shop's code.
+ */
 record MagentoCrontab(Path root) {
     private static final String COMMAND = "Console/Command/CronCommand.php";
     private static final String JOBS = "etc/crontab.xml";
 
     /**
-     * One line if this Magento has {@code --exclude-group}. Otherwise one for each group, which every version accepts.
+     * Returns a single line if this Magento supports {@code --exclude-group}. Otherwise returns one line for each
+     * group, which works in every version.
      *
      * @throws IOException if a module cannot be read, because a missing line would stop that group's jobs
      */
@@ -30,7 +33,10 @@ record MagentoCrontab(Path root) {
                         .toList();
     }
 
-    /** Magento 2.4.7 added the option. Unlike a version number, the source is also right for forks and patches. */
+    /**
+     * Whether {@code cron:run} has {@code --exclude-group}, which Magento 2.4.7 added. Checks the source code, because
+     * the version number can mislead for forks and patched shops.
+     */
     private boolean canExcludeGroups() throws IOException {
         List<String> sources = new ArrayList<>();
         for (Path module : new ModuleFolders(root).with(COMMAND)) {

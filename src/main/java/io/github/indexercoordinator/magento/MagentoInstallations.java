@@ -30,7 +30,10 @@ import java.util.Set;
 
 /** Reads the Magento installations on this host. */
 public final class MagentoInstallations implements Installations {
-    /** Exceeds the sum of the time limits of the PHP processes that one reading starts. */
+    /**
+     * The time limit for reading an installation. It exceeds the sum of the limits of the PHP processes that a read
+     * starts.
+     */
     private static final Duration READ_LIMIT = Duration.ofMinutes(2);
 
     private static final String ENV_PHP = "app/etc/env.php";
@@ -128,7 +131,7 @@ public final class MagentoInstallations implements Installations {
             throws InstallationException {
         Path file = root.resolve(ENV_PHP);
         try {
-            // Most hung mounts are found here, without waiting as long as PHP may take.
+            // This short probe detects most hung mounts without waiting for the much longer READ_LIMIT.
             var unused = FileAccess.to(file).call(() -> Files.isReadable(file));
             return FileAccess.to("Magento in " + root).within(READ_LIMIT).call(work);
         } catch (FileAccess.NoResponseException hung) {
@@ -171,7 +174,10 @@ public final class MagentoInstallations implements Installations {
         }
     }
 
-    /** Whoever writes env.php chooses which variables are sent to the server that he names as the database. */
+    /**
+     * Returns only the {@code MAGENTO_} variables. A user who can write {@code env.php} could otherwise have any of
+     * root's variables sent to a database server of their choice.
+     */
     private static Map<String, String> magentos(Map<String, String> environment) {
         Map<String, String> magentos = new HashMap<>(environment);
         magentos.keySet().removeIf(name -> !name.startsWith("MAGENTO_"));
@@ -236,7 +242,10 @@ public final class MagentoInstallations implements Installations {
         return reindexes;
     }
 
-    /** A checkout may have lost the bit that makes it a program. */
+    /**
+     * The command that starts {@code bin/magento}. Uses {@code php} if the file is not executable, as can happen after
+     * a checkout.
+     */
     static List<String> program(Path root) {
         return Files.isExecutable(root.resolve("bin/magento")) ? List.of("bin/magento") : List.of("php", "bin/magento");
     }

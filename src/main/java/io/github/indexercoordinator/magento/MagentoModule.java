@@ -57,8 +57,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Everything that nodes and commands need from a Magento shop: how its jobs run, what triggers them, and what is wrong
- * with it. Does nothing without {@code magento.root}.
+ * The Magento integration for nodes and CLI commands. It decides how the shop's jobs run, triggers them, and reports
+ * the shop's problems. Does nothing without {@code magento.root}.
  *
  * <p>It queries Magento's tables over a connection of its own, so that a slow query cannot delay a lock write. Without
  * MySQL, it opens no connection. Call {@link #start} and {@link #stop} on one context; the rest is thread-safe.
@@ -82,7 +82,7 @@ public final class MagentoModule {
     /** An edition and its version, with a name such as {@code Magento Open Source 2.4.8-p1}. */
     public record Version(String name, boolean tested) {}
 
-    /** Where the shop's code and PHP settings limit what {@code indexCron} can guarantee. */
+    /** The findings about the shop's code and PHP settings that limit what {@code indexCron} can guarantee. */
     public record Extensions(
             List<String> viewsWithOwnWalker,
             boolean searchWritesChecked,
@@ -104,7 +104,10 @@ public final class MagentoModule {
         /** The jobs that are Magento's indexers. */
         List<String> names();
 
-        /** These indexes, or all if none is named, and those that are built with them. Sources come first. */
+        /**
+         * Returns the named indexes and those that Magento builds with them, or all enabled indexes if none is named.
+         * Each index comes before its dependents.
+         */
         Future<List<String>> withDependents(List<String> named);
 
         /** Whether the job is an extension's indexer, which is rebuilt after Magento's own. */
@@ -114,40 +117,49 @@ public final class MagentoModule {
         Set<String> rebuiltBy(String job);
 
         /**
-         * By due job that must not start yet, the job for which it waits, because one of them rebuilds a source of the
-         * other's index. Fails if a lock cannot be read.
+         * Maps each due job that must not start yet to the job for which it waits. A job waits if one of the two
+         * rebuilds a source of the other's index. Fails if a lock cannot be read.
          *
          * @param unfinished the indexes that count as invalid, whatever their state is
-         * @param caller the owner token of the run that waits for this call, so that no job can wait for it
+         * @param caller the owner token of the run that has called {@code reindex}; no job waits for that run, because
+         *     the run itself is waiting
          */
         Future<Map<String, String>> waitingJobs(List<String> due, List<String> unfinished, Optional<String> caller);
 
         /**
-         * The same for a caller that does not wait. It also considers queued runs, and has only those jobs whose index
-         * is stored as invalid, because a node's poll triggers no others.
+         * Like {@link #waitingJobs}, for a caller that leaves the waiting jobs to the nodes' polls. It also considers
+         * queued runs. It returns only jobs whose index is stored as invalid, because a poll triggers no others.
          */
         Future<Map<String, String>> jobsLeftToPolls(List<String> due);
 
-        /** By index whose application lock is held, a description of the holder. Never fails. */
+        /** Maps each index whose application lock is held to a description of the holder. Never fails. */
         Future<Map<String, String>> lockHolders();
 
-        /** The states, in the order of the argument. An index that is outdated after an overlap counts as invalid. */
+        /**
+         * Reads the states of the indexes, in the order of the argument. An index that overlapping rebuilds have left
+         * outdated counts as invalid.
+         */
         Future<Map<String, Status>> read(List<String> indexes);
 
-        /** Whether the next rebuild of one of the indexes repairs an overlap. Never fails. */
+        /** Whether the next rebuild of one of the indexes is a repair after overlapping rebuilds. Never fails. */
         Future<Boolean> isRepairDue(List<String> indexes);
 
-        /** A warning for each of the indexes that a recurring foreign rebuild may have left wrong. */
+        /** A warning for each of the indexes that may be wrong because another process keeps rebuilding indexes. */
         Future<List<Problem>> unrepaired(List<String> indexes);
 
-        /** Those of the indexes that are marked as working, although no current or interrupted run accounts for it. */
+        /**
+         * Returns those of the indexes that are marked as working, although no current or interrupted run accounts for
+         * the mark.
+         */
         Future<List<String>> rebuildingWithoutLock(List<String> indexes);
 
         /** Marks those of the indexes as invalid that are in one of these states. */
         Future<Void> invalidate(List<String> indexes, Status... from);
     }
 
-    /** Follows reloads through {@code configuration}, but reads the database settings only once. */
+    /**
+     * Creates the module. It follows reloads through {@code configuration}, but reads the database settings only once.
+     */
     public MagentoModule(
             Vertx vertx, Supplier<Configuration> configuration, StoreConnections stores, InstantSource clock) {
         this.vertx = vertx;
@@ -168,12 +180,15 @@ public final class MagentoModule {
         return new ShopJobs(configuration.get(), stores.operations()::status);
     }
 
-    /** Empty without Magento's database. */
+    /** The shop's indexes; empty if Magento's database is not configured. */
     public Optional<Indexes> indexes() {
         return database.map(shop -> new ShopIndexes(jobs(), shop));
     }
 
-    /** Without this call, {@code magento.opcache} has no effect. Only a node needs it. */
+    /**
+     * Keeps OPcache's file cache under this directory. Without this call, {@code magento.opcache} has no effect. Only a
+     * node needs it.
+     */
     public void keepFileCacheIn(Path stateDirectory) {
         fileCaches = Optional.of(FileCaches.in(stateDirectory, configuration.get()));
     }
@@ -220,13 +235,13 @@ public final class MagentoModule {
         return new ShopHealth(jobs(), database, Duration.ZERO).read(clock.instant());
     }
 
-    /** Empty if the shop's files do not say. Blocks while it reads them. */
+    /** The shop's edition and version; empty if {@code composer.lock} is unreadable or names no edition. Blocks. */
     public static Optional<Version> version(Path root) {
         return ShopVersion.of(root)
                 .map(found -> new Version(found.edition() + " " + found.version(), found.isTested()));
     }
 
-    /** What the last scheduled run of {@code index_cron} found; empty if that is unknown. Never fails. */
+    /** The findings of the last scheduled run of {@code index_cron}; empty if they are unknown. Never fails. */
     public Future<Optional<Extensions>> readExtensions() {
         return database.filter(shop -> jobs().indexCron().isPresent())
                 .map(ShopReport::read)
@@ -236,9 +251,9 @@ public final class MagentoModule {
     }
 
     /**
-     * What a run of {@code index_cron} would find in the shop's code. Blocks while it starts PHP, and writes nothing.
+     * Inspects the shop's code as a run of {@code index_cron} would. Blocks while PHP runs, and writes nothing.
      *
-     * @throws IOException with the reason, if PHP may not be started here or gives no answer
+     * @throws IOException with the reason, if PHP may not be started here or prints no report
      */
     public static Extensions inspect(Configuration configuration, Map<String, String> environment, boolean asRoot)
             throws IOException {
@@ -255,7 +270,10 @@ public final class MagentoModule {
                 !report.fileCache());
     }
 
-    /** Ends a sentence about the command of {@code index_cron}. Empty if {@code magento.opcache} applies. Blocks. */
+    /**
+     * Why the command of {@code index_cron} cannot get the options of {@code magento.opcache}, as a phrase such as
+     * "starts PHP through a wrapper". Empty if nothing prevents it. Blocks.
+     */
     public static Optional<String> whyCommandGetsNoFileCache(Configuration configuration) {
         return configuration.indexers().values().stream()
                 .filter(IndexerSettings::updatesViews)
@@ -263,7 +281,10 @@ public final class MagentoModule {
                 .flatMap(cron -> PhpOptions.obstacle(PhpScript.interpreterOf(cron), cron.directory()));
     }
 
-    /** Empty if a node of this user can keep the cache of {@code magento.opcache} there. Blocks. */
+    /**
+     * Why a node that runs as this user cannot keep the cache of {@code magento.opcache} in the state directory. Empty
+     * if it can. Blocks.
+     */
     public static Optional<String> whyDirectoryHoldsNoFileCache(Configuration configuration, Path stateDirectory) {
         return FileCaches.in(stateDirectory, configuration).obstacle();
     }

@@ -34,10 +34,13 @@ import java.util.stream.Stream;
 
 /** Reads and invalidates the shop's indexes in {@code indexer_state}, and relates them to the jobs. */
 record ShopIndexes(ShopJobs jobs, ShopDatabase database, RebuildWaits waits) implements MagentoModule.Indexes {
-    /** The report comes from the database, and its names end up in statements. */
+    /** A valid indexer id. The ids in the shop's report are checked, because they are inserted into SQL statements. */
     private static final Pattern ID = Pattern.compile("[A-Za-z0-9_.-]+");
 
-    /** The command either starts a due job or fails, so the wait for one needs no time limit. */
+    /**
+     * The only period that is passed to {@link RebuildOrder#enqueue}, so that the wait for a due job has no time limit.
+     * It needs none, because the {@code reindex} command either starts that job or fails.
+     */
     private static final String WHOLE_CALL = "call";
 
     ShopIndexes(ShopJobs jobs, ShopDatabase database) {
@@ -67,7 +70,7 @@ record ShopIndexes(ShopJobs jobs, ShopDatabase database, RebuildWaits waits) imp
                             .distinct()
                             .filter(enabled::contains)
                             .sorted(Comparator.<String, Integer>comparing(jobs.catalogFollowers()::indexOf)
-                                    // An index has more dependents than any of them has.
+                                    // Puts sources first: an index has more dependents than any of its dependents has.
                                     .thenComparing(index -> -builtWith(index).size()))
                             .toList();
         });
@@ -142,7 +145,8 @@ record ShopIndexes(ShopJobs jobs, ShopDatabase database, RebuildWaits waits) imp
 
     @Override
     public Future<Map<String, Status>> read(List<String> indexes) {
-        // Read first, because such an index is invalidated before its record is deleted.
+        // The records of outdated indexes are read before the states, because PHP invalidates such an index before it
+        // deletes the record.
         return readOutdated()
                 .compose(outdated -> new StatesInDatabase(database)
                         .readIndexers(Set.copyOf(indexes))
@@ -155,7 +159,10 @@ record ShopIndexes(ShopJobs jobs, ShopDatabase database, RebuildWaits waits) imp
                         }));
     }
 
-    /** The indexes that {@code OutdatedIndexes.php} is certain to invalidate. The grant on its table is optional. */
+    /**
+     * The indexes that {@code OutdatedIndexes.php} is certain to invalidate. Empty if the {@code flag} table is
+     * unreadable, because the grant on that table is optional.
+     */
     private Future<List<String>> readOutdated() {
         return database.readFlags("outdated_")
                 .map(records -> records.entrySet().stream()
@@ -177,7 +184,10 @@ record ShopIndexes(ShopJobs jobs, ShopDatabase database, RebuildWaits waits) imp
         return OverlapProblems.read(database, Set.copyOf(indexes));
     }
 
-    /** A view that has never been scheduled may have no row. */
+    /**
+     * The catalog indexers on "Update on Save". Selects the scheduled views and removes them from the list, because a
+     * view that has never been scheduled may have no row.
+     */
     Future<List<String>> updatedOnSave() {
         String scheduled = "SELECT view_id FROM %s WHERE mode = 'enabled'".formatted(database.table("mview_state"));
         return ShopReport.read(database)
@@ -191,7 +201,10 @@ record ShopIndexes(ShopJobs jobs, ShopDatabase database, RebuildWaits waits) imp
                 }));
     }
 
-    /** The flat catalog is always declared, but usually turned off. */
+    /**
+     * The indexers that count as enabled without a report. The flat catalog is always declared but usually turned off,
+     * so its indexers count only if Magento's list of indexers is available and they have jobs.
+     */
     private Set<String> knownToBeEnabled() {
         boolean listed =
                 jobs.configuration().warnings().stream().noneMatch(text -> text.startsWith(Installation.NOT_LISTED));
@@ -217,7 +230,7 @@ record ShopIndexes(ShopJobs jobs, ShopDatabase database, RebuildWaits waits) imp
                     explained.put(index, jobs.explainsOrLeft(index, state));
                 }
             });
-            // A run may have ended between the reads of its state and of its lock.
+            // Reads the states again, because a run may have ended between the reads of its state and of its lock.
             return Future.all(List.copyOf(explained.values()))
                     .compose(done -> states.readIndexers(explained.keySet()))
                     .map(after -> explained.entrySet().stream()

@@ -23,10 +23,17 @@ record ShopInspection(Configuration configuration, Map<String, String> environme
 
     private static final String MARKER = "[indexer-coordinator-report]";
 
-    /** Only the node's user can open the file cache, and PHP does not start without it. */
+    /**
+     * Turns the file cache off. Only the node's user can open its directory, and PHP does not start if it cannot open
+     * it.
+     */
     private static final List<String> NO_FILE_CACHE = List.of("-dopcache.enable_cli=0", "-dopcache.file_cache=");
 
-    /** Blocks. The exception has the reason why there is no report. */
+    /**
+     * Runs the inspection. Blocks.
+     *
+     * @throws IOException with the reason why there is no report
+     */
     ShopReport run() throws IOException {
         MagentoSettings shop = configuration.magento().orElseThrow();
         Optional<IndexerSettings> cron = configuration.indexers().values().stream()

@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Asks a program something, without a shell and not for longer than a given time. */
+/** Runs a program without a shell and with a time limit, and returns its output. */
 public final class BoundedProcess {
     private static final File NOTHING = ProcessBuilder.Redirect.DISCARD.file();
 
@@ -27,10 +27,10 @@ public final class BoundedProcess {
     private final Duration limit;
 
     /**
-     * One that is to be asked.
+     * Creates a runner.
      *
-     * @param environment the program's, without what is ours alone
-     * @param limit after which it and its children are killed
+     * @param environment the program's variables; those that are private to the node are withheld
+     * @param limit the time after which the program and its children are killed
      */
     public BoundedProcess(Map<String, String> environment, Duration limit) {
         this.environment = environment;
@@ -38,9 +38,10 @@ public final class BoundedProcess {
     }
 
     /**
-     * What it prints on standard output. Blocks.
+     * Runs the command and returns its standard output. Blocks.
      *
-     * @throws IOException if it cannot be started, takes too long, prints too much or ends with another code than 0; names it
+     * @throws IOException if the program cannot be started, times out, exits with a code other than 0, or prints
+     *     nothing or too much; the message names the program
      */
     public String ask(List<String> command, Path directory) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(command)
@@ -79,7 +80,7 @@ public final class BoundedProcess {
         if (process.exitValue() != 0) {
             throw new IOException(name + " failed with exit code " + process.exitValue());
         }
-        // A child may have kept the pipe; what it prints later is not awaited.
+        // A child process may keep the pipe open, so the wait for the end of the output is limited.
         byte[] bytes =
                 Timeouts.complete(printed, new byte[0], Duration.ofSeconds(1)).join();
         if (bytes.length == 0 || bytes.length > Limits.FILE_BYTES) {
@@ -91,7 +92,7 @@ public final class BoundedProcess {
     private static byte[] read(InputStream in) {
         try {
             byte[] bytes = in.readNBytes(Limits.FILE_BYTES + 1);
-            in.transferTo(OutputStream.nullOutputStream()); // it would wait for us, and not end
+            in.transferTo(OutputStream.nullOutputStream()); // Otherwise the program would block on a full pipe.
             return bytes;
         } catch (IOException killed) {
             return new byte[0];

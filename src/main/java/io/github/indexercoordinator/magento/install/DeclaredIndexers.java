@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.w3c.dom.Element;
 
-/** What the modules that are switched on declare in their {@code etc/indexer.xml}. Executes nothing. */
+/** Reads the indexer declarations in the {@code etc/indexer.xml} of each enabled module. Executes no PHP code. */
 public final class DeclaredIndexers {
     private final IndexerGraph graph = new IndexerGraph();
     private final List<String> warnings;
@@ -20,10 +20,10 @@ public final class DeclaredIndexers {
     }
 
     /**
-     * Reads them.
+     * Reads the declarations of the installation in {@code root}.
      *
-     * @param warnings gets the files that cannot be read
-     * @throws IOException if it cannot be told which modules are switched on
+     * @param warnings receives a warning for each file that cannot be read
+     * @throws IOException if the enabled modules cannot be determined
      */
     public static IndexerGraph of(Path root, PhpFiles files, List<String> warnings) throws IOException {
         DeclaredIndexers declared = new DeclaredIndexers(warnings);

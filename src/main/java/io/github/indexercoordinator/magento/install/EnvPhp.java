@@ -14,8 +14,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * {@code app/etc/env.php} as Magento reads it: variables {@code MAGENTO_DC_…} are stronger, and {@code #env(NAME, "default")} is a
- * variable's value.
+ * The settings in {@code app/etc/env.php}, resolved as Magento resolves them. The variables {@code MAGENTO_DC_…}
+ * override the file, and {@code #env(NAME, "default")} is replaced with the variable's value.
  */
 public final class EnvPhp {
     private static final String CONNECTION = "db/connection/default/";
@@ -23,7 +23,7 @@ public final class EnvPhp {
     private static final String OVERRIDE = "MAGENTO_DC_";
     private static final Pattern VARIABLE = Pattern.compile("#env\\(\\s*(\\w+)\\s*(?:,\\s*\"([^\"]+)\")?\\)");
     private static final Pattern REDIS = Pattern.compile("redis|valkey", Pattern.CASE_INSENSITIVE);
-    /** The two-level cache of Magento 2.4.9, which is Redis unless it says otherwise. */
+    /** The two-level cache of Magento 2.4.9. Its remote level is Redis unless a different backend is configured. */
     private static final Pattern SYMFONY_LEVELS = Pattern.compile("symfony_?l2|l2_symfony", Pattern.CASE_INSENSITIVE);
 
     private static final Pattern SERVER =
@@ -33,7 +33,7 @@ public final class EnvPhp {
     private final Map<String, String> environment;
     private final List<String> warnings;
 
-    /** @param warnings gets what is not as it may be expected, whenever that is found */
+    /** @param warnings receives warnings about unusable settings, both from this constructor and from later calls */
     public EnvPhp(PhpArray file, Map<String, String> environment, List<String> warnings) {
         this.file = file;
         this.environment = environment;
@@ -53,7 +53,7 @@ public final class EnvPhp {
     }
 
     private void warnOfSkipped(String path) {
-        // Others than these are of no use to us.
+        // The coordinator does not import these two settings.
         if (!path.contains("driver_options") && !path.endsWith("/initStatements")) {
             warnings.add("app/etc/env.php: " + path
                     + " needs PHP to evaluate it; put php on the PATH and run as the owner of"
@@ -65,7 +65,7 @@ public final class EnvPhp {
         return text(PREFIX).orElse("");
     }
 
-    /** The database, if all of it is known. */
+    /** The database settings; empty unless the address, name, user and password are all known. */
     public Optional<Database> database() {
         if (unknown("password")) {
             return Optional.empty();
@@ -132,22 +132,25 @@ public final class EnvPhp {
         return host.startsWith("/") || host.contains(":") || port.isEmpty() ? host : host + ":" + port;
     }
 
-    /** Whether there are options of TLS or others that we do not take over. */
+    /** Whether the connection has TLS driver options. The coordinator does not import them. */
     public boolean encrypted() {
         return file.below(CONNECTION + "driver_options").keySet().stream().anyMatch(EnvPhp::ofTls);
     }
 
-    /** PDO's numbers of MYSQL_ATTR_SSL_KEY, _CERT, _CA and _CAPATH, with the driver that is built in since PHP 5.4. */
+    /**
+     * Whether the option is PDO's MYSQL_ATTR_SSL_KEY, _CERT, _CA or _CAPATH. The numbers are those of the driver that
+     * is built in since PHP 5.4.
+     */
     private static boolean ofTls(String option) {
         return List.of("1007", "1008", "1009", "1010").contains(option);
     }
 
-    /** What it keeps in Redis, or in Valkey. */
+    /** The Redis or Valkey databases in which the shop keeps its cache, page cache and sessions. */
     public List<RedisUse> redis() {
         List<RedisUse> uses = new ArrayList<>();
         for (String frontend : List.of("default", "page_cache")) {
             String path = "cache/frontend/" + frontend + "/";
-            String remote = path + "backend_options/remote_"; // of a cache in two levels
+            String remote = path + "backend_options/remote_"; // Only a two-level cache has these keys.
             boolean symfony = text(path + "backend")
                     .filter(backend -> SYMFONY_LEVELS.matcher(backend).find())
                     .isPresent();

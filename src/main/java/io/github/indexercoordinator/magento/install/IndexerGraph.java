@@ -15,11 +15,14 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * How indexers hang together, as modules declare it: one may need others, and some share an index. {@code indexer:reindex X} runs X,
- * all that need it, however far, and of what it needs itself all that is invalid at that moment.
+ * The dependencies and shared indexes that modules declare for their indexers. {@code indexer:reindex X} rebuilds X,
+ * all of its direct and indirect dependents, and those of its own dependencies that are invalid at that moment.
  */
 public final class IndexerGraph {
-    /** The group that the shipped configuration has too, so that nodes which find their groups and nodes which do not agree. */
+    /**
+     * The catalog's group. The shipped configuration uses the same name, so that nodes take the same lock whether or
+     * not they discover their groups.
+     */
     static final String CATALOG = StandardIndexers.CATALOG_GROUP;
 
     private static final Set<String> OF_CATALOG = Set.of(
@@ -46,18 +49,21 @@ public final class IndexerGraph {
         return views;
     }
 
-    /** Adds what a module declares of an indexer; later ones add to it. */
+    /** Adds a module's declaration of an indexer. The dependencies of several declarations accumulate. */
     void declare(String id, Optional<String> sharedIndex, Collection<String> needed) {
         needs.computeIfAbsent(id, it -> new TreeSet<>()).addAll(needed);
         sharedIndex.ifPresent(index -> sharedIndexes.put(id, index));
     }
 
-    /** All that are declared. */
+    /** The ids of all declared indexers. */
     public Set<String> ids() {
         return needs.keySet();
     }
 
-    /** What a run of an indexer reindexes always, itself first: all that need it, and who shares an index with one of these. */
+    /**
+     * The indexers that a reindex of this one always rebuilds, starting with itself. These are its direct and indirect
+     * dependents, and every indexer that shares an index with it or with one of them.
+     */
     public List<String> reindexes(String id) {
         Set<String> others = new TreeSet<>(closure(id, this::dependents));
         List.copyOf(others).forEach(one -> others.addAll(sharing(one)));
@@ -66,10 +72,12 @@ public final class IndexerGraph {
     }
 
     /**
-     * The group of each indexer that shares one: all that could be run by the same command as it, in either direction.
+     * Maps indexers to their groups. A group contains the indexers that are connected, in either direction, by
+     * dependencies or shared indexes, because one command could rebuild them together. An indexer without such a
+     * connection has no group, unless it belongs to the catalog.
      *
-     * <p>A group is named after its first member, but for the one of the catalog: its name stays when a module adds members, so that
-     * nodes before and after a deployment exclude each other.
+     * <p>A group is named after its first member in alphabetical order. The catalog's group is the exception: its name
+     * stays the same when a module adds members, so that nodes before and after a deployment exclude each other.
      */
     Map<String, String> groups() {
         Map<String, String> groups = new LinkedHashMap<>();
@@ -121,7 +129,7 @@ public final class IndexerGraph {
         return reached;
     }
 
-    /** What is declared, in a form that is the same for the same declarations. */
+    /** The dependencies and shared indexes in a canonical form, so that equal declarations give equal strings. */
     @Override
     public String toString() {
         return needs + " " + sharedIndexes;

@@ -24,14 +24,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds the indexers of an installation and their groups. Magento's answer is cached, because asking takes a second or
- * more. If Magento does not answer, the cached list is used, or else the modules' declarations.
+ * Finds the indexers of an installation and their groups. Magento's list of indexers is cached, because
+ * {@code indexer:info} takes a second or more. If that command fails, the cached list is used, or else the modules'
+ * declarations.
  *
- * @param folder where the last answer is kept
- * @param asRoot whether this is root, who starts nothing of an installation and keeps nothing for it
- * @param insists whether nothing will do but Magento's own answer
+ * @param folder the directory of the cache
+ * @param asRoot whether this process runs as root, in which case it never runs {@code indexer:info} and writes no cache
+ * @param insists whether to run {@code indexer:info} even if the cache is current, and to fail if that command fails
  * @param mentioned words from the command line, which may name an indexer that a setting has just enabled
- * @param warnings gets what people should know of the search
+ * @param warnings receives the warnings for the operator
  */
 public record IndexerSearch(
         BoundedProcess process,
@@ -44,9 +45,9 @@ public record IndexerSearch(
     private static final Pattern LINE = Pattern.compile("([A-Za-z0-9_.-]{1,64}) +(\\S.*)");
 
     /**
-     * By id the group, if any. Blocks.
+     * Maps the id of each indexer to its group, if it has one. Blocks.
      *
-     * @throws IOException if it insists on an answer, and there is none
+     * @throws IOException if {@code insists} is set and {@code indexer:info} fails
      */
     public Map<String, Optional<String>> find(Path root, List<String> program, IndexerGraph graph) throws IOException {
         Path magento = root.resolve("bin/magento");
@@ -87,7 +88,10 @@ public record IndexerSearch(
         }
     }
 
-    /** Store settings enable and disable indexers without changing any declaration. */
+    /**
+     * Whether the cached list may be used. Unchanged declarations are not enough, because store settings can enable and
+     * disable indexers.
+     */
     private boolean isCurrent(LastFound last, Path file, IndexerGraph graph) {
         return !insists
                 && last.declared().equals(graph.toString())
@@ -109,9 +113,10 @@ public record IndexerSearch(
         }
     }
 
-    /** Asks Magento for their ids; they come in its order. */
+    /** Runs {@code indexer:info}, and returns the ids in Magento's order. */
     private List<String> info(List<String> program, Path root) throws IOException {
-        // A program is looked for from our own folder, not from its.
+        // The path must be absolute, because a relative one is resolved against this process's working directory, not
+        // the child's.
         List<String> command = new ArrayList<>(program.subList(0, program.size() - 1));
         command.add(
                 root.resolve(program.get(program.size() - 1)).toAbsolutePath().toString());
@@ -123,7 +128,7 @@ public record IndexerSearch(
         return ids;
     }
 
-    /** What stands as {@code %-40s %s} in the output; warnings of PHP may stand there too. */
+    /** Parses the lines in the format {@code %-40s %s}. Other lines, such as PHP warnings, are ignored. */
     private static List<String> idsIn(String output) {
         return output.lines()
                 .map(LINE::matcher)
@@ -135,13 +140,13 @@ public record IndexerSearch(
     }
 
     /**
-     * Magento's last good answer, kept for when it gives none, and for as long as nothing has changed that it follows from.
+     * The cached list of indexers. It is used while it is current, and as a fallback if Magento cannot be asked.
      *
-     * @param declared what the modules declared at that time
-     * @param ids the indexers that Magento named
+     * @param declared the modules' declarations at the time of the listing
+     * @param ids the indexers that Magento listed
      */
     private record LastFound(String declared, List<String> ids) {
-        /** The file of an installation, in a folder that several share. */
+        /** The cache file of an installation. Several installations can share the folder. */
         static Path file(Path folder, Path root) {
             String name = UUID.nameUUIDFromBytes(
                             root.toAbsolutePath().toString().getBytes(StandardCharsets.UTF_8))
@@ -149,7 +154,7 @@ public record IndexerSearch(
             return folder.resolve("indexers-" + name + ".json");
         }
 
-        /** What is kept; empty if it is nothing that can be used. */
+        /** Reads the cache file; empty if it is missing, unreadable or malformed. */
         static Optional<LastFound> read(Path file) {
             try {
                 JsonObject json = new JsonObject(UntrustedFile.read(file));
@@ -162,13 +167,12 @@ public record IndexerSearch(
             }
         }
 
-        /** Keeps it. */
         void write(Path file) throws IOException {
             Files.createDirectories(file.toAbsolutePath().resolveSibling(""));
             JsonObject json = new JsonObject().put("declared", declared).put("ids", new JsonArray(ids));
             Path draft = NewFile.write(file, json.encode());
             try {
-                // So that nobody reads half of it.
+                // Atomic, so that no reader sees a partial file.
                 Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
             } finally {
                 Files.deleteIfExists(draft);

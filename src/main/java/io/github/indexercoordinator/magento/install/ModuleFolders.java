@@ -14,20 +14,23 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Where modules may lie: {@code app/code}, the usual depth of {@code vendor}, and what Composer registers. */
+/**
+ * Finds the directories of a shop's modules. It searches two levels below {@code app/code} and {@code vendor}, and the
+ * directories that Composer registers.
+ */
 public record ModuleFolders(Path root) {
     private static final Pattern REGISTERED =
             Pattern.compile("(\\$vendorDir|\\$baseDir) \\. '([^']*/)registration\\.php'");
     private static final List<String> BELOW = List.of("", "src");
 
-    /** Those that contain this file, such as {@code etc/indexer.xml}, in a steady order. */
+    /** Returns the module directories that contain this file, such as {@code etc/indexer.xml}, sorted by path. */
     public List<Path> with(String file) throws IOException {
         return with(file, denied -> {});
     }
 
     /**
-     * Like {@link #with(String)}, and reports the modules that this user cannot enter. Other packages in {@code vendor} are
-     * not reported, provided that Composer lists the modules.
+     * Like {@link #with(String)}, and reports the modules that this user cannot enter. Other packages in {@code vendor}
+     * are not reported, provided that Composer lists the modules.
      */
     List<Path> with(String file, Consumer<Path> denied) throws IOException {
         List<Path> registered = registered();

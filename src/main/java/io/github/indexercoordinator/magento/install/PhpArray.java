@@ -6,11 +6,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a PHP file returns, flat: plain values by their path, {@code db/connection/default/host}.
+ * The array that a PHP file returns, flattened to scalar values with paths such as {@code db/connection/default/host}.
  *
- * @param values as PHP would print them: false and null are empty
- * @param skipped paths of which the value is not known, for it would have to be worked out; the empty one: the file ends in the
- *     midst, or the whole would have to be worked out
+ * @param values the values as PHP would print them, so false and null are empty strings
+ * @param skipped the paths whose values are unknown, because only PHP could evaluate them. The empty path means that
+ *     the file is truncated, or that the whole returned value is such an expression.
  */
 public record PhpArray(Map<String, String> values, List<String> skipped) {
     public PhpArray {
@@ -18,7 +18,9 @@ public record PhpArray(Map<String, String> values, List<String> skipped) {
         skipped = List.copyOf(skipped);
     }
 
-    /** Whether all of the file could be read, whatever single values could not. */
+    /**
+     * Whether the file returns a complete array with at least one known value. Individual values may still be skipped.
+     */
     public boolean whole() {
         return !skipped.contains("") && !values.isEmpty();
     }

@@ -9,15 +9,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads the array that a PHP file returns, without executing anything: plain arrays, strings, numbers, booleans and null. Whatever
- * would have to be worked out (constants, calls, concatenation) is skipped and named. Never throws.
+ * Parses the array that a PHP file returns, without executing the file. It understands literal arrays, strings,
+ * numbers, booleans and null. It skips any other expression (constants, calls, concatenation) and records its path.
+ * Never throws.
  */
 final class PhpArrayReader {
     private static final Pattern NUMBER = Pattern.compile("-?\\d+(\\.\\d+)?(?![\\w.])");
     private static final Pattern WORD = Pattern.compile("(?i)(true|false|null)(?![\\w(\\\\:])");
     private static final Pattern ESCAPE_SINGLE = Pattern.compile("\\\\([\\\\'])");
     private static final Pattern ESCAPE_DOUBLE = Pattern.compile("\\\\([nrtvef\\\\$\"])");
-    // Neither a variable nor an escape by number.
+    // Matches the content of a double-quoted string without variables or numeric escapes.
     private static final Pattern PLAIN_DOUBLE =
             Pattern.compile("[^\\\\$]*+(?:(?:\\\\[^0-7xu]|\\$(?![A-Za-z_{]))[^\\\\$]*+)*+", Pattern.DOTALL);
     private static final String ENDS = ",]);";
@@ -31,7 +32,7 @@ final class PhpArrayReader {
         php = new PhpScanner(text);
     }
 
-    /** The array; empty where the file returns none. */
+    /** Parses the source of a file. The result has no values if the file returns no array. */
     static PhpArray read(String text) {
         PhpArrayReader reader = new PhpArrayReader(text);
         reader.file();
@@ -88,7 +89,7 @@ final class PhpArrayReader {
         }
     }
 
-    /** The key of an element, if it has one that is plain. */
+    /** Consumes and returns an element's key; empty if it has no literal key. */
     private Optional<String> key() {
         int start = php.position();
         Optional<String> plain = plain();
@@ -143,7 +144,7 @@ final class PhpArrayReader {
                         }));
     }
 
-    /** Passes what cannot be read, to one of these characters outside all brackets. */
+    /** Skips an expression, up to the first of these characters that is outside all brackets. */
     private void skip(String ends) {
         int open = 0;
         while (!php.atEnd() && !(open == 0 && php.sees(ends))) {

@@ -13,13 +13,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads files of Magento's configuration: by the PHP that is there, or by ourselves.
+ * Reads Magento's PHP configuration files, either by executing them with PHP or by parsing their literals.
  *
- * @param php the program that reads them best; it may be missing
- * @param root whether this is root, who executes nothing that others can write
+ * @param php the PHP program; it may be missing
+ * @param root whether this process runs as root, in which case it executes no file, because other users may be able to
+ *     write it
  */
 public record PhpFiles(String php, BoundedProcess process, boolean root) {
-    // What the file itself prints must not come before the answer.
+    // Discards the file's own output, which would otherwise precede the JSON.
     private static final String SCRIPT = "ob_start();"
             // A file cache that php.ini enables could return an earlier version of the file.
             + " function_exists('ini_set') && ini_set('opcache.enable', '0');"
@@ -31,7 +32,10 @@ public record PhpFiles(String php, BoundedProcess process, boolean root) {
     private static final String EXIT_ON_WARNING = "error_reporting(E_WARNING);"
             + " set_error_handler(static function ($level) { if ($level & error_reporting()) { exit(1); } });";
 
-    /** By PHP, which executes the file; without PHP, and as root, as {@link #plain}. */
+    /**
+     * Evaluates the file with PHP. Falls back to {@link #plain} if PHP is missing or fails, or if this process runs as
+     * root.
+     */
     public PhpArray worked(Path file) throws IOException {
         return evaluate(file, IGNORE_WARNINGS + SCRIPT);
     }
@@ -73,7 +77,7 @@ public record PhpFiles(String php, BoundedProcess process, boolean root) {
         return path.isEmpty() ? name : path + "/" + name;
     }
 
-    /** What stands in it plainly; executes nothing. */
+    /** Reads only the file's literal values, without executing it. */
     public PhpArray plain(Path file) throws IOException {
         return PhpArrayReader.read(UntrustedFile.read(file));
     }

@@ -3,7 +3,10 @@ package io.github.indexercoordinator.magento.install;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Moves through PHP's text: blanks, comments, strings. Knows nothing of what they mean. */
+/**
+ * A cursor in PHP source code. It skips whitespace and comments and recognizes strings, but does not interpret the
+ * code.
+ */
 final class PhpScanner {
     private static final Pattern BLANK = Pattern.compile("\\s+|//[^\\n]*|#(?!\\[)[^\\n]*|/\\*.*?\\*/", Pattern.DOTALL);
     private static final Pattern SINGLE = Pattern.compile("'([^'\\\\]*+(?:\\\\.[^'\\\\]*+)*+)'", Pattern.DOTALL);
@@ -23,7 +26,7 @@ final class PhpScanner {
         return at >= text.length();
     }
 
-    /** Whether this comes next; it is passed if so. */
+    /** Consumes this text if it comes next, ignoring case. Returns whether it did. */
     boolean take(String expected) {
         skipBlanks();
         boolean there = text.regionMatches(true, at, expected, 0, expected.length()) && !continuesWord(expected);
@@ -36,7 +39,7 @@ final class PhpScanner {
         return !atEnd() && characters.indexOf(text.charAt(at)) >= 0;
     }
 
-    /** What comes next, if it has this form; it is passed then. */
+    /** Returns a matcher that starts at the next token. Consumes no token: call {@link #pass} after a match. */
     Matcher take(Pattern form) {
         skipBlanks();
         Matcher found = form.matcher(text).region(at, text.length());
@@ -44,7 +47,7 @@ final class PhpScanner {
         return found;
     }
 
-    /** Passes a match of {@link #take(Pattern)}. */
+    /** Consumes a match of {@link #take(Pattern)}. */
     void pass(Matcher found) {
         at = found.end();
     }
@@ -57,7 +60,7 @@ final class PhpScanner {
         return DOUBLE;
     }
 
-    /** Passes one string, heredoc or character. */
+    /** Consumes one string, heredoc or character. */
     void step() {
         for (Pattern whole : new Pattern[] {SINGLE, DOUBLE, HEREDOC}) {
             Matcher found = take(whole);
@@ -66,11 +69,12 @@ final class PhpScanner {
                 return;
             }
         }
-        // A string that nobody closes ends the file: to look for its end from each of its quotes would take for ever.
+        // An unterminated string ends the file. Searching for its end again from each later quote would take quadratic
+        // time.
         at = sees("'\"") ? text.length() : Math.min(at + 1, text.length());
     }
 
-    /** The place of what comes next. */
+    /** The offset of the next token. */
     int position() {
         skipBlanks();
         return at;

@@ -11,11 +11,11 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
- * Magento's database. Only the states of indexers and views are changed there.
+ * Access to Magento's database. It is used to change only the states of indexers and views.
  *
- * @param reads asks a question; fails when there is no response within seconds
- * @param changes changes something; likewise
- * @param prefix stands before the names of all tables
+ * @param reads runs a query; fails if there is no response within seconds
+ * @param changes runs a statement that changes rows; also fails if there is no response within seconds
+ * @param prefix the prefix of all table names
  * @param views the view id of each indexer
  */
 public record ShopDatabase(
@@ -25,7 +25,7 @@ public record ShopDatabase(
         Map<String, String> views) {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_$]*");
 
-    /** @throws IllegalArgumentException if the prefix is none */
+    /** @throws IllegalArgumentException if the prefix is not a valid table prefix */
     public ShopDatabase {
         if (!NAME.matcher(prefix).matches()) {
             throw new IllegalArgumentException("invalid table prefix: use only letters, digits, _ and $");
@@ -66,7 +66,7 @@ public record ShopDatabase(
         return changes.apply(sql);
     }
 
-    /** A table's name as a statement needs it. */
+    /** Returns a table's name with the prefix, quoted for use in a statement. */
     public String table(String name) {
         if (!NAME.matcher(name).matches()) {
             throw new IllegalArgumentException("invalid Magento table name: " + name);
@@ -80,7 +80,10 @@ public record ShopDatabase(
                 .map(rows -> rows.stream().findFirst().map(row -> new JsonObject(row.getString(0))));
     }
 
-    /** The same for all records whose name has this start, by the rest of their name. */
+    /**
+     * Reads all records in the {@code flag} table whose name has this prefix. The keys are the names without the
+     * prefix.
+     */
     public Future<Map<String, JsonObject>> readFlags(String start) {
         String code = "indexer_coordinator_" + start;
         return ask("SELECT flag_code, flag_data FROM %s WHERE flag_code LIKE '%s%%'".formatted(table("flag"), code))

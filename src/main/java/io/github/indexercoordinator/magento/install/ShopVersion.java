@@ -17,7 +17,10 @@ public record ShopVersion(String edition, String version) {
 
     private static final String OPEN_SOURCE = "Magento Open Source";
 
-    /** In order of precedence, because Adobe Commerce also installs the open source edition. */
+    /**
+     * Each edition's Composer package and name. The first match counts, because Adobe Commerce also installs the open
+     * source edition.
+     */
     private static final List<Map.Entry<String, String>> EDITIONS = List.of(
             Map.entry("magento/product-enterprise-edition", "Adobe Commerce"),
             Map.entry("mage-os/product-community-edition", "Mage-OS"),

@@ -15,14 +15,17 @@ import org.w3c.dom.NodeList;
 import org.xml.sax.SAXException;
 import org.xml.sax.helpers.DefaultHandler;
 
-/** Reads XML that others wrote: no document types, and so no entities; nothing is fetched. */
+/**
+ * Parses untrusted XML. Document type declarations are rejected, so no entity is expanded and no external resource is
+ * fetched.
+ */
 public final class XmlFile {
     private XmlFile() {}
 
     /**
-     * Its root.
+     * Parses the file and returns its root element.
      *
-     * @throws IOException if it cannot be read, or is not XML; names it
+     * @throws IOException if the file cannot be read or is not valid XML; the message names the file
      */
     public static Element root(Path file) throws IOException {
         try {
@@ -43,11 +46,11 @@ public final class XmlFile {
         factory.setXIncludeAware(false);
         factory.setExpandEntityReferences(false);
         DocumentBuilder builder = factory.newDocumentBuilder();
-        builder.setErrorHandler(new DefaultHandler()); // the standard one writes to standard error
+        builder.setErrorHandler(new DefaultHandler()); // The default handler prints to standard error.
         return builder;
     }
 
-    /** The children of this name. */
+    /** The child elements with this tag name. */
     public static List<Element> children(Element parent, String name) {
         List<Element> found = new ArrayList<>();
         NodeList nodes = parent.getChildNodes();

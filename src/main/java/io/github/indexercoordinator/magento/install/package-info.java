@@ -1,7 +1,4 @@
-/**
- * What a shop consists of: its {@code env.php}, modules, indexer declarations and database. Start with {@code
- * DeclaredIndexers}.
- */
+/** Reads a shop's {@code env.php}, modules, indexer declarations and database. Start with {@code DeclaredIndexers}. */
 @NullMarked
 package io.github.indexercoordinator.magento.install;
 

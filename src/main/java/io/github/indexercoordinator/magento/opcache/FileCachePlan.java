@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Gives OPcache's file cache to those commands of a plan that run a {@link PhpScript}. */
+/** Adds the options for OPcache's file cache to those commands of a plan that run a {@link PhpScript}. */
 public final class FileCachePlan implements RunPlan {
     /** PHP's exit code after a fatal error of OPcache, such as a directory that it cannot open. */
     private static final int OPCACHE_FAILED = 254;
@@ -27,10 +27,13 @@ public final class FileCachePlan implements RunPlan {
     private final FileCaches.Use cache;
     private final String jobDirectory;
 
-    /** The path that leads to the current release. */
+    /** The shop's directory, which may be a symbolic link to the current release. */
     private final String shop;
 
-    /** The current command without the options, from when they are added until its script reports anything. */
+    /**
+     * The current command without the cache options, kept for a retry. Present from when the options are added until
+     * the script's first report shows that PHP has started.
+     */
     private volatile Optional<List<String>> unconfirmed = Optional.empty();
 
     private volatile boolean wasRefused;
@@ -83,7 +86,7 @@ public final class FileCachePlan implements RunPlan {
                         release.isPresent() ? addOptions(words, release.get()) : Future.succeededFuture(words));
     }
 
-    /** Empty if the command must stay unchanged. Blocks. */
+    /** The real path of the current release; empty if the command cannot get the cache options. Blocks. */
     private Optional<Path> releaseFor(List<String> php) throws IOException {
         if (PhpOptions.obstacle(php, jobDirectory).isPresent()) {
             return Optional.empty();

@@ -38,13 +38,16 @@ public final class FileCaches {
     private static final Logger LOG = LoggerFactory.getLogger(FileCaches.class);
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
-    /** A stop has only a few seconds for everything that follows the end of its jobs. */
+    /** Short, because a stopping node has only a few seconds for all cleanup after its jobs have ended. */
     private static final Duration STOP_PATIENCE = Duration.ofSeconds(1);
 
-    /** The first PHP process writes most of a cache, and must leave room for the node's own files. */
+    /**
+     * The free space that a new cache requires. The first PHP process writes most of the cache, and must leave room for
+     * the node's own files.
+     */
     private static final long NEW_CACHE_BYTES = 100_000_000;
 
-    /** PHP executes the cached files, which include the passwords of env.php. */
+    /** Only the owner has access, because PHP executes the cached files, and they contain the passwords of env.php. */
     private static final Set<PosixFilePermission> PRIVATE = PosixFilePermissions.fromString("rwx------");
 
     private final Path root;
@@ -67,13 +70,16 @@ public final class FileCaches {
         this.root = root.toAbsolutePath();
     }
 
-    /** Touches nothing before the first run, so that a node that is started twice by mistake deletes nothing. */
+    /**
+     * Returns the caches in this state directory. They access no file before the first run, so that a node that is
+     * started twice by mistake deletes nothing.
+     */
     public static FileCaches in(Path stateDirectory, Configuration configuration) {
         Path node = DiskHistory.directory(stateDirectory, configuration).getFileName();
         return new FileCaches(stateDirectory.resolve("opcache").resolve(node), FreeSpace.OF_FILE_SYSTEM);
     }
 
-    /** Says why this user could not fill a cache. Blocks, and writes nothing. */
+    /** Why this user cannot write a cache; empty if nothing prevents it. Blocks, and writes nothing. */
     public Optional<String> obstacle() {
         try {
             return FileAccess.to(root).call(() -> {
@@ -135,7 +141,7 @@ public final class FileCaches {
                     });
         }
 
-        /** The program is not given this directory again. */
+        /** Records that the program could not open the directory, so that it is not given this directory again. */
         void recordRefusal(String program) {
             Cache refused = cache;
             if (refused != null && refused.refusedBy().add(program)) {
@@ -146,7 +152,9 @@ public final class FileCaches {
             }
         }
 
-        /** Completes when the obsolete directories without a user are deleted. Never fails. */
+        /**
+         * Releases the directory. Completes when the obsolete directories that no run uses are deleted. Never fails.
+         */
         Future<Void> close() {
             uses.remove(this);
             return deleteObsolete();
@@ -168,7 +176,10 @@ public final class FileCaches {
                 .compose(discarded -> deleteObsolete());
     }
 
-    /** Call it when all runs have ended. Leaves the rest of a slow cleanup to the next node process. Never fails. */
+    /**
+     * Deletes the caches. Call it after all runs have ended. If the deletion is slow, the rest is left to the next node
+     * process. Never fails.
+     */
     public Future<Void> close() {
         if (!knowsLeftovers) {
             return Future.succeededFuture();
@@ -228,7 +239,7 @@ public final class FileCaches {
         }
     }
 
-    /** A node that was killed has left its directories. */
+    /** On the first call, marks the directories that a killed node has left behind as obsolete. */
     private void discardLeftovers() throws IOException {
         if (knowsLeftovers) {
             return;
@@ -259,7 +270,10 @@ public final class FileCaches {
                 .anyMatch(cache -> cache != null && cache.directory().equals(directory));
     }
 
-    /** Has its own name for {@link FileAccess}, so that a slow deletion does not keep runs from the new cache. */
+    /**
+     * Runs the work under a separate {@link FileAccess} name, so that a slow deletion does not block runs from using
+     * the new cache.
+     */
     private Future<Void> cleanUp(FileAccess.Work<?, IOException> work) {
         return Future.fromCompletionStage(
                         FileAccess.to("the cleanup of " + root).start(work))
@@ -280,7 +294,7 @@ public final class FileCaches {
 
     private static void deleteTree(Path path) throws IOException {
         if (Files.isDirectory(path, NOFOLLOW_LINKS)) {
-            Files.setPosixFilePermissions(path, PRIVATE); // Wrong permissions may be why it was replaced.
+            Files.setPosixFilePermissions(path, PRIVATE); // Wrong permissions may be why the cache was replaced.
             for (Path child : children(path)) {
                 deleteTree(child);
             }

@@ -21,11 +21,11 @@ public final class PhpOptions {
     private PhpOptions() {}
 
     /**
-     * Says why a command must stay unchanged, as the end of a sentence about it. Empty if it accepts the options.
-     * Blocks for a limited time.
+     * Why a command cannot get the options, as a phrase such as "starts PHP through a wrapper". Empty if it accepts
+     * them. Blocks for a limited time.
      *
      * @param interpreter the words before the script
-     * @param directory the job's
+     * @param directory the job's working directory
      */
     public static Optional<String> obstacle(List<String> interpreter, String directory) {
         if (!startsPhpDirectly(interpreter) || isScript(interpreter.get(0), directory)) {
@@ -50,7 +50,10 @@ public final class PhpOptions {
         return true;
     }
 
-    /** The php on the PATH counts as PHP even if it is a script, as under a version manager. */
+    /**
+     * Whether the program is a path to a script. A {@code php} from the PATH always counts as PHP itself, even if a
+     * version manager has made it a script.
+     */
     private static boolean isScript(String program, String directory) {
         if (!program.contains("/")) {
             return false;
@@ -63,11 +66,14 @@ public final class PhpOptions {
                 }
             });
         } catch (IOException unreadable) {
-            return false; // Only a binary can be executed without being read.
+            return false; // A program that is executable but unreadable can only be a binary.
         }
     }
 
-    /** The last four options repeat PHP's defaults, which a php.ini for production may have changed. */
+    /**
+     * Returns the command with the file cache options. The last four options restore PHP's defaults, which a php.ini
+     * for production may have changed.
+     */
     static List<String> addTo(List<String> command, Path directory) {
         // PHP parses the value as a double-quoted INI string.
         String escaped = directory.toString().replaceAll("[\\\\\"$]", "\\\\$0");

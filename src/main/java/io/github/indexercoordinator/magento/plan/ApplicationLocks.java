@@ -47,7 +47,10 @@ public record ApplicationLocks(ShopJobs jobs, ShopDatabase database) {
         return Future.all(indexes, views).map(both -> new HeldLocks(indexes.result(), views.result()));
     }
 
-    /** Only PHP can ask other providers. Within a minute, {@code index_cron} removes each mark whose lock is free. */
+    /**
+     * Infers the held locks from the {@code working} marks, for a lock provider that only PHP can query. This is
+     * reliable enough because {@code index_cron} removes a mark within a minute if its lock is free.
+     */
     private Future<HeldLocks> inferFromMarks(Set<String> indexers) {
         return new StatesInDatabase(database).readIndexers(indexers).map(states -> {
             Map<String, Lock> held = new HashMap<>();
@@ -61,7 +64,7 @@ public record ApplicationLocks(ShopJobs jobs, ShopDatabase database) {
     }
 
     private Future<Map<String, Lock>> holders(List<String> ids, UnaryOperator<String> nameOf, JsonObject provider) {
-        // Galera refuses the statement, and the module may be the only provider.
+        // A failure is ignored: Galera rejects the statement, and the lock module may be the shop's only provider.
         Future<Map<String, Lock>> inMysql = inMysql(ids, nameOf, provider.getJsonObject("mysqlNames", JsonObject.of()))
                 .otherwise(Map.of());
         if (!provider.getBoolean("module", false)) {
@@ -98,7 +101,10 @@ public record ApplicationLocks(ShopJobs jobs, ShopDatabase database) {
         });
     }
 
-    /** An SQL expression. MySQL would refuse the whole statement for one name that is empty or too long. */
+    /**
+     * Returns an SQL expression for the lock's name in MySQL. The name must be neither empty nor too long, or MySQL
+     * would reject the whole statement.
+     */
     private static String nameInMysql(String name, JsonObject mysqlNames) {
         String reported = mysqlNames.getString(name, "");
         if (reported.isEmpty()) {

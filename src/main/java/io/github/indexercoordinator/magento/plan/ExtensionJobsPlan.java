@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /** Runs the jobs that extensions have added to Magento's {@code index} cron group, in a single pass. */
 final class ExtensionJobsPlan implements RunPlan {
-    /** PHP's exit code after a job has failed. A wrapper may have replaced it. */
+    /** PHP's exit code after a job has failed. A wrapper may replace it with a different one. */
     private static final int JOB_FAILED = 1;
 
     private final List<String> command;

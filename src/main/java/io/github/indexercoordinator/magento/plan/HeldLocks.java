@@ -17,7 +17,7 @@ public record HeldLocks(Map<String, Lock> indexes, Map<String, Lock> views) {
 
     /** One held lock. Its MySQL session is empty if a different provider keeps it. */
     public record Lock(String indexer, OptionalLong session) {
-        /** For example {@code another process (MySQL session 812)}. */
+        /** Describes the holder, for example as {@code another process (MySQL session 812)}. */
         public String holder() {
             if (session.isEmpty()) {
                 return "another process";
@@ -26,7 +26,7 @@ public record HeldLocks(Map<String, Lock> indexes, Map<String, Lock> views) {
         }
     }
 
-    /** The {@code INDEXER} locks of these indexers, in their order. */
+    /** The held {@code INDEXER} locks of these indexers, in the order of the argument. */
     public List<Lock> among(Collection<String> indexers) {
         return indexers.stream().filter(indexes::containsKey).map(indexes::get).toList();
     }

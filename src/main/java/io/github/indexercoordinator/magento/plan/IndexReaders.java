@@ -10,12 +10,12 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Which indexes are built from which, including the dependencies that Magento does not declare.
+ * Finds the indexes that are built from given indexes, including through dependencies that Magento does not declare.
  *
- * @param declared what Magento builds when it is to build an indexer
+ * @param declared the indexers that Magento rebuilds in a reindex of the given indexer
  */
 record IndexReaders(Function<String, List<String>> declared) {
-    /** By index, what it reads. {@code Views.php} has the same table. */
+    /** Maps an index to the indexes that it reads without declaring it. {@code Views.php} has the same table. */
     static final Map<String, Set<String>> UNDECLARED_SOURCES = Map.of(
             "catalogrule_product", Set.of("catalog_category_product", "catalog_product_category", "inventory"),
             "catalog_product_attribute", Set.of("catalog_product_category"),

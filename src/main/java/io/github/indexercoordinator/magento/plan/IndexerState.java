@@ -8,9 +8,9 @@ import java.time.format.DateTimeParseException;
 import java.util.Optional;
 
 /**
- * A row of Magento's {@code indexer_state}.
+ * A row of Magento's {@code indexer_state} or {@code mview_state}.
  *
- * @param updated when it was changed last, in UTC, to the second: {@code 2026-11-30 23:05:59}; may be empty
+ * @param updated the time of the last change in UTC, such as {@code 2026-11-30 23:05:59}; may be empty
  */
 public record IndexerState(String status, String updated) {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss");
@@ -34,7 +34,7 @@ public record IndexerState(String status, String updated) {
         return status.equals("valid");
     }
 
-    /** Empty when it was never changed, or nobody can tell. */
+    /** The time of the last change; empty if the row was never changed or the time cannot be parsed. */
     public Optional<Instant> changedAt() {
         try {
             return Optional.of(LocalDateTime.parse(updated, TIME).toInstant(ZoneOffset.UTC));

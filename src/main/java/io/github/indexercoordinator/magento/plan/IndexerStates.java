@@ -6,17 +6,23 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** What Magento itself says of its indexers; the defaults are the answers when nobody can say. May be asked from any thread. */
+/**
+ * Reads and resets the states that Magento stores for its indexers. The default methods describe a shop whose database
+ * is unavailable. May be called from any thread.
+ */
 public interface IndexerStates {
-    /** Nobody can say. */
+    /** Used if no database is configured. */
     IndexerStates UNKNOWN = new IndexerStates() {};
 
-    /** The states of those indexers that it knows; empty when nobody can say. Never fails, and takes seconds at most. */
+    /**
+     * The states of those indexers that have a row; empty if the table cannot be read. Never fails, and takes seconds
+     * at most.
+     */
     default Future<Optional<Map<String, IndexerState>>> of(Set<String> indexers) {
         return Future.succeededFuture(Optional.empty());
     }
 
-    /** The states of the views of those indexers that have one, by indexer. Never fails: empty when nobody can say. */
+    /** The states of these indexers' views, by indexer. Never fails: the map is empty if the table cannot be read. */
     default Future<Map<String, IndexerState>> ofViews(Set<String> indexers) {
         return Future.succeededFuture(Map.of());
     }
@@ -27,8 +33,8 @@ public interface IndexerStates {
     }
 
     /**
-     * Takes exactly these marks away, if they still stand: an indexer must be built anew then, a view goes on where it was, and so do the
-     * views of those indexers. Fails when the marks may stand yet.
+     * Resets exactly these {@code working} marks, if they are unchanged. An indexer becomes invalid, and its suspended
+     * view is resumed. A view becomes idle, and continues from its version. If the future fails, the marks may remain.
      */
     default Future<Void> unmark(Map<String, IndexerState> indexers, Map<String, IndexerState> views) {
         return Future.succeededFuture();
@@ -42,7 +48,10 @@ public interface IndexerStates {
         return Future.succeededFuture(Optional.empty());
     }
 
-    /** What has become of the jobs of Magento's cron since a moment. Never fails: {@link CronJobs#UNKNOWN}. */
+    /**
+     * Summarizes the runs of Magento's indexer cron jobs since this time. Never fails: the result is
+     * {@link CronJobs#UNKNOWN} if the table cannot be read.
+     */
     default Future<CronJobs> cronSince(Instant moment) {
         return Future.succeededFuture(CronJobs.UNKNOWN);
     }

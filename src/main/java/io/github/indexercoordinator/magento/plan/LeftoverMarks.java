@@ -13,12 +13,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deals with the {@code working} marks of a stopped run. Magento's cron skips a marked view or index forever, and no
- * node may be left to reset it.
+ * Resets or reports the {@code working} marks that a stopped run has left. Magento's cron skips a marked view or index
+ * forever, and no node may remain to reset it.
  *
- * <p>Only a view that this run has entered in the journal is reset, because nothing else shows whose mark it is. Other
- * marks are reported. A rebuild also keeps its view suspended: the view has skipped changes, so the index would have to
- * be invalidated, which would restart a cancelled rebuild.
+ * <p>Only a view that this run has entered in the journal ({@code PurgeJournal.php}) is reset, because nothing else
+ * shows which process has set a mark. Other marks are reported. The view of a stopped rebuild also stays suspended. It
+ * has skipped changes, so resuming it would require invalidating the index, which would restart a cancelled rebuild.
  */
 final class LeftoverMarks implements RunPlan {
     private static final Logger LOG = LoggerFactory.getLogger(LeftoverMarks.class);
@@ -31,7 +31,10 @@ final class LeftoverMarks implements RunPlan {
     private final StatesInDatabase states;
     private final Scope scope;
 
-    /** False while the journal may name an earlier process's view, which cron can have marked since. */
+    /**
+     * Whether an unfinished update in the journal belongs to this run. False while the journal may name the view of an
+     * earlier process, which Magento's cron can have marked since.
+     */
     private volatile boolean ownsJournal;
 
     private volatile Optional<String> remedy = Optional.of(REMEDY);
@@ -108,7 +111,10 @@ final class LeftoverMarks implements RunPlan {
                         : Future.succeededFuture(List.of()));
     }
 
-    /** Names the indexers that are still marked, because a reset of all would rebuild every index. */
+    /**
+     * Limits the remedy to the indexers that are still marked, because a reset of all indexers would rebuild every
+     * index.
+     */
     private Future<?> narrowRemedy() {
         Future<Map<String, IndexerState>> indexes = states.readIndexers(scope.indexes());
         Future<Map<String, IndexerState>> views = states.readViews(scope.views());

@@ -5,19 +5,24 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** What a reindex command has told of itself in its output, which its exit code does not. Safe for several threads. */
+/**
+ * Collects the known messages in the output of a Magento command, which show more than its exit code does. Thread-safe.
+ */
 final class OutputSigns {
-    /** Something that a line tells. */
+    /** A kind of message in the output. */
     enum Sign {
-        /** An index has been built, or found to be built by somebody else. */
+        /**
+         * Magento has reported a successful rebuild. It also does so after skipping an index that another process is
+         * building.
+         */
         SUCCESS,
-        /** Magento's own mark or lock was in the way. */
+        /** Magento's own {@code working} mark or lock has prevented a rebuild. */
         LOCKED,
-        /** MySQL gave up on a deadlock or a lock wait. */
+        /** MySQL has reported a deadlock or a lock wait timeout. */
         CONTENTION,
-        /** A table that is built and swapped in is missing. */
+        /** A replica or temporary index table is missing. */
         TABLE_MISSING,
-        /** Something went wrong with an index. */
+        /** Magento has reported an error for an index, or has skipped it as locked. */
         FAULT,
         /** {@code indexer:status} shows an indexer that is being built. */
         PROCESSING,

@@ -8,18 +8,25 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * A pass that a fatal error in a view has ended, or a signal that neither the node nor its guard has sent.
+ * The death of a pass, caused by a fatal error in a view or by a signal that neither the node nor its guard has sent.
  *
  * @param view the view whose update was in progress
- * @param count the run's deaths in that place since it last made progress, including this one
+ * @param count the number of deaths in that view, or outside any view, since the run last made progress; includes this
+ *     one
  */
 public record PassDeath(Optional<String> view, String error, int count) {
-    /** Whether a further pass follows. It repeats a view after its first death, and leaves it out after the second. */
+    /**
+     * Whether a recovery pass follows. The run repeats a view after its first death, and leaves it out after the
+     * second. Outside a view, only the first death is recoverable.
+     */
     public boolean isRecoverable() {
         return count <= (view.isPresent() ? 2 : 1);
     }
 
-    /** The additional arguments of that pass. Every user of the host can read them. */
+    /**
+     * The additional arguments of the recovery pass. The error is masked, because every user of the host can read a
+     * process's arguments.
+     */
     public List<String> recoveryOptions(UnaryOperator<String> mask) {
         return List.of("--after-crash", option(mask.apply(description())), "--died-in=" + view.orElse(""));
     }

@@ -11,17 +11,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What one or more passes have done, as {@code PassReport.php} reports it.
+ * The results of one or more passes, as {@code PassReport.php} reports them.
  *
- * @param view the view whose update was in progress; at the end of a run, one that was left out for killing PHP
+ * @param view the view whose update was in progress; at the end of a run, a view that was left out because it kills PHP
  * @param changed the views that may have written their index
- * @param updated those of them whose followers must run after a purge
+ * @param updated the changed views whose dependent jobs must run after a purge
  * @param purged whether all cache tags are purged, including those of earlier runs
- * @param held whether they are held, because search is unavailable or a purge has failed
+ * @param held whether the cache tags are held back, because search is unavailable or a purge has failed
  * @param behind the views that are postponed or wait for others
  * @param heldRebuilds the rebuilt indexes whose purge is left to {@code index_cron}
  * @param deferred whether a rebuild waits for an application lock of another process
- * @param error the fatal error of that view
+ * @param error the fatal error in {@code view}
  */
 record PassResults(
         Optional<String> view,
@@ -59,7 +59,10 @@ record PassResults(
                 Optional.ofNullable(json.getString("error")));
     }
 
-    /** A pass that has not ended normally may have completed any update that it began, but no purge. */
+    /**
+     * The results to assume if the pass has not ended normally: it may have completed every update that it began, but
+     * no purge.
+     */
     PassResults cutShort() {
         return new PassResults(
                 view, changed, changed, /* purged= */ false, held, behind, heldRebuilds, deferred, error);

@@ -16,17 +16,22 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the PHP processes of one run. Each reports its results, and whether it is the last or which state the next
- * one needs, in lines that {@code PassReport.php} prints. The node does not interpret that state. Thread-safe.
+ * Tracks the passes (PHP processes) of one run. Each pass prints report lines through {@code PassReport.php}. They
+ * contain its results, and either say that it is the last pass or give the state for the next one. The node hands that
+ * state on without interpreting it. Thread-safe.
  */
 public final class Passes {
-    /** Recovery, retries and postponed views need about ten in a row at most. */
+    /**
+     * The limit on consecutive passes without progress. Recovery, retries and postponed views need about ten at most.
+     */
     private static final int MAX_WITHOUT_PROGRESS = 20;
 
     private static final int UNFINISHED = 75;
     private static final int FATAL_ERROR = 255;
     private static final String UNREPORTED_ERROR = "it could not report its error; read the run's output or PHP's log";
-    /** May follow output of an extension that has not ended its line. */
+    /**
+     * Matches a report. It need not start the line, because an extension may have printed text without a line break.
+     */
     private static final Pattern REPORT = Pattern.compile(Pattern.quote(RunPlan.CONTROL_PREFIX)
             + "(?<status>connected|running|died|last (?<succeeded>[01])"
             + "|next (?<progress>[01]) (?<delay>\\d) (?<state>[A-Za-z0-9+/=]+))"
@@ -42,7 +47,10 @@ public final class Passes {
     private @Nullable Request request;
     private boolean last;
     private boolean succeeded;
-    /** Without PHP's output and Magento's flag table, the exit code is the only report. */
+    /**
+     * Whether PHP's output or Magento's {@code flag} table is readable. If neither is, only the exit code shows a
+     * pass's result.
+     */
     private boolean canReceiveReports;
 
     private boolean seesOutput;
@@ -137,7 +145,10 @@ public final class Passes {
         return canReceiveReports;
     }
 
-    /** The next pass or the run's failure. Empty if its exit code or its {@link #death} decides. */
+    /**
+     * Handles the exit of the current pass, and returns the next pass or the run's failure. Empty if the caller must
+     * decide from the exit code or from {@link #death}.
+     */
     public synchronized Future<Optional<Next>> ended(int exitCode, List<String> command) {
         // A wrapper may hide the output, and replace the exit code.
         Future<?> reported = Future.succeededFuture();
@@ -193,7 +204,7 @@ public final class Passes {
         withoutProgress = 0; // Deaths have their own limit.
     }
 
-    /** Present if the pass that has just {@link #ended} has died. */
+    /** The death of the pass that has just {@link #ended}; empty if it did not die. */
     public synchronized Optional<PassDeath> death() {
         return death;
     }

@@ -20,7 +20,10 @@ import java.util.zip.DeflaterInputStream;
  * its arguments into one, as for {@code su -c}.
  */
 final class PhpPackage {
-    /** Required at the top level, where a shop may have added global variables to it. */
+    /**
+     * Magento's bootstrap file. It is required at PHP's top level, because a shop may have added global variables to
+     * it.
+     */
     static final String BOOTSTRAP = "app/bootstrap.php";
 
     private static final String FOLDER = "/magento/";
@@ -47,7 +50,10 @@ final class PhpPackage {
         return List.copyOf(words);
     }
 
-    /** The files are too short to compress well alone, so each uses those before it as its dictionary. */
+    /**
+     * The compressed class files. They are too short to compress well alone, so each uses those before it as its
+     * dictionary.
+     */
     private static List<String> classArguments() {
         List<String> arguments = new ArrayList<>();
         StringBuilder earlier = new StringBuilder();
@@ -77,7 +83,7 @@ final class PhpPackage {
         }
     }
 
-    /** Leaves out comments and indentation, but no line break. */
+    /** Reads a PHP file without its comments and indentation. Line breaks are kept, so line numbers stay the same. */
     private static String read(String path) {
         return COMMENT_OR_INDENT
                 .matcher(JarText.read(FOLDER + path))

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The PHP programs that run the jobs of Magento's {@code index} cron group. */
+/** The PHP programs in the jar, which replace Magento's {@code index} cron group and inspect the shop. */
 public enum PhpScript {
     UPDATE_VIEWS(IndexerSettings.UPDATE_VIEWS),
     INSPECT_SHOP("inspect-shop.php"),
@@ -30,8 +30,8 @@ public enum PhpScript {
     }
 
     /**
-     * Whether Magento's code is in the job's directory, rather than behind a wrapper that runs it elsewhere. Completes on
-     * any thread. True if the directory does not respond, so that the start of the job reports that.
+     * Whether Magento's code is in the job's directory, rather than behind a wrapper that runs it elsewhere. Completes
+     * on any thread. True if the directory does not respond, so that the job starts and reports the hung mount.
      */
     public static Future<Boolean> canRunIn(IndexerSettings job) {
         return Future.fromCompletionStage(FileAccess.to(job.directory())

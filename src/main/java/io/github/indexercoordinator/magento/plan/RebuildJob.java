@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A job that rebuilds indexes, as one poll has read it.
+ * A snapshot of a job that rebuilds indexes, taken by one poll.
  *
  * @param work the indexes that its current or next run rebuilds
  * @param changed the indexes whose state has changed since its last run started
@@ -61,7 +61,7 @@ record RebuildJob(IndexerSettings settings, LockStatus lock, Set<String> work, S
         return settings.id();
     }
 
-    /** In whole seconds, like Magento's times. */
+    /** The start of the last run, truncated to whole seconds like Magento's timestamps. */
     Instant lastStart() {
         return lastStartOf(lock);
     }

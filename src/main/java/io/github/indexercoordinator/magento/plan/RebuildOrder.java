@@ -18,11 +18,12 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Keeps the rebuilds of an index and of its source apart if their jobs share no lock. {@code OverlapWatch.php} would
- * take each for a foreign one, and repeat the dependent's. One instance serves one poll, and is not thread-safe.
+ * Prevents the rebuilds of an index and of its source from overlapping if their jobs share no lock. Otherwise,
+ * {@code OverlapWatch.php} would treat each as a rebuild by another process, and rebuild the dependent index again. One
+ * instance serves one poll, and is not thread-safe.
  *
- * <p>Jobs that need each other in both directions are left to overlap, because no order suits them, and only the repair
- * of the overlap corrects their indexes.
+ * <p>Jobs that depend on each other in both directions are allowed to overlap. No order is right for them, and only the
+ * repair after an overlap corrects their indexes.
  */
 public final class RebuildOrder {
     private final Shop shop;
@@ -30,16 +31,16 @@ public final class RebuildOrder {
     private final RebuildWaits waits;
     private final IndexReaders readers;
     private final Map<String, RebuildJob> jobs = new LinkedHashMap<>();
-    /** By job, the jobs whose work it needs, directly or not. */
+    /** Maps each job to the jobs that rebuild its direct or indirect sources. */
     private final Map<String, Set<String>> needs = new HashMap<>();
-    /** The jobs that have been chosen so far, and go before the remaining ones. */
+    /** The jobs that are already placed in the order, ahead of all remaining jobs. */
     private final List<RebuildJob> ahead = new ArrayList<>();
 
     /**
      * How the shop's jobs relate to its indexes.
      *
      * @param related the indexes that a run of a job rebuilds if they are invalid
-     * @param builds what Magento builds when it is to build an indexer
+     * @param builds the indexers that Magento rebuilds in a reindex of the given indexer
      * @param followers the extensions' indexers that are rebuilt after the catalog, in Magento's order
      */
     public record Shop(
@@ -49,7 +50,7 @@ public final class RebuildOrder {
         }
     }
 
-    /** @param locks the own lock of each job that rebuilds indexes */
+    /** @param locks the status of each rebuild job's own lock */
     public RebuildOrder(
             Shop shop, Map<IndexerSettings, LockStatus> locks, Map<String, IndexerState> states, RebuildWaits waits) {
         this.shop = shop;
@@ -92,7 +93,10 @@ public final class RebuildOrder {
         return followersLast().thenComparing(job -> sourcesOf(job).size());
     }
 
-    /** The same, except that a job takes turns with sources that keep failing, or keep being invalidated. */
+    /**
+     * Like {@link #sourcesFirst}, except that a job takes turns with sources that keep failing or keep being
+     * invalidated.
+     */
     public Comparator<String> takingTurns() {
         return followersLast().thenComparing(job -> !isOverdue(job)).thenComparing(sourcesFirst());
     }
@@ -101,7 +105,10 @@ public final class RebuildOrder {
         return Comparator.comparing(shop.followers()::indexOf);
     }
 
-    /** Uses only the shared state, so that all nodes agree on whose turn it is. */
+    /**
+     * Whether all of the job's sources have had a turn since it began to wait. Uses only shared state, so that all
+     * nodes agree on whose turn it is.
+     */
     private boolean isOverdue(String id) {
         List<RebuildJob> sources = sourcesOf(id);
         RebuildJob job = jobs.get(id);
@@ -137,10 +144,11 @@ public final class RebuildOrder {
     }
 
     /**
-     * Gives a job that is due its place in the order. Call this in the order of one of the comparators, because the job
-     * then goes before those that follow, unless it is paused or disabled.
+     * Places a due job in the order. Call this in the order of {@link #sourcesFirst} or {@link #takingTurns}, because
+     * the job goes before those of later calls, unless it is paused or disabled.
      *
-     * @param period names the current period, such as a minute. A job waits only a few of them for a run to start.
+     * @param period identifies the current period, such as a minute. A job waits only a few periods for another job's
+     *     run to start.
      * @return the job for which it must wait; empty if it may be triggered now
      */
     public Optional<String> enqueue(String id, String period) {

@@ -60,14 +60,19 @@ final class RebuildTracker implements RunPlan {
                 .compose(found -> plan.indexChanges().map(reported -> withoutUnpurged(found, reported.updated())));
     }
 
-    /** {@code index_cron} takes over a held purge, and then starts the dependent jobs. */
+    /**
+     * Removes the indexes whose purge is held from the rebuilt ones. {@code index_cron} takes over the purge, and then
+     * starts their dependent jobs.
+     */
     private static IndexChanges withoutUnpurged(IndexChanges found, Set<String> unpurged) {
         Set<String> rebuilt = new HashSet<>(found.rebuilt());
         rebuilt.removeAll(unpurged);
         return new IndexChanges(found.changed(), rebuilt, Set.of(), Set.of());
     }
 
-    /** Reads the table while the lease is still being renewed. */
+    /**
+     * Compares the states before the plan reports its end, so that the lease is still renewed while the table is read.
+     */
     private Future<Next> compareIfDone(Next next) {
         if (!(next instanceof Next.Done done)) {
             return Future.succeededFuture(next);

@@ -6,17 +6,21 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Ends a job's wait in the {@link RebuildOrder} if the other job never starts, or if its runs keep following each
- * other. It lasts from poll to poll. Thread-safe.
+ * Limits a job's wait in the {@link RebuildOrder}, in case the other job never starts or runs again and again. Keep one
+ * instance across polls. Thread-safe.
  */
 public final class RebuildWaits {
-    /** An ordinary wait has up to four: an earlier run, two minutes until the next run starts, and that run. */
+    /**
+     * An ordinary wait has up to four causes: an earlier run, each of the two minutes until the next run starts, and
+     * that run.
+     */
     private static final int MAX_CAUSES = 5;
 
     private final Map<String, Set<String>> causesByJob = new HashMap<>();
 
     /**
-     * Counts a cause of the job's wait. Returns false if it would be one too many.
+     * Records a cause of the job's wait. Returns false if the cause is new and the limit is reached, in which case the
+     * job must not wait for it.
      *
      * @param cause identifies a run, or a minute in which an expected run has not started
      */

@@ -9,12 +9,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A command line of Magento's that builds indexes: {@code indexer:reindex}, or {@code cron:run}, of which nothing is known but its exit
- * code, though it leaves the same marks when it is killed.
+ * A parsed Magento command that builds indexes: {@code indexer:reindex} or {@code cron:run}. The output of
+ * {@code cron:run} does not show what it has built, but it leaves the same {@code working} marks when it is killed.
  *
- * @param before the words before its name, {@code bin/magento}
- * @param options the words behind it that are no ids
- * @param ids what it names; empty: all, or whatever it finds
+ * @param before the words before the command's name, such as {@code bin/magento}
+ * @param options the words after the name that are not indexer ids
+ * @param ids the named indexers; empty if the command rebuilds all indexers or is {@code cron:run}
  */
 public record ReindexCommand(List<String> before, String name, List<String> options, Set<String> ids) {
     private static final String REINDEX = "indexer:reindex";
@@ -23,7 +23,7 @@ public record ReindexCommand(List<String> before, String name, List<String> opti
     private static final Pattern PHP = Pattern.compile("php[^/]*$");
     private static final Pattern ID = Pattern.compile("[A-Za-z0-9_.-]{1,64}");
 
-    /** Empty for any other command. */
+    /** Parses a command; empty unless it contains {@code indexer:reindex} or {@code cron:run}. */
     public static Optional<ReindexCommand> in(List<String> words) {
         return Stream.of(REINDEX, CRON)
                 .filter(words::contains)
@@ -47,12 +47,14 @@ public record ReindexCommand(List<String> before, String name, List<String> opti
         return !word.startsWith("-") && ID.matcher(word).matches();
     }
 
-    /** Whether its words and Magento's states tell what came of it. */
+    /**
+     * Whether this is {@code indexer:reindex}, whose result can be judged from its output and Magento's indexer states.
+     */
     boolean telling() {
         return name.equals(REINDEX);
     }
 
-    /** Whether it is Magento's cron for the jobs that build indexes. */
+    /** Whether this is {@code cron:run} for the {@code index} group. */
     boolean cronOfIndexers() {
         return name.equals(CRON)
                 && INDEX_GROUP.matcher(String.join(" ", options)).find();
@@ -89,12 +91,15 @@ public record ReindexCommand(List<String> before, String name, List<String> opti
         return words;
     }
 
-    /** The same for these alone, unless it names none anyway. */
+    /**
+     * Returns this command for only these indexers. It is unchanged if it names no indexers, or if the argument is
+     * empty.
+     */
     ReindexCommand only(Set<String> some) {
         return ids.isEmpty() || some.isEmpty() ? this : new ReindexCommand(before, name, options, some);
     }
 
-    /** The same for some more, unless it names none anyway. */
+    /** Returns this command with additional indexers. It is unchanged if it names no indexers. */
     ReindexCommand and(Set<String> more) {
         Set<String> all = new LinkedHashSet<>(ids);
         if (!ids.isEmpty()) {

@@ -29,13 +29,17 @@ import org.slf4j.event.Level;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * A reindex of Magento's, or its cron: takes away the marks that an earlier run has left behind, reindexes, looks whether that was done, and tries
- * again what may go better. One thing after the other, from whatever thread.
+ * The plan for {@code indexer:reindex} or {@code cron:run}. It resets the {@code working} marks that an earlier run has
+ * left, runs the command, verifies the result, and retries temporary failures. Its methods are called one at a time,
+ * but from any thread.
  */
 final class ReindexPlan implements RunPlan {
     private static final Logger LOG = LoggerFactory.getLogger(ReindexPlan.class);
 
-    /** A state from further ahead was set by a host whose clock is wrong, or in another time zone. */
+    /**
+     * Limits the wait for the next second. A timestamp further in the future comes from a wrong clock or a different
+     * time zone.
+     */
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(2);
 
     private final RunStart run;
@@ -59,16 +63,20 @@ final class ReindexPlan implements RunPlan {
     private volatile boolean pollingStatus;
     private volatile boolean restarted;
     private volatile List<String> repaired = List.of();
-    /** What was invalid when it began, if it is there for that alone. */
+    /**
+     * The indexers that were invalid at the start. Present only if the run rebuilds only invalid indexes and the states
+     * could be read.
+     */
     private volatile Optional<Set<String>> required = Optional.empty();
 
     /**
-     * The plan of one run.
+     * Creates the plan of one run.
      *
-     * @param related indexers that are built with it, or are excluded from running beside it
-     * @param builds what Magento builds when it is to build an indexer
-     * @param lastRuns of those of some indexers on which nobody works; never fails
-     * @param cronInterpreter if present, Magento's cron job for invalid indexes runs with it instead of the command
+     * @param related the indexers that the job builds, or that its locks exclude
+     * @param builds the indexers that Magento rebuilds in a reindex of the given indexer
+     * @param lastRuns reads the last runs of those given jobs that are idle; never fails
+     * @param cronInterpreter if present, the PHP command that runs {@code reindex-invalid.php} instead of
+     *     {@code command}
      */
     ReindexPlan(
             RunStart run,
@@ -100,7 +108,7 @@ final class ReindexPlan implements RunPlan {
                 .compose(known -> {
                     before = known.orElse(Map.of());
                     required = known.filter(states -> run.onlyInvalid()).map(ReindexPlan::invalid);
-                    // A reindex never marks a view as being worked on; cron does.
+                    // Only cron:run marks views as working, so a reindex need not read them.
                     return command.telling() ? Future.succeededFuture(Map.of()) : states.ofViews(all);
                 })
                 .compose(views -> rules(before, views)
@@ -109,7 +117,10 @@ final class ReindexPlan implements RunPlan {
                                 leftBehind(views, rules, held.views().keySet()))));
     }
 
-    /** Also reads the locks, and does so last, because Magento locks an indexer before it marks it. */
+    /**
+     * Reads the indexers' states, and then the application locks. The locks come last, because Magento locks an indexer
+     * before it marks it.
+     */
     private Future<Optional<Map<String, IndexerState>>> readStates(Set<String> indexers) {
         return states.of(indexers)
                 .compose(known -> states.heldLocks().map(locks -> {
@@ -118,7 +129,10 @@ final class ReindexPlan implements RunPlan {
                 }));
     }
 
-    /** Magento's command waits for an application lock without a limit, unless that indexer is marked as working. */
+    /**
+     * Whether the command needs an application lock that is held. Magento would wait for that lock without a time
+     * limit, unless the indexer is marked as working.
+     */
     private boolean commandWouldMeetLock() {
         if (cronInterpreter.isPresent() || !command.telling()) {
             return false;
@@ -134,7 +148,10 @@ final class ReindexPlan implements RunPlan {
         return !held.among(related).isEmpty() || commandWouldMeetLock();
     }
 
-    /** What may have left marks: the run before ours, and the last ones of whom our locks keep out. */
+    /**
+     * The rules that recognize stale marks. One covers this job's previous run. If it does not explain all marks, the
+     * last runs of the related jobs are added, because this run's locks exclude those jobs.
+     */
     private Future<List<StaleMarkRule>> rules(Map<String, IndexerState> indexers, Map<String, IndexerState> views) {
         StaleMarkRule own = new StaleMarkRule(run.repeats(), run.before().info());
         boolean explained = Stream.concat(indexers.values().stream(), views.values().stream())
@@ -163,13 +180,14 @@ final class ReindexPlan implements RunPlan {
     }
 
     private Future<Next> repair(Map<String, IndexerState> indexers, Map<String, IndexerState> views) {
-        // Magento decides what is invalid for its own job, which also completes interrupted purges.
+        // The PHP script is exempt from this check: it finds the invalid indexes itself, and also completes interrupted
+        // purges.
         if (required.isPresent() && cronInterpreter.isEmpty()) {
             if (isLockedByOthers()) {
                 return Future.succeededFuture(deferred());
             }
             if (required.get().isEmpty() && indexers.isEmpty()) {
-                return Future.succeededFuture(done(Verdict.SUCCEEDED, 0)); // another run has done it meanwhile
+                return Future.succeededFuture(done(Verdict.SUCCEEDED, 0)); // Another run has rebuilt them.
             }
             command = command.only(required.get());
         }
@@ -195,7 +213,10 @@ final class ReindexPlan implements RunPlan {
                 .transform(tried -> Future.succeededFuture(reindex(Duration.ZERO)));
     }
 
-    /** Magento knows whole seconds only: a build within the second of the last one could not be told from none. */
+    /**
+     * The delay until the second of the latest state change has passed. Magento stores whole seconds, so a rebuild
+     * within the same second would leave the row unchanged and appear to have been skipped.
+     */
     private Duration untilAnotherSecond() {
         Instant now = clock.instant();
         return before.values().stream()
@@ -261,9 +282,10 @@ final class ReindexPlan implements RunPlan {
         all.addAll(more);
         return readStates(all).map(after -> {
             Set<String> unbuilt = UnbuiltIndexers.of(command.ids(), more, before, after);
-            // Whatever comes next, what is built already is not built again.
+            // A retry leaves out the indexes that are already built.
             command = command.only(unbuilt);
-            // Magento would skip a busy indexer and rebuild its dependents on every attempt.
+            // Polls the status while such an indexer is busy. Magento would skip it and rebuild its dependents on every
+            // attempt.
             pollingStatus = unbuilt.stream()
                     .anyMatch(id -> builds.apply(id).size() > 1
                             && after.orElse(Map.of())
@@ -303,7 +325,8 @@ final class ReindexPlan implements RunPlan {
             return Future.succeededFuture(done(Verdict.ofCron(exitCode, signs.all(), CronJobs.UNKNOWN), exitCode));
         }
         return states.of(related).map(after -> {
-            // If PHP died between marking an index valid and purging, no state would cause another run.
+            // Restarts PHP once. If it died after marking an index valid but before purging, no state would trigger
+            // another run.
             if (exitCode > 1
                     && !restarted
                     && after.orElse(Map.of()).values().stream().noneMatch(IndexerState::working)) {
@@ -331,7 +354,7 @@ final class ReindexPlan implements RunPlan {
         return new Next.Done(new RunResult(exitCode, verdict == Verdict.SUCCEEDED, verdict.detail(), repaired));
     }
 
-    /** The shop's monitor triggers the rebuild again once the lock is free. */
+    /** Ends the run as deferred. The shop's monitor triggers the rebuild again once the application lock is free. */
     private Next deferred() {
         return new Next.Done(new RunResult(0, false, Verdict.MAGENTO_LOCKED.detail(), repaired).asDeferred());
     }

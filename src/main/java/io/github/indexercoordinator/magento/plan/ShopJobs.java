@@ -96,7 +96,8 @@ public record ShopJobs(Configuration configuration, Function<String, Future<Lock
 
     /**
      * The indexers that a job builds, or that its locks exclude. A {@linkplain #catalogFollowers follower} can rebuild
-     * the catalog before its own index. The catalog's jobs do not rebuild a follower, because they lack its other locks.
+     * the catalog before its own index. The catalog's jobs do not rebuild a follower, because they lack its other
+     * locks.
      */
     public Set<String> related(String job) {
         Set<String> related = new LinkedHashSet<>(configuration.reindexes(job));
@@ -107,7 +108,7 @@ public record ShopJobs(Configuration configuration, Function<String, Future<Lock
         return related;
     }
 
-    /** An indexer and those that share its index. */
+    /** The indexer and the other indexers that share its index. */
     public List<String> sharingIndex(String indexer) {
         return configuration.reindexes(indexer).stream()
                 .filter(other -> configuration.reindexes(other).contains(indexer))
@@ -128,7 +129,7 @@ public record ShopJobs(Configuration configuration, Function<String, Future<Lock
                 .collect(Collectors.toMap(IndexerSettings::id, IndexerSettings::whenBehind));
     }
 
-    /** The own lock of each job that {@linkplain #rebuildsItsIndexer rebuilds its indexer}. */
+    /** Reads the job lock of each job that {@linkplain #rebuildsItsIndexer rebuilds its indexer}. */
     public Future<Map<IndexerSettings, LockStatus>> rebuildLocks() {
         Map<IndexerSettings, Future<LockStatus>> reads = new LinkedHashMap<>();
         all().stream().filter(ShopJobs::rebuildsItsIndexer).forEach(job -> reads.put(job, locks.apply(job.id())));
@@ -154,7 +155,7 @@ public record ShopJobs(Configuration configuration, Function<String, Future<Lock
                         .toList()));
     }
 
-    /** Those last runs in an indexer's group that ended at a lock of Magento's. Never fails. */
+    /** The last runs in an indexer's group that ended with the detail {@code magento-locked}. Never fails. */
     public Future<List<RunInfo>> blockedRuns(String indexer) {
         return lastRuns(related(indexer))
                 .map(runs -> runs.stream()
@@ -173,7 +174,9 @@ public record ShopJobs(Configuration configuration, Function<String, Future<Lock
                         .toList());
     }
 
-    /** Whether a run in progress accounts for this state of an indexer, or an interrupted one has left it behind. */
+    /**
+     * Whether a run in progress accounts for this state of an indexer, or an interrupted run has left the state behind.
+     */
     public Future<Boolean> explainsOrLeft(String indexer, IndexerState state) {
         return explains(indexer, state)
                 .compose(running -> lastRuns(related(indexer))

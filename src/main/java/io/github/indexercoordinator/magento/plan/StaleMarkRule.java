@@ -20,7 +20,10 @@ public record StaleMarkRule(boolean repeats, RunInfo before) {
         return state.working() && (repeats || mayHaveLeft(state));
     }
 
-    /** A run that was refused because of a mark did not set it. */
+    /**
+     * Whether the previous run may have left the mark. A run that Magento refused because of a mark did not set that
+     * mark.
+     */
     private boolean mayHaveLeft(IndexerState state) {
         return before.startedAtMillis() > 0
                 && !before.outcome().succeeded()

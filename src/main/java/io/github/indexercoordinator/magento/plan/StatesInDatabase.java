@@ -17,11 +17,13 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** {@code indexer_state} and {@code mview_state}, each read with one short question. */
+/**
+ * Reads and resets the states in Magento's {@code indexer_state} and {@code mview_state}. Each read is one short query.
+ */
 public record StatesInDatabase(ShopDatabase database, Supplier<Future<HeldLocks>> locks) implements IndexerStates {
     private static final Logger LOG = LoggerFactory.getLogger(StatesInDatabase.class);
 
-    /** One of the two tables, and what a row says that nobody works on. */
+    /** A state table, with its id column and the status to which a {@code working} row is reset. */
     private enum Table {
         INDEXERS("indexer_state", "indexer_id", "invalid"),
         VIEWS("mview_state", "view_id", "idle");
@@ -37,12 +39,12 @@ public record StatesInDatabase(ShopDatabase database, Supplier<Future<HeldLocks>
         }
     }
 
-    /** Without the application locks, which then all count as free. */
+    /** Creates an instance that does not read the application locks, and treats them all as free. */
     public StatesInDatabase(ShopDatabase database) {
         this(database, IndexerStates.UNKNOWN::heldLocks);
     }
 
-    /** With the views and the application locks of these jobs' indexers. */
+    /** Creates an instance that knows the view ids and reads the application locks of these jobs' indexers. */
     public StatesInDatabase(ShopJobs jobs, ShopDatabase database) {
         this(database.withViews(jobs.views()), new ApplicationLocks(jobs, database)::read);
     }
@@ -91,7 +93,7 @@ public record StatesInDatabase(ShopDatabase database, Supplier<Future<HeldLocks>
         });
     }
 
-    /** An update that the journal of {@code PurgeJournal.php} shows as begun, from this version of its view. */
+    /** An unfinished update in the journal of {@code PurgeJournal.php}, with the view's version at its start. */
     record Update(String view, long version) {}
 
     Future<Optional<Update>> readUnfinishedUpdate() {
@@ -100,7 +102,10 @@ public record StatesInDatabase(ShopDatabase database, Supplier<Future<HeldLocks>
                         .map(journal -> new Update(journal.getString("view"), journal.getLong("version"))));
     }
 
-    /** The update's {@code working} mark, by indexer. At a different version, the mark is another process's. */
+    /**
+     * Reads the update's {@code working} mark, keyed by indexer. Empty if the view has a different version by now,
+     * because the mark then belongs to another process.
+     */
     Future<Map<String, IndexerState>> readMarkOf(Update update) {
         String condition = " AND status = 'working' AND COALESCE(version_id, 0) = " + update.version();
         return read(Table.VIEWS, Set.of(update.view()), condition)
@@ -130,7 +135,7 @@ public record StatesInDatabase(ShopDatabase database, Supplier<Future<HeldLocks>
                 });
     }
 
-    /** Ids and states hold letters, digits, "_", "." and "-" only. */
+    /** Quotes the words without escaping them. Ids and states contain only letters, digits, "_", "." and "-". */
     private static String quoted(Collection<String> words) {
         return words.stream().map(word -> "'" + word + "'").collect(Collectors.joining(", "));
     }
@@ -191,7 +196,10 @@ public record StatesInDatabase(ShopDatabase database, Supplier<Future<HeldLocks>
                 .compose(done -> unmark(Table.VIEWS, byView));
     }
 
-    /** Whoever builds an index suspends its view; without that the changes would wait until it is built. */
+    /**
+     * Resumes the views that an interrupted rebuild has left suspended. Otherwise, their changes would wait until the
+     * index is rebuilt.
+     */
     private Future<Void> resumeViews(Set<String> indexers) {
         if (indexers.isEmpty()) {
             return Future.succeededFuture();

@@ -26,9 +26,9 @@ enum Verdict {
     CRON_DISABLED;
 
     /**
-     * The table in docs/reference/magento-faults.md.
+     * Judges a reindex according to the table of run outcomes in docs/reference/magento-faults.md.
      *
-     * @param built false if Magento's states show that something was not built
+     * @param built false if Magento's states show that an index was not built
      */
     static Verdict of(int exitCode, Set<Sign> signs, boolean built) {
         if (exitCode == 0 && signs.contains(Sign.SUCCESS) && !signs.contains(Sign.FAULT)) {
@@ -43,7 +43,7 @@ enum Verdict {
         return signs.contains(Sign.LOCKED) ? MAGENTO_LOCKED : FAILED;
     }
 
-    /** The same for Magento's cron, whose exit code is always 0. */
+    /** Judges a run of Magento's cron, which exits 0 even if a job has failed. */
     static Verdict ofCron(int exitCode, Set<Sign> signs, CronJobs jobs) {
         if (exitCode != 0) {
             return FAILED;

@@ -25,7 +25,7 @@ import org.slf4j.event.Level;
  */
 final class ViewsPlan implements RunPlan {
     private static final Logger LOG = LoggerFactory.getLogger(ViewsPlan.class);
-    /** Precedes the view's id in the run's detail. */
+    /** The start of a run's detail after PHP has died in a view. The view's id follows. */
     private static final String PHP_DIED = "php-died in ";
 
     private final RunStart run;
@@ -40,9 +40,9 @@ final class ViewsPlan implements RunPlan {
     private final boolean viewsOnly;
 
     /**
-     * The plan of one run.
+     * Creates the plan of one run.
      *
-     * @param indexers whose views there may be
+     * @param indexers the indexers that may have a view
      * @param settings the arguments that pass the configuration to each pass
      */
     ViewsPlan(
@@ -71,7 +71,7 @@ final class ViewsPlan implements RunPlan {
         RunInfo before = run.before().info();
         List<String> options = new ArrayList<>();
         if (before.detail().startsWith(PHP_DIED)) {
-            // PHP ignores this unless that run had to end before its recovery.
+            // PHP uses this option only if the previous run ended before it could recover from that death.
             options.add(PassDeath.option(before.failures().error().text()));
         }
         return next(new StaleMarkRule(run.repeats(), before), command(options));
@@ -83,7 +83,10 @@ final class ViewsPlan implements RunPlan {
                 .map(done -> new Next.Command(passes.begin(command), Duration.ZERO));
     }
 
-    /** Magento passes over a view that is marked as being worked on, for ever. It goes on where it was. */
+    /**
+     * Resets the stale {@code working} marks, because Magento skips a marked view forever. A reset view continues from
+     * its version.
+     */
     private Future<?> repair(Map<String, IndexerState> views, StaleMarkRule rule) {
         Map<String, IndexerState> left = new TreeMap<>(views);
         left.values().removeIf(view -> !rule.isStale(view));
@@ -156,7 +159,10 @@ final class ViewsPlan implements RunPlan {
         return new Next.Repair(mask -> next(rule, command(death.recoveryOptions(mask))), failure);
     }
 
-    /** A wrapper may have replaced the exit code with 0. */
+    /**
+     * The result of a run in which a view has killed PHP. Its exit code is at least 1, because a wrapper may have
+     * replaced PHP's with 0.
+     */
     private static RunResult died(int exitCode, String view, Optional<String> error) {
         return new RunResult(Math.max(1, exitCode), false, Optional.of(PHP_DIED + view), List.of(), error);
     }

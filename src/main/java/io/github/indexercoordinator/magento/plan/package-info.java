@@ -1,5 +1,5 @@
 /**
- * How a run works on Magento: which commands it starts, how it judges their result, and how it repairs the states that
+ * The plans for runs of Magento's jobs. A plan chooses the commands, judges their results, and repairs the states that
  * a killed run has left. Start with {@code MagentoPlans}.
  */
 @NullMarked

@@ -28,9 +28,9 @@ public final class BacklogWatch {
     private static final int POLLS_PER_MINUTE = 12;
     private static final int STALL_MINUTES = 10;
 
-    /** What the watch reads from the shop and the lock stores. */
+    /** Reads the watch's input from the shop and the lock stores. */
     public interface Source {
-        /** Never fails. */
+        /** Reads the progress of the current run's slices. Never fails. */
         Future<SliceProgress> slices();
 
         Future<Backlogs.Reading> backlogs(SliceProgress slices);
@@ -39,12 +39,12 @@ public final class BacklogWatch {
         Future<Boolean> updatesAreExpected();
     }
 
-    /** A view with pending changes has had this version for that many minutes. */
+    /** The version of a view with pending changes, and the number of minutes for which it has not advanced. */
     private record Stall(long version, int minutes) {}
 
     private final Source source;
     private final RepeatingTimer timer;
-    /** At how many looks in a row a fault was there. */
+    /** The number of consecutive minutes in which a fault was found, keyed by the indexer's id and the fault's name. */
     private final Map<String, Integer> seen = new ConcurrentHashMap<>();
 
     private final Map<String, Stall> stalls = new HashMap<>();
@@ -58,7 +58,7 @@ public final class BacklogWatch {
         timer = new RepeatingTimer(timers, "the backlog poll", () -> POLL_INTERVAL, this::poll);
     }
 
-    /** Polls now, and from then on. */
+    /** Polls at once, and then periodically. */
     public void start() {
         timer.startNow();
     }
@@ -72,7 +72,7 @@ public final class BacklogWatch {
                     return isMinute || changed ? read(isMinute) : Future.succeededFuture();
                 })
                 .onFailure(cause -> {
-                    // An outdated number is worse than none.
+                    // Reports the backlogs as unknown, because outdated numbers would mislead.
                     latest = Map.of();
                     stalls.clear();
                     LOG.debug("the changelogs cannot be read: {}", cause.getMessage());
@@ -100,7 +100,10 @@ public final class BacklogWatch {
                 : source.updatesAreExpected().map(expected -> expected ? reading.waiting() : Map.of());
     }
 
-    /** Every slice and every update moves a view's version. */
+    /**
+     * Counts the minutes for which each waiting view has kept its version. Every slice and every update would advance
+     * it.
+     */
     private void countStalls(Map<String, Long> waiting, boolean isMinute) {
         stalls.entrySet()
                 .removeIf(stall -> !Long.valueOf(stall.getValue().version()).equals(waiting.get(stall.getKey())));
@@ -110,7 +113,7 @@ public final class BacklogWatch {
         }
     }
 
-    /** Any other fault explains a stall. */
+    /** Adds the fault {@code STALLED} after a long stall, unless another fault already explains the stall. */
     private ViewBacklog withStall(String indexer, ViewBacklog backlog) {
         Stall stall = stalls.get(indexer);
         boolean stalled = stall != null && stall.minutes() >= STALL_MINUTES;
@@ -136,7 +139,10 @@ public final class BacklogWatch {
         }
     }
 
-    /** What is known of an indexer's backlog; empty when it is not on schedule, or nobody can say. */
+    /**
+     * The indexer's backlog at the last poll; empty if the indexer is not on "Update by Schedule" or its backlog is
+     * unknown.
+     */
     public Optional<ViewBacklog> of(String indexer) {
         return Optional.ofNullable(latest.get(indexer));
     }
@@ -150,7 +156,7 @@ public final class BacklogWatch {
         return problems;
     }
 
-    /** Looks no more. */
+    /** Stops polling. */
     public void close() {
         timer.cancel();
     }

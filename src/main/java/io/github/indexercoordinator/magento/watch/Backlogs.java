@@ -21,8 +21,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Looks into Magento's changelogs. One short question for all views, then one for each that is on schedule, one after the other; no more
- * than {@value #MOST} rows of a changelog are counted.
+ * Counts the pending changes in Magento's changelogs. It lists the views with one query, and then queries the
+ * changelogs of the scheduled views one at a time. At most {@value #MOST} rows of a changelog are counted.
  *
  * @param held whether a run in progress accounts for a state of an indexer or of its view
  */
@@ -45,7 +45,10 @@ public record Backlogs(ShopDatabase database, BiFunction<String, IndexerState, F
      */
     public record Reading(Map<String, ViewBacklog> backlogs, Map<String, Long> waiting) {}
 
-    /** The backlogs of those of these indexers that are on schedule. Fails when there is no answer. */
+    /**
+     * Reads the backlogs of those given indexers that are on "Update by Schedule". Fails if the database is
+     * unreachable.
+     */
     public Future<Reading> of(Set<String> indexers, SliceProgress slices) {
         Map<String, ViewBacklog> found = new LinkedHashMap<>();
         return views(indexers)
@@ -55,7 +58,10 @@ public record Backlogs(ShopDatabase database, BiFunction<String, IndexerState, F
                                 .map(all -> new Reading(all, waiting(views, states, all, slices)))));
     }
 
-    /** Excuses the lag of the views that wait for the catalog, as {@code ExtensionOrder.php} lists them. Never fails. */
+    /**
+     * Keeps the views that wait for the catalog from being reported as far behind or stalled.
+     * {@code ExtensionOrder.php} lists them. Never fails.
+     */
     Future<Reading> excuseWaits(Reading reading) {
         return database.readFlag("waiting")
                 .map(flag -> flag.map(json -> json.getJsonArray("views")).orElseGet(JsonArray::new))
@@ -63,7 +69,7 @@ public record Backlogs(ShopDatabase database, BiFunction<String, IndexerState, F
                 .otherwise(reading);
     }
 
-    /** If the wait is too long, the catalog's view has the problem. */
+    /** These views need no fault of their own: if they wait too long, the catalog's view is reported. */
     private Reading excuse(Reading reading, JsonArray views) {
         Map<String, ViewBacklog> backlogs = new LinkedHashMap<>(reading.backlogs());
         Map<String, Long> waiting = new LinkedHashMap<>(reading.waiting());
@@ -88,7 +94,10 @@ public record Backlogs(ShopDatabase database, BiFunction<String, IndexerState, F
                 .collect(Collectors.toMap(View::indexer, View::version));
     }
 
-    /** Magento refuses to rebuild an indexer that is marked as working, whether or not it is on schedule. */
+    /**
+     * Adds a fault for each indexer with a {@code working} mark that no run accounts for. This includes indexers on
+     * "Update on Save", because Magento refuses to rebuild any marked indexer.
+     */
     private Future<Map<String, ViewBacklog>> addAbandoned(
             Map<String, IndexerState> states, Map<String, ViewBacklog> found) {
         Map<String, Future<Boolean>> explained = new LinkedHashMap<>();
@@ -138,7 +147,7 @@ public record Backlogs(ShopDatabase database, BiFunction<String, IndexerState, F
             return Future.succeededFuture();
         }
         View view = views.get(index);
-        // A changelog that cannot be read, or that is not there yet, says nothing of the others.
+        // An unreadable or missing changelog must not prevent the others from being read.
         return Optional.ofNullable(slices.views().get(view.id()))
                 .map(Future::succeededFuture)
                 .orElseGet(() -> backlog(view))
@@ -168,7 +177,10 @@ public record Backlogs(ShopDatabase database, BiFunction<String, IndexerState, F
         });
     }
 
-    /** An emptied changelog keeps its place in AUTO_INCREMENT; where that fell behind, the server has forgotten it in a restart. */
+    /**
+     * The query for a view's backlog and its changelog's last version. An emptied changelog keeps that version in
+     * AUTO_INCREMENT. If AUTO_INCREMENT is below the view's version too, a server restart has reset it.
+     */
     private String question(View view) {
         String log = database.table(view.id() + "_cl");
         return """

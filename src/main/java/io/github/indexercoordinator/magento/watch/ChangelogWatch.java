@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Implements {@code magento.watch}: polls the changelogs and triggers a view update when they have moved. */
+/** Implements {@code magento.watch}: polls the changelogs and triggers a view update when they have pending rows. */
 public final class ChangelogWatch extends VerticleBase {
     private static final Logger LOG = LoggerFactory.getLogger(ChangelogWatch.class);
     /** Applies after an error or a refused trigger, and while the watch is off, since a reload may turn it on. */
@@ -131,7 +131,10 @@ public final class ChangelogWatch extends VerticleBase {
                 .map(next);
     }
 
-    /** The rest of the spacing. Further changes cannot end it early, but the scheduled run does. */
+    /**
+     * The time for which polling can pause: the rest of the spacing after a watch run. New changes cannot shorten the
+     * spacing, but the next scheduled run ends it.
+     */
     static Duration timeWithoutPolls(LockStatus lock, Duration spacing) {
         RunInfo last = lock.ledger().last().info();
         if (lock.holder().isPresent() || last.origin() != TriggerOrigin.CHANGELOG) {
@@ -139,7 +142,8 @@ public final class ChangelogWatch extends VerticleBase {
         }
         long now = lock.clockMicros() / 1000;
         long elapsed = now - last.startedAtMillis();
-        // A start in the future is by the clock of a second store, and does not show when the spacing ends.
+        // A start in the future was recorded by the clock of a different lock store, so it does not show when the
+        // spacing ends.
         if (elapsed < 0 || elapsed >= spacing.toMillis()) {
             return Duration.ZERO;
         }

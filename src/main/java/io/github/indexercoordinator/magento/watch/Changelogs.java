@@ -25,15 +25,15 @@ final class Changelogs {
     }
 
     /**
-     * The current version of each view that has unprocessed rows, and is neither busy nor suspended. Processed rows below
-     * a view's version are deleted, so a row there was committed late.
+     * The current version of each view that has unprocessed rows, and is neither busy nor suspended. Processed rows
+     * below a view's version are deleted, so a row there was committed late.
      */
     Future<Map<String, Long>> pending(ShopDatabase database) {
         return refresh(database)
                 .compose(ready -> statement.isEmpty()
                         ? Future.succeededFuture(Map.<String, Long>of())
                         : database.ask(statement).map(Changelogs::versions))
-                // A deployment may have dropped one of the changelogs.
+                // Lists the views again at the next poll, because a deployment may have dropped a changelog.
                 .onFailure(cause -> expires = Instant.MIN);
     }
 

@@ -10,13 +10,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether Magento's cron starts any jobs. Times are by the database's clock, and the epoch means never. Copies from
- * different nodes can be merged in any order.
+ * Tracks whether Magento's cron starts any jobs. All times use the database's clock, and the epoch means never. Copies
+ * from different nodes can be merged in any order.
  *
- * @param watchedSince since when nodes have read the table without a long gap
- * @param readAt the newest reading
- * @param startedAt the newest start of any job
- * @param suspendedAt the newest moment of a deployment or of maintenance mode
+ * @param watchedSince the time since which the nodes have read {@code cron_schedule} without a long gap
+ * @param readAt the time of the latest read
+ * @param startedAt the latest start of any job
+ * @param suspendedAt the latest time of a deployment or of maintenance mode
  * @param stalledAt when a node last found that no job starts
  */
 record CronActivity(Instant watchedSince, Instant readAt, Instant startedAt, Instant suspendedAt, Instant stalledAt) {
@@ -69,7 +69,7 @@ record CronActivity(Instant watchedSince, Instant readAt, Instant startedAt, Ins
         return startedAt.equals(Instant.EPOCH) ? watchedSince : startedAt;
     }
 
-    /** The nodes have seen every success since this time. */
+    /** The time since which the nodes have seen every successful job. */
     Instant completeSince() {
         return watchedSince.minus(SUCCESS_LIFETIME);
     }

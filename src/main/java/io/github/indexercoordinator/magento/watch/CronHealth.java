@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 record CronHealth(CronActivity activity, Map<String, CronStreak> jobs) {
     static final CronHealth NONE = new CronHealth(CronActivity.NONE, Map.of());
 
-    /** A heartbeat has room for about a dozen problems of all kinds. */
+    /** Limited because a node's heartbeat has room for only about a dozen problems of all kinds. */
     private static final int MAX_LISTED_JOBS = 5;
     /** The lock store's clock decides whether a problem has expired, and may be behind the database's. */
     private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(5);

@@ -112,7 +112,7 @@ public final class CronMonitor extends VerticleBase {
                 .onFailure(cause -> findings = Optional.empty());
     }
 
-    /** Adds a reading to what is known, or returns why the setup prevents that. */
+    /** Reads the table and adds the result to the known state. Returns a problem if the setup prevents the read. */
     private Future<Optional<Problem>> observe(MagentoSettings settings) {
         if (database.isEmpty()) {
             return Future.succeededFuture(Optional.of(CronHealth.unreadable("no database is configured")));

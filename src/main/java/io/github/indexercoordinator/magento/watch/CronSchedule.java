@@ -13,9 +13,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * One reading of Magento's {@code cron_schedule} table.
+ * A snapshot of Magento's {@code cron_schedule} table.
  *
- * @param at by the database's clock
+ * @param at the time of the read, by the database's clock
  */
 record CronSchedule(Instant at, List<Rows> rows) {
     private static final int MAX_CODE_LENGTH = 100;
@@ -23,8 +23,9 @@ record CronSchedule(Instant at, List<Rows> rows) {
 
     /**
      * Reads only the newest rows, because a table whose cleanup is broken has millions. UNIX_TIMESTAMP of a TIMESTAMP
-     * column does not depend on the session's time zone. 70 times cover more than an hour of any job, and fit into
-     * MySQL's default group_concat_max_len. The outer join returns the clock even if the table is empty.
+     * column does not depend on the session's time zone. A list of 70 timestamps covers more than an hour of any job,
+     * and fits into MySQL's default group_concat_max_len. The outer join returns the database's time even if the table
+     * is empty.
      */
     private static final String QUERY = """
             SELECT CAST(UNIX_TIMESTAMP() AS SIGNED), jobs.job_code, jobs.status, jobs.times, jobs.started,
@@ -53,7 +54,7 @@ record CronSchedule(Instant at, List<Rows> rows) {
      */
     record Rows(String job, String status, List<Instant> scheduled, Optional<Instant> started, String message) {}
 
-    /** Masks each message before it is shortened, so that no part of a secret remains. */
+    /** Reads the table. Each message is masked before it is shortened, so that no part of a secret remains. */
     static Future<CronSchedule> read(ShopDatabase shop, UnaryOperator<String> mask) {
         return shop.ask(QUERY.formatted(shop.table("cron_schedule"))).map(result -> of(result, mask));
     }
@@ -75,7 +76,7 @@ record CronSchedule(Instant at, List<Rows> rows) {
         return new CronSchedule(Instant.ofEpochSecond(result.iterator().next().getLong(0)), rows);
     }
 
-    /** A code becomes a problem's subject, which appears in messages, URLs and commands. */
+    /** Sanitizes a job code. It becomes a problem's subject, which appears in messages, URLs and commands. */
     private static String safeCode(String code) {
         return code.isEmpty() ? "_" : shorten(code.replaceAll("[^A-Za-z0-9._-]", "_"), MAX_CODE_LENGTH);
     }

@@ -11,13 +11,13 @@ import java.util.stream.Stream;
 
 /**
  * The failures of one Magento cron job since its last success. Magento deletes successes after an hour and failures
- * after three days, so its table alone does not tell which failures were consecutive. Runs are identified by the time
+ * after three days, so its table alone does not show which failures were consecutive. Runs are identified by the time
  * at which they were due. Copies from different nodes can be merged in any order.
  *
  * @param settled the newest failure that a success has followed; further successes change nothing and need no write
- * @param errors the first and the newest errors after that, in ascending order
- * @param misses likewise for missed runs
- * @param message of the newest error
+ * @param errors the first error and the newest errors after {@code settled}, in ascending order
+ * @param misses the first and the newest missed runs after {@code settled}, in ascending order
+ * @param message the message of the newest error
  */
 record CronStreak(Instant settled, List<Instant> errors, List<Instant> misses, String message) {
     static final CronStreak NONE = new CronStreak(Instant.EPOCH, List.of(), List.of(), "");
@@ -26,7 +26,10 @@ record CronStreak(Instant settled, List<Instant> errors, List<Instant> misses, S
     static final Duration REMEMBERED = Duration.ofDays(35);
 
     private static final int THRESHOLD = 3;
-    /** A slow job or a short outage makes a frequent job miss many runs in a row. */
+    /**
+     * How long runs must be missed before that is reported. A slow job or a short outage makes a frequent job miss many
+     * runs in a row.
+     */
     private static final Duration MISSES_TOLERATED = Duration.ofHours(1);
 
     private static final Duration LISTED_AT_LEAST = Duration.ofDays(3);
@@ -102,12 +105,15 @@ record CronStreak(Instant settled, List<Instant> errors, List<Instant> misses, S
         return newest(concat(List.of(settled), concat(errors, misses)));
     }
 
-    /** Requires a failure since the last success. */
+    /** The first error or missed run since the last success. There must be one. */
     Instant firstFailure() {
         return Collections.min(concat(errors, misses));
     }
 
-    /** When a job without further results is presumed disabled: after two of its intervals. Requires two failures. */
+    /**
+     * The time at which a job without further results is presumed disabled: two of its intervals after its last
+     * failure, but at least 3 and at most 34 days. Requires two failures.
+     */
     Instant expiry() {
         List<Instant> all = concat(errors, misses).stream().sorted().toList();
         Duration twoIntervals =

@@ -7,7 +7,10 @@ import java.util.Set;
 
 /** Decides when to ask Magento for its indexers, which costs a PHP process. Thread-safe. */
 final class DiscoverySchedule {
-    /** For attempts that may have failed, as they do during a deployment. */
+    /**
+     * The interval while a reported indexer has no job. The last discovery may have failed, as it does during a
+     * deployment.
+     */
     private static final Duration RETRY = Duration.ofMinutes(1);
 
     private static final Duration WITHOUT_REPORT = Duration.ofMinutes(5);
@@ -16,7 +19,7 @@ final class DiscoverySchedule {
     private Instant last = Instant.EPOCH;
     private String fingerprint = "";
 
-    /** A true result counts as an attempt. */
+    /** Whether a discovery is due. If so, this call records it as attempted. */
     synchronized boolean isDue(Optional<ShopReport> report, Set<String> jobs, Instant now) {
         String current = report.map(ShopReport::fingerprint).orElse(fingerprint);
         Duration interval = report.map(known -> jobs.containsAll(known.indexers()) ? WITH_REPORT : RETRY)

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Notices that Magento's cron runs the {@code index} group beside {@code indexCron}. Used from one context. */
+/**
+ * Detects that Magento's cron still runs the {@code index} group although {@code indexCron} is on. Used from one
+ * context.
+ */
 public final class IndexGroupWatch {
     /** Long enough for two rounds of Magento's cron on a slow server. */
     public static final Duration RECENT = Duration.ofMinutes(5);
@@ -26,8 +29,9 @@ public final class IndexGroupWatch {
     }
 
     /**
-     * Never fails. Empty if the database is unreachable, or if all recent rows precede the switch: after a restart,
-     * those may belong to a problem that is still open.
+     * Checks for recent runs of the group. Never fails. The result is unknown (empty) if the database is unreachable,
+     * or if all recent runs precede this node's start or the reload that turned {@code indexCron} on. After a restart,
+     * those runs may belong to a problem that is still open.
      *
      * @param indexCron the job's id; empty if {@code indexCron} is off
      */
@@ -52,7 +56,7 @@ public final class IndexGroupWatch {
                 indexCron,
                 "Magento's cron runs the index group on some server, without the coordinator's locks, so changes can be lost.",
                 "On every server, replace Magento's cron:run line with the lines from: indexer-coordinator doctor");
-        // The table has whole seconds.
+        // Adds a second, because the table stores only whole seconds.
         return hasCronIndexedSince
                 .apply(switchedAt.plusSeconds(1))
                 .map(afterSwitch -> afterSwitch ? Optional.of(List.of(problem)) : Optional.empty());

@@ -32,9 +32,10 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Asks for the reindex of what Magento says needs one, in place of its cron. Every node looks, under the same id in the same minute. One
- * run reindexes all that is invalid in its groups, so of each group only the first is asked for, and none while somebody works there.
- * Groups whose indexes read each other follow the {@link RebuildOrder}.
+ * Triggers the jobs of invalid indexes, in place of Magento's cron. Every node polls, and all use the same trigger id
+ * within a minute. One run rebuilds all invalid indexes in its groups, so only the first job of each group is
+ * triggered, and none while the group's lock is held. Groups whose indexes read each other follow the
+ * {@link RebuildOrder}.
  */
 final class InvalidWatch {
     private static final TriggerSlot SLOT = new TriggerSlot(Duration.ofMinutes(1));
@@ -48,11 +49,11 @@ final class InvalidWatch {
     private final InstantSource wallClock;
 
     /**
-     * A watch over those of these entries that are indexers of Magento's.
+     * Creates a watch for those given jobs that are enabled and rebuild a Magento indexer.
      *
      * @param waits the same instance for each poll
-     * @param locks how a lock stands, by its name
-     * @param asked takes a trigger, and says what is decided on it
+     * @param locks reads a lock's status by name
+     * @param asked submits a trigger, and returns the decision
      */
     InvalidWatch(
             Collection<IndexerSettings> indexers,
@@ -81,7 +82,7 @@ final class InvalidWatch {
     }
 
     private Future<Void> look(Map<String, IndexerState> known) {
-        // The locks as they were before this poll triggered a job that needs them.
+        // Reads all locks first, so that the jobs that this poll triggers do not affect the result.
         Map<String, Future<LockStatus>> reads = new HashMap<>();
         indexers.forEach(job -> job.lockNames().forEach(name -> reads.computeIfAbsent(name, locks)));
         return Future.all(List.copyOf(reads.values())).compose(all -> {
@@ -132,14 +133,18 @@ final class InvalidWatch {
         });
     }
 
-    /** Followers cannot queue behind an index outside their group, and each would repeat a rebuild that fails. */
+    /**
+     * Whether the catalog's followers must not be triggered while this job is busy. They normally queue for the lock of
+     * the catalog's group, which does not cover a catalog index outside that group. They are also held back if a job of
+     * the group is failing, because each of them would repeat the failing rebuild.
+     */
     private static boolean holdsBackFollowers(IndexerSettings job, LockStatus lock) {
         return job.groups().contains(StandardIndexers.CATALOG_GROUP)
                 ? lock.ledger().last().info().failures().times() > 0
                 : StandardIndexers.CATALOG.contains(job.id());
     }
 
-    /** Whether its groups are busy now. */
+    /** Triggers the job if it is due. Returns whether its locks count as busy for the rest of this poll. */
     private Future<Boolean> ask(IndexerSettings indexer, Poll poll) {
         if (indexer.lockNames().stream()
                 .anyMatch(name -> poll.lock(name).holder().isPresent())) {
@@ -153,9 +158,10 @@ final class InvalidWatch {
     }
 
     /**
-     * The job runs again once the locks are free, even if its index is valid by then, because its followers and its
-     * ping still need a result. Before that, it runs only to record a new invalidation, and not at all after a takeover,
-     * which must remain the job's last run for {@link LockProblems}.
+     * Whether a job whose last run was deferred is due. It is due once the application locks are free, even if its
+     * index is valid by then, because its dependent jobs and its ping still need a result. While the locks are held, it
+     * runs only to record a new invalidation. It does not even do that after a takeover, which must remain the job's
+     * last run for {@link LockProblems}.
      */
     private Future<Boolean> isDueAfterDeferral(String indexer, Map<String, IndexerState> wrong, RunInfo deferred) {
         IndexerState state = wrong.getOrDefault(indexer, IndexerState.UNKNOWN);
@@ -178,7 +184,10 @@ final class InvalidWatch {
         return asked.apply(trigger).map(decision -> !"paused".equals(decision.getString("reason")));
     }
 
-    /** It is invalid, or its last run was killed and has left something marked as being worked on. */
+    /**
+     * Whether the index is invalid, or the job's last run was interrupted and has left a related index marked as
+     * working.
+     */
     private boolean needed(String indexer, Map<String, IndexerState> wrong, RunInfo last) {
         StaleMarkRule rule = new StaleMarkRule(false, last);
         return Optional.ofNullable(wrong.get(indexer))

@@ -24,8 +24,9 @@ import java.util.OptionalLong;
 /**
  * Reports the indexes and views that have waited too long for an application lock of another process.
  *
- * @param states by indexer
- * @param skippedViews by view, since when {@code index_cron} skips it, as {@code LockedViews.php} records it
+ * @param states the state of each indexer
+ * @param skippedViews for each view, the time since which {@code index_cron} has skipped it, as {@code LockedViews.php}
+ *     records it
  */
 record LockProblems(
         ShopJobs jobs,
@@ -35,7 +36,7 @@ record LockProblems(
         LockSightings sightings,
         Instant now) {
     private static final Duration REBUILD_GRACE = Duration.ofHours(1);
-    /** For a holder that is probably the session of a vanished server. */
+    /** The shorter grace period for a lock whose holder is probably the MySQL session of a server that is gone. */
     private static final Duration ORPHAN_GRACE = Duration.ofMinutes(1);
 
     /** Reads the locks only if something may be waiting for one. Never fails. */
@@ -89,7 +90,10 @@ record LockProblems(
         });
     }
 
-    /** Empty if no run has tried to rebuild the index, as when its job is paused. */
+    /**
+     * The time since which the index has waited for the lock. Empty if no run has tried to rebuild it, as when its job
+     * is paused.
+     */
     private Optional<Instant> waitingSince(String indexer, List<RunInfo> blocked) {
         if (stateOf(indexer).working() || (blocked.isEmpty() && held.indexes().containsKey(indexer))) {
             return Optional.of(changedAt(indexer));
@@ -100,7 +104,10 @@ record LockProblems(
                 .map(first -> Collections.max(List.of(first, changedAt(indexer))));
     }
 
-    /** A process that took a lock after the takeover has also changed that index's state. */
+    /**
+     * Reports a lock that has outlived a takeover. A lock counts only if its index's state is older than the takeover,
+     * because a process that took the lock later would have changed that state.
+     */
     private Optional<Problem> afterTakeover(String indexer, List<Lock> locks, List<RunInfo> blocked) {
         for (RunInfo run : blocked) {
             if (run.reason() != RunInfo.Reason.TAKEOVER || !hasLasted(startOf(run), ORPHAN_GRACE)) {
@@ -127,7 +134,10 @@ record LockProblems(
         return Optional.of(problem(kindOf(indexer), indexer, summary, lock, since));
     }
 
-    /** Only {@code index_cron} updates views, so no other process has a reason to keep such a lock. */
+    /**
+     * Reports a view that is skipped because its application lock is held. The grace period is short: only
+     * {@code index_cron} updates views, so no other process has a reason to keep such a lock.
+     */
     Optional<Problem> ofView(String indexer) {
         Lock lock = held.views().getOrDefault(indexer, new Lock(indexer, OptionalLong.empty()));
         String summary = "%s is not updated, because %s holds the application lock of its view."

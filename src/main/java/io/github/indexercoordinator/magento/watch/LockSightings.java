@@ -9,11 +9,12 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Distinguishes the application locks of other processes from those of our own runs, whose sessions an operator must
- * never be advised to kill. A run cannot hold a lock that the same session already held before that run. Thread-safe.
+ * Distinguishes the application locks of other processes from those of the fleet's own runs, whose sessions an operator
+ * must never be advised to kill. If a session held a lock before a run started, that run cannot be the holder.
+ * Thread-safe.
  */
 final class LockSightings {
-    /** By lock, the starts of the runs that were in progress when it was first seen. */
+    /** For each lock, the start times of the runs that were in progress when the lock was first seen. */
     private final Map<Lock, List<Long>> possibleHolders = new ConcurrentHashMap<>();
 
     void forgetAllBut(Collection<Lock> held) {

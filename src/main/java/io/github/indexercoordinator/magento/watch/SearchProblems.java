@@ -15,7 +15,9 @@ import java.util.stream.Collectors;
 /** Reports the faults of the search engine that {@code RejectedProducts.php} and {@code SearchOutage.php} record. */
 final class SearchProblems {
     private static final int MAX_NAMED = 5;
-    /** Longer than a restart, and leaves the operator half of the time for which purges are held. */
+    /**
+     * Longer than a restart of the search engine, and leaves the operator half of the time for which purges are held.
+     */
     private static final Duration OUTAGE_GRACE = Duration.ofMinutes(5);
 
     private SearchProblems() {}

@@ -34,7 +34,9 @@ public record ShopBacklogs(Supplier<ShopJobs> jobs, ShopDatabase database, Insta
         return read(jobs.get().configuration().indexers().keySet(), slices);
     }
 
-    /** Without {@code index_cron}, a list of waiting views is a leftover. */
+    /**
+     * Ignores the stored list of waiting views if there is no {@code index_cron}, because the list is then outdated.
+     */
     private Future<Backlogs.Reading> read(Set<String> names, SliceProgress slices) {
         ShopJobs current = jobs.get();
         Backlogs backlogs = new Backlogs(current, database);

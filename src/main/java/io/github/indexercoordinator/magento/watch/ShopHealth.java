@@ -30,7 +30,7 @@ import java.util.TreeSet;
 public record ShopHealth(ShopJobs jobs, Optional<ShopDatabase> database, Duration markGrace) {
 
     private static final Duration INVALID_GRACE = Duration.ofMinutes(10);
-    /** A job that has waited for a run starts only with one of the next polls. */
+    /** Allows for the delay after a job's wait for another run, because only one of the next polls triggers the job. */
     private static final Duration TURN_GRACE = Duration.ofMinutes(3);
 
     private static final int FAILED_REBUILDS = 3;
@@ -42,7 +42,7 @@ public record ShopHealth(ShopJobs jobs, Optional<ShopDatabase> database, Duratio
         return read(now, new LockSightings());
     }
 
-    /** The same for one of a series of polls, which share their sightings. */
+    /** Like {@link #read(Instant)}, for repeated polls. They must all pass the same {@code sightings}. */
     Future<List<Problem>> read(Instant now, LockSightings sightings) {
         if (database.isEmpty()) {
             return Future.succeededFuture(setup(
@@ -110,7 +110,10 @@ public record ShopHealth(ShopJobs jobs, Optional<ShopDatabase> database, Duratio
                         found.stream().flatMap(each -> each.result().stream()).toList());
     }
 
-    /** Each attempt at a rebuild updates the indexer's row, so only the job's failures show how long it is invalid. */
+    /**
+     * The problems of an index that is invalid or marked as working. Each attempt at a rebuild updates the indexer's
+     * row, so for a failing job, only its series of failures shows how long the index has been invalid.
+     */
     private Future<List<Problem>> invalidIndex(
             String id, Map<String, IndexerState> indexers, LockProblems locks, Instant now) {
         IndexerState state = indexers.getOrDefault(id, IndexerState.UNKNOWN);
@@ -173,7 +176,7 @@ public record ShopHealth(ShopJobs jobs, Optional<ShopDatabase> database, Duratio
     private List<Problem> missingJobs(ShopReport report) {
         Set<String> missing = new TreeSet<>(report.indexers());
         if (jobs.configuration().magento().filter(MagentoSettings::discover).isPresent()) {
-            // Discovery is about to add the others.
+            // Discovery is about to add a job for each indexer that has none.
             missing.retainAll(jobs.configuration().indexers().keySet());
         }
         jobs.all().stream().filter(ShopJobs::rebuildsItsIndexer).forEach(job -> missing.remove(job.id()));

@@ -88,7 +88,7 @@ public final class ShopMonitor extends VerticleBase {
         return problems;
     }
 
-    /** The same for {@code magento-setup}. */
+    /** The {@code magento-setup} problems; empty if they are unknown. May be called from any thread. */
     public Optional<List<Problem>> setupProblems() {
         return problems.map(found -> found.stream()
                         .filter(problem -> problem.is(ProblemKind.MAGENTO_SETUP))
@@ -96,7 +96,10 @@ public final class ShopMonitor extends VerticleBase {
                 .flatMap(this::withIndexGroup);
     }
 
-    /** The critical causes share their subject with the warning about the index group, and take precedence. */
+    /**
+     * Adds the warning about the {@code index} cron group, unless there is a critical setup problem. Both would have
+     * the same subject, and the critical one takes precedence.
+     */
     private Optional<List<Problem>> withIndexGroup(List<Problem> setup) {
         if (setup.stream().anyMatch(ShopMonitor::isCriticalSetup)) {
             return Optional.of(setup);
@@ -126,7 +129,7 @@ public final class ShopMonitor extends VerticleBase {
     }
 
     private void tick() {
-        // On the minute, a full reindex would compete with the scheduled view update.
+        // The tick on the full minute triggers no reindex, which would compete with the scheduled view update.
         if (clock.millis() / INTERVAL_MS % 2 == 0) {
             followReport(jobs.get());
         } else {
@@ -206,7 +209,10 @@ public final class ShopMonitor extends VerticleBase {
                 .anyMatch(problem -> problem.is(kind) && problem.subject().equals(job.id()));
     }
 
-    /** Triggers nothing while the database is down, because Magento could not start. */
+    /**
+     * Reads the shop's report, and then requests discovery and triggers the extension jobs if they are due. Does
+     * neither while the database is down, because Magento could not start.
+     */
     private void followReport(ShopJobs current) {
         database.filter(shop -> current.indexCron().isPresent())
                 .map(shop -> ShopReport.read(shop)
@@ -233,7 +239,10 @@ public final class ShopMonitor extends VerticleBase {
                 });
     }
 
-    /** Without a report, only Magento can tell whether a job is due. */
+    /**
+     * Whether to trigger the extension jobs. Without a report, they are triggered whenever the script can run, because
+     * only Magento knows whether one is due.
+     */
     private Future<Boolean> isDue(IndexerSettings job, Optional<ShopReport> report) {
         return report.map(known ->
                         Future.succeededFuture(known.hasJobDue(clock.instant()) || hasStaleProblem(job, known)))
@@ -241,7 +250,10 @@ public final class ShopMonitor extends VerticleBase {
                         PhpScript.canRunIn(job).toCompletionStage(), vertx.getOrCreateContext()));
     }
 
-    /** If no extension has a job, no run would ever be due that could resolve a problem. */
+    /**
+     * Whether the job needs a run to resolve an open problem. If no extension has a cron job, no run would ever become
+     * due otherwise.
+     */
     private boolean hasStaleProblem(IndexerSettings job, ShopReport report) {
         return isOpen(ProblemKind.MISSED_RUN, job) || (report.nextJob().isEmpty() && isOpen(ProblemKind.FAILING, job));
     }

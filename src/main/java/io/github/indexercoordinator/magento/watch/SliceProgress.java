@@ -12,17 +12,17 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * What remained after the last slice of {@code index_cron}. {@code SliceProgress.php} writes it.
+ * The backlogs that remained after the last slice of {@code index_cron}. {@code SliceProgress.php} writes the record.
  *
- * @param views by view id; empty unless a slice has ended recently and the run has continued
+ * @param views the backlog of each view id; empty unless a slice has ended recently and the run has continued
  */
 public record SliceProgress(Map<String, ViewBacklog> views) {
     static final SliceProgress NONE = new SliceProgress(Map.of());
 
-    /** A killed run leaves its record behind. */
+    /** Older records are ignored, because a killed run leaves its record behind. */
     private static final Duration LIFETIME = Duration.ofMinutes(1);
 
-    /** Never fails, because the grant for the record's table is optional. */
+    /** Reads the record. Never fails, because the grant on the {@code flag} table is optional. */
     public static Future<SliceProgress> read(ShopDatabase database, Instant now) {
         return database.readFlag("progress")
                 .map(flag -> flag.filter(json -> isRecent(json, now))

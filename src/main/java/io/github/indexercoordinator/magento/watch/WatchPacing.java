@@ -19,7 +19,10 @@ final class WatchPacing {
     private static final int REST_FACTOR = 2;
 
     private static final long MINUTE = 60_000;
-    /** Shorter runs do not make room for the scheduled run: it would add latency and save little. */
+    /**
+     * After a run longer than this, no watch run starts shortly before the scheduled run. After shorter runs, that rule
+     * would add latency and save little.
+     */
     private static final long LONG_RUN = 3_000;
     /** A view that a run did not advance gets one more run after this delay, and then only the scheduled runs. */
     private static final long STALL_DELAY = 10_000;
@@ -33,10 +36,10 @@ final class WatchPacing {
     private long firstSeenEnded;
 
     /**
-     * Returns the time until a run may be triggered, which is zero if one is due, or empty if none is wanted.
+     * Returns the time until a run may be triggered: zero if a run is due now, and empty if no run should be triggered.
      *
      * @param pending the current version of each view that is behind
-     * @param spacing the least time from the start of a watch run to that of a directly following one
+     * @param spacing the minimum time between the starts of two consecutive watch runs
      */
     Optional<Duration> delay(Map<String, Long> pending, LockStatus job, Duration spacing) {
         long now = job.clockMicros() / 1000;
@@ -52,9 +55,10 @@ final class WatchPacing {
         if (last.kind() != RunKind.JOB || last.startedAtMillis() == 0) {
             return Optional.of(Duration.ZERO);
         }
-        // The recorded end is by another node's clock. This node's observations bound the error.
+        // The recorded end may come from another node's clock. This node's observations limit the error.
         long ended = Math.max(lastSeenRunning, Math.min(last.endedAtMillis(), firstSeenEnded));
-        // A backlog is work that any run would have had to do, so even its last slice earns only a short rest.
+        // After a sliced backlog, only the last slice counts, up to LONG_RUN. Any run would have had to do that work,
+        // so it calls for no long rest.
         long length = Math.max(
                 0,
                 SavedProgress.of(job.ledger())
@@ -62,7 +66,8 @@ final class WatchPacing {
                         .orElse(ended - last.startedAtMillis()));
         long start = Math.max(now, ended + Math.max(REST_FACTOR * length, stalls * STALL_DELAY));
         if (last.origin() == TriggerOrigin.CHANGELOG) {
-            // The start may be by the clock of a second store, which must not prolong the wait if it is ahead.
+            // The start may come from the clock of a different lock store, which must not prolong the wait if it is
+            // ahead.
             start = Math.max(start, Math.min(last.startedAtMillis(), firstSeenEnded) + spacing.toMillis());
         }
         boolean crowdsScheduledRun = length > LONG_RUN && (1 + REST_FACTOR) * length > MINUTE - start % MINUTE;

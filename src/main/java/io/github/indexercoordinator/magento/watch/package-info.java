@@ -1,6 +1,5 @@
 /**
- * What a node polls in the shop's database: changelogs, invalid indexes, backlogs and faults. Start with {@code
- * ShopMonitor}.
+ * Polls the shop's database for changelog rows, invalid indexes, backlogs and faults. Start with {@code ShopMonitor}.
  */
 @NullMarked
 package io.github.indexercoordinator.magento.watch;
