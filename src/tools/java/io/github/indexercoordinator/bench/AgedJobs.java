@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 
 /** Configures many idle jobs, and gives each the ledger of a job that has run for a long time. */
 record AgedJobs(String ledger) {
-    /** A ledger grows until it has the ids of 50 triggers. */
+    /** Enough runs to fill a ledger, which grows until it holds the ids of 50 triggers. */
     static final int RUNS_TO_AGE = 60;
 
     enum Stores {
@@ -88,7 +88,9 @@ record AgedJobs(String ledger) {
         }
     }
 
-    /** Each job has its own trigger ids, because a node could share equal texts between jobs. */
+    /**
+     * Gives each job its own trigger ids, because a node could share equal strings between jobs and so use less memory.
+     */
     private JsonObject ledgerOf(int job) {
         JsonObject own = new JsonObject(ledger);
         JsonObject ids = new JsonObject();

@@ -6,9 +6,10 @@ import io.vertx.redis.client.Command;
 import io.vertx.redis.client.Request;
 
 /**
- * The two commands that a lock cannot do without, and nothing else: what ours is held against.
+ * The baseline for a lock cycle: only the two Redis commands that every lock needs, one to acquire it and one to
+ * release it.
  *
- * @param free the digest of the script that compares and deletes
+ * @param free the SHA-1 digest of the script that compares and deletes
  */
 record BareCycle(RedisLink link, String free) implements Cycle {
     private static final String TOKEN = "bench:1:0123456789abcdef";
@@ -19,7 +20,7 @@ record BareCycle(RedisLink link, String free) implements Cycle {
             return 0
             """;
 
-    /** Loads the script. */
+    /** Loads the release script, and returns a cycle that uses this connection. */
     static Future<BareCycle> over(RedisLink link) {
         Request load = Request.cmd(Command.SCRIPT).arg("LOAD").arg(COMPARE_AND_DELETE);
         return link.send(load).map(sha -> new BareCycle(link, String.valueOf(sha)));

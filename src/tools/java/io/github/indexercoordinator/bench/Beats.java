@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Sees from the events how late the heartbeats of many runs are. Thread-safe. */
+/** Measures the heartbeat delays of many runs from their events. Thread-safe. */
 final class Beats {
     private static final long LATE_MILLIS = 1000;
 
@@ -46,12 +46,12 @@ final class Beats {
         return count;
     }
 
-    /** How many came more than a second after they were due. */
+    /** The number of heartbeats that were more than a second late. */
     synchronized long late() {
         return late;
     }
 
-    /** How late the latest was, in milliseconds. */
+    /** The longest heartbeat delay, in milliseconds. */
     synchronized long latest() {
         return latest;
     }

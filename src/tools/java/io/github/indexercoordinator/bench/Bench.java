@@ -3,7 +3,10 @@ package io.github.indexercoordinator.bench;
 import io.github.indexercoordinator.testing.Site;
 import java.util.List;
 
-/** Measures, and prints a Markdown table. Exits 1 for a wrong result or an exceeded count, but never for a time. */
+/**
+ * Runs the benchmarks and prints a Markdown table. Exits 1 if a result is wrong or a count exceeds its limit, but never
+ * because of a slow timing.
+ */
 public final class Bench {
     private static final List<String> PARTS = List.of(
             "commands",
@@ -36,11 +39,11 @@ public final class Bench {
     /** One group of measurements, with Redis already running and no nodes. */
     @FunctionalInterface
     interface Part {
-        /** Measures; prints its rows as it goes. */
+        /** Runs the measurements, and prints each row as soon as it is known. */
         void measure(Site site, Report report) throws Exception;
     }
 
-    /** Runs the parts named, or all. */
+    /** Runs the parts that the arguments name, or all parts if there are no arguments. */
     public static void main(String[] args) throws Exception {
         List<String> wanted = args.length == 0 ? PARTS : List.of(args);
         if (!PARTS.containsAll(wanted)) {

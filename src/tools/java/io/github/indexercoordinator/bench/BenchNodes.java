@@ -11,21 +11,24 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
-/** How the nodes of the bench are set up and asked. */
+/** Node settings and Redis helpers that the benchmarks share. */
 final class BenchNodes {
     private static final int TTL_SECONDS = 20;
 
     private BenchNodes() {}
 
-    /** A node whose one indexer ends at once. */
+    /** The settings of a node with one job, whose command exits at once. */
     static String settings(Site site) {
         return settings(site, "uris: [\"%s\"]".formatted(site.redis().uri()));
     }
 
-    /** The same with Redlock. The servers must be unused, or the nodes would take the empty ones for a data loss. */
+    /**
+     * The same settings with Redlock on these three servers. The servers must all be unused, or the nodes would treat
+     * the empty ones as having lost their data.
+     */
     static String redlock(Site site, List<RedisProcess> servers) throws Exception {
         List<String> uris = servers.stream().map(RedisProcess::uri).toList();
-        // Servers that have just begun have no vote yet.
+        // A newly started server does not count toward the majority for one TTL.
         TimeUnit.SECONDS.sleep(TTL_SECONDS + 1);
         return settings(
                 site,
@@ -41,7 +44,7 @@ final class BenchNodes {
                 """.formatted(redis, site.folder(), TTL_SECONDS);
     }
 
-    /** A trigger of its own, so that none is taken for a repetition. */
+    /** A trigger message with a unique id, so that it is not treated as a duplicate. */
     static String trigger(String indexer) {
         return new JsonObject()
                 .put("indexer", indexer)
@@ -49,7 +52,7 @@ final class BenchNodes {
                 .encode();
     }
 
-    /** Runs the job of {@link #settings(Site)} this often, one run after the other. */
+    /** Runs the job of {@link #settings(Site)} this many times, one run after the other. */
     static void runJob(Site site, int times) throws Exception {
         try (RespConnection redis = new RespConnection(site.redis().port());
                 EventFeed events = new EventFeed(new RespConnection(site.redis().port()), event -> {})) {
@@ -60,7 +63,10 @@ final class BenchNodes {
         }
     }
 
-    /** Lets nodes skip triggers because another program holds the lock, until so many skips were told. */
+    /**
+     * Holds the job's lock as an external program would, and publishes triggers until the nodes have reported this many
+     * skips.
+     */
     static void skip(RespConnection redis, EventFeed events, String indexer, int skips) throws Exception {
         String key = "indexer_lock:" + indexer;
         ask(redis, "SET", key, "another-program", "PX", "600000");
@@ -75,7 +81,7 @@ final class BenchNodes {
         ask(redis, "DEL", key);
     }
 
-    /** The answer to a command; never nil. */
+    /** Sends a command and returns its reply. Fails if the reply is nil. */
     @CanIgnoreReturnValue
     static Object ask(RespConnection redis, String... command) throws IOException {
         Object answer = redis.ask(command);

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** How long short commands take by the script, with the archive of their classes and without, in turns. */
+/** Measures short CLI commands through the launcher script, alternately with and without the class archive. */
 final class CliPart implements Bench.Part {
     private static final String INDEXER = "catalog_product_price";
     private static final int TIMES = 9;

@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** How often a server was asked what, by its own count. Commands inside of scripts count as well as the scripts. */
+/** Reads a Redis server's own count of calls per command. Both a script and the commands that it runs are counted. */
 final class CommandStats {
     private static final Pattern LINE = Pattern.compile("cmdstat_([^:]+):calls=(\\d+)");
 
@@ -23,7 +23,10 @@ final class CommandStats {
         }
     }
 
-    /** Since the reset, without what asking takes. */
+    /**
+     * The calls per command since the reset, except for the {@code CONFIG} and {@code INFO} commands of the
+     * measurement.
+     */
     Map<String, Integer> calls() throws IOException {
         Matcher lines = LINE.matcher(String.valueOf(connection.ask("INFO", "commandstats")));
         Map<String, Integer> calls = new TreeMap<>();

@@ -6,7 +6,7 @@ import io.github.indexercoordinator.testing.Site;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** What one node asks of Redis, by {@code INFO commandstats}. */
+/** Counts the commands that one node sends to Redis, using {@code INFO commandstats}. */
 final class CommandsPart implements Bench.Part {
     private static final String INDEXER = "catalog_product_price";
     private static final int TIMES = 50;
@@ -31,7 +31,8 @@ final class CommandsPart implements Bench.Part {
         stats.reset();
         BenchNodes.skip(redis, events, INDEXER, TIMES);
         Map<String, Integer> calls = stats.calls();
-        // Each skip is counted by one HINCRBY of the script that publishes it; what remains is the race.
+        // The script that publishes a skip calls HINCRBY once. The remaining script calls belong to the race for the
+        // lock.
         double race = (count(calls, "evalsha") + count(calls, "eval") - count(calls, "hincrby")) / (double) TIMES;
         report.check("a lost race", "%.2f commands (and 1 that publishes the skip)".formatted(race), "1", race <= 1);
     }

@@ -22,7 +22,10 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Two {@link PeerProcess}es with a store of their own, so that its requests are theirs alone. */
+/**
+ * One scheduler in the comparison: two {@link PeerProcess} JVMs with a store of their own, so that all requests to that
+ * store are theirs.
+ */
 final class Contender implements AutoCloseable {
     private static final int MILLIS_PER_TICK = 10;
 
@@ -107,7 +110,9 @@ final class Contender implements AutoCloseable {
         throw new IOException(kind.label + " has exited");
     }
 
-    /** Fails if a trigger is neither skipped nor followed by a successful run. */
+    /**
+     * Waits until every trigger has been skipped or has led to a successful run. Fails if that does not happen in time.
+     */
     private Counters awaitIdle() throws Exception {
         Eventually.eventually(kind.label + " has run all triggers", () -> {
             Counters now = askAll("report");
@@ -120,7 +125,9 @@ final class Contender implements AutoCloseable {
         return askAll("report").skipped();
     }
 
-    /** Milliseconds from a single trigger to the job's first line, or to the end of a command; empty if it is skipped. */
+    /**
+     * Milliseconds from a single trigger to the job's first line, or to the end of a command; empty if it is skipped.
+     */
     OptionalDouble latency(String job) throws Exception {
         long skippedBefore = skippedTriggers();
         ask(jvms.get(0), job);
@@ -143,7 +150,7 @@ final class Contender implements AutoCloseable {
         return new Round(runs, perSecond, (cpuMillis() - cpuBefore) / (double) runs);
     }
 
-    /** Of both JVMs and their children that have exited. */
+    /** The CPU time of both JVMs and of their child processes that have exited. */
     long cpuMillis() throws IOException {
         long millis = 0;
         for (Process jvm : jvms) {
@@ -162,7 +169,7 @@ final class Contender implements AutoCloseable {
         return ticks * MILLIS_PER_TICK;
     }
 
-    /** Starts counting the requests to the store. The result ends the count. */
+    /** Starts counting the requests to the store. Calling the result stops the count and returns it. */
     Callable<Long> countRequests() throws Exception {
         MysqlProbe database = mysql;
         if (database != null) {

@@ -10,13 +10,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
-/** Measures this build and the jar in {@code BASELINE} at the same time, so that the host's speed affects both alike. */
+/**
+ * Measures this build and the jar in {@code BASELINE} at the same time, so that the host's speed affects both alike.
+ */
 final class CpuComparison {
     private static final int ROUNDS = 3;
 
     private CpuComparison() {}
 
-    /** What is measured for one jar. */
+    /** The workload that is measured for each jar. */
     @FunctionalInterface
     interface Scenario {
         /** Starts nodes under this name, and returns a counter of CPU time in milliseconds. */

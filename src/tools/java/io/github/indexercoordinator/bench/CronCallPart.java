@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Measures each way to call a node from a crontab line, in turns with a lock script around {@code redis-cli}. */
+/** Measures each way to call a node from a crontab line, alternating with a lock script that uses {@code redis-cli}. */
 final class CronCallPart implements Bench.Part {
     private static final int ROUNDS = 9;
     private static final List<String> PROGRAMS = List.of(

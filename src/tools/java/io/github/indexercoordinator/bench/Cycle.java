@@ -2,13 +2,13 @@ package io.github.indexercoordinator.bench;
 
 import io.vertx.core.Future;
 
-/** Taking and freeing a lock once. */
+/** One acquisition and release of a lock. */
 @FunctionalInterface
 interface Cycle {
     /**
-     * Does it, under a name that no other cycle uses at the same time. Fails if the lock was not granted.
+     * Acquires and releases the lock. Fails if the lock is not granted.
      *
-     * @param slot the name
+     * @param slot the lock's name, which no other cycle may use at the same time
      */
     Future<?> once(String slot);
 }

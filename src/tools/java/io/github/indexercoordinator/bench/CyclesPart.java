@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
-/** A run's way through Redis, with its record and its events, against two bare commands and against Redisson's lock, in the same run. */
+/**
+ * Compares a run's lock cycle in Redis, including its ledger updates and optionally its events, with two bare commands
+ * and with Redisson's lock.
+ */
 final class CyclesPart implements Bench.Part {
     private static final int MANY = 64;
 

@@ -11,12 +11,15 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** What an open dashboard costs its browser, with 200 indexers and ten events a second, and how soon it shows them. */
+/**
+ * Measures the browser's CPU load for an open dashboard with 200 jobs and ten events a second, and the delay until an
+ * event is shown.
+ */
 final class DashboardPart implements Bench.Part {
     private static final int INDEXERS = 200;
     private static final Duration WARMING = Duration.ofSeconds(20);
     private static final Duration MEASURED = Duration.ofSeconds(60);
-    // Each run makes three: two nodes hear the trigger, one runs it, one skips it, and it ends.
+    // Each trigger causes three events: one node wins the lock, the other skips, and the run ends.
     private static final Duration BETWEEN_TRIGGERS = Duration.ofMillis(300);
 
     private static final String LISTEN = """
@@ -48,7 +51,7 @@ final class DashboardPart implements Bench.Part {
         }
     }
 
-    /** Times so far, in seconds. */
+    /** A sample of the clock, the page's CPU time and the browser's CPU time, all in seconds. */
     private record Used(double clock, double page, double browser) {
         static Used by(Chromium browser, BrowserPage page) {
             return new Used(System.nanoTime() / 1e9, page.workedSeconds(), browser.processorMillis() / 1e3);

@@ -12,7 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What locks cost that programs take through the node. */
+/**
+ * Measures the latency and the heartbeat delays of named socket locks, which programs take through the local socket.
+ */
 final class DoorPart implements Bench.Part {
     private static final int CYCLES = 10_000;
     private static final int CONNECTIONS = 500;
@@ -53,7 +55,7 @@ final class DoorPart implements Bench.Part {
         }
     }
 
-    /** By what the programs are told: until when they may work. */
+    /** Derives the longest heartbeat delay from the lease deadlines that the node reports to the programs. */
     private static void heartbeats(Path socket, Report report) throws IOException {
         List<Program> programs = new ArrayList<>();
         SystemBootClock clock = SystemBootClock.ofThisHost();

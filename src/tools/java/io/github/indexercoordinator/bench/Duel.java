@@ -4,7 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
-/** Holds two cycles against each other in the same minute: blocks in the order A B B A, so that a machine that gets slower harms both. */
+/**
+ * Compares two lock cycles. Their blocks run in the order A B B A, so that a slowdown of the machine affects both
+ * alike.
+ */
 final class Duel {
     private static final int WARM_UPS = 6;
     private static final int ROUNDS = 7;
@@ -38,7 +41,7 @@ final class Duel {
         return all(bare, figure);
     }
 
-    /** Ours by bare, round by round. */
+    /** The coordinator's figure divided by the baseline's, for each round. */
     Samples ratio(ToDoubleFunction<Loops.Block> figure) {
         double[] ratios = new double[ours.size()];
         for (int i = 0; i < ratios.length; i++) {

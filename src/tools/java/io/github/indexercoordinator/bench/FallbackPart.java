@@ -27,13 +27,19 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
-/** A run under MySQL while Redis is known to be down, against a bare committed UPDATE in turns; and how many of these it takes. */
+/**
+ * Measures the start of a run with MySQL while Redis is known to be down, alternating with a bare committed UPDATE.
+ * Also counts the round trips of a run.
+ */
 final class FallbackPart implements Bench.Part {
     private static final String DATABASE = "shop";
     private static final int WARMING = 300;
     private static final int TIMES = 500;
 
-    /** One read, three to take the row and its GET_LOCK, two to record the run (see LockRound), and two to release. */
+    /**
+     * One read, three round trips to take the row and its GET_LOCK, two to record the run (see LockRound), and two to
+     * release.
+     */
     private static final int ROUND_TRIPS = 8;
 
     @Override
@@ -45,7 +51,7 @@ final class FallbackPart implements Bench.Part {
             RunCycle cycle = answering(vertx, direct);
             MySQLConnection connection = connection(vertx, mariadb.port());
             times(report, "on this host", cycle, update(connection));
-            // A line that counts takes its time, which a bare round trip does not have.
+            // The proxy counts requests but adds latency, so the measurement above connects directly.
             LockStores proxied = stores(vertx, line.port());
             RunCycle counted = answering(vertx, proxied);
             trips(report, counted, line);
@@ -67,7 +73,7 @@ final class FallbackPart implements Bench.Part {
         return cycle;
     }
 
-    /** Redis, which is down, and MySQL. */
+    /** Returns two lock stores: a Redis that is down, and the MySQL on this port. */
     private static LockStores stores(Vertx vertx, int port) {
         RedisAddress dead = RedisAddress.of("redis://127.0.0.1:" + Ports.free(), Duration.ofSeconds(1), "bench");
         RedisLink redis = new RedisLink(vertx, dead, new Random(1), LinkListener.NONE);
@@ -106,7 +112,7 @@ final class FallbackPart implements Bench.Part {
         };
     }
 
-    /** One row changed and committed: what a run under MySQL cannot do without. */
+    /** The baseline: one committed update of one row, which is the minimum for a run with MySQL. */
     private static Cycle update(MySQLConnection connection) throws Exception {
         once(bare(connection, "CREATE TABLE IF NOT EXISTS bench (n INT NOT NULL) ENGINE = InnoDB"));
         once(bare(connection, "TRUNCATE bench"));
@@ -124,7 +130,7 @@ final class FallbackPart implements Bench.Part {
                         .formatted(Samples.micros(taken[0].median()), Samples.micros(taken[1].median()), ratio));
     }
 
-    /** Starts and bare changes, in turns. */
+    /** Times run starts and bare updates alternately. Returns the samples of the starts, then those of the updates. */
     @CanIgnoreReturnValue
     private static Samples[] nanos(RunCycle cycle, Cycle bare, int count) throws Exception {
         long[] starts = new long[count];

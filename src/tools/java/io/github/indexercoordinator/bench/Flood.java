@@ -15,11 +15,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** What a hostile user of the node's host and a hostile user of its Redis can do at once, and whether the node answers meanwhile. */
+/**
+ * Floods a node with HTTP connections and Redis triggers, as a hostile user of its host and of its Redis could. Checks
+ * whether the node still responds.
+ */
 final class Flood {
     private static final int CONNECTIONS = 400;
     private static final int TRIGGERS = 50_000;
-    /** A node closes those that say nothing, or do not finish, after 10 s. */
+    /**
+     * The interval at which the connections are reopened. A node closes a connection that has not sent a complete
+     * request within 10 s.
+     */
     private static final long RENEW_MILLIS = 5_000;
 
     private static final int PATIENCE_MILLIS = 5_000;
@@ -41,7 +47,7 @@ final class Flood {
         this.configuration = configuration;
     }
 
-    /** For so many seconds; the triggers come in the first of them. */
+    /** Floods the node for this many seconds, and returns the results. All triggers are published at the start. */
     JsonObject during(int seconds) throws Exception {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         open();
@@ -56,7 +62,7 @@ final class Flood {
         return result;
     }
 
-    /** How many milliseconds it takes. */
+    /** Publishes all triggers, and returns the time that this took in milliseconds. */
     private long publish() throws IOException {
         StringBuilder commands = new StringBuilder();
         for (int i = 0; i < TRIGGERS; i++) {
@@ -76,7 +82,7 @@ final class Flood {
         return millisSince(begun);
     }
 
-    /** Asks whether the node is live, again and again. */
+    /** Polls {@code /health/live} until the given {@code System.nanoTime()}, and keeps the flood's connections open. */
     private JsonObject askUntil(long end) throws Exception {
         long slowest = 0;
         int asked = 0;
@@ -111,7 +117,7 @@ final class Flood {
         }
     }
 
-    /** Opens all connections anew, and then closes the old ones. */
+    /** Opens a new set of connections, and then closes the old ones. */
     private void open() throws IOException {
         opened = System.nanoTime();
         List<Socket> old = List.copyOf(held);

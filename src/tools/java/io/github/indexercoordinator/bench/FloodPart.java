@@ -5,7 +5,10 @@ import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Whether strangers can make heartbeats late, or keep a node from answering probes and people. */
+/**
+ * Checks whether a flood from external clients delays heartbeats, or keeps a node from responding to health probes and
+ * to {@code status}.
+ */
 final class FloodPart implements Bench.Part {
     @Override
     public void measure(Site site, Report report) throws Exception {

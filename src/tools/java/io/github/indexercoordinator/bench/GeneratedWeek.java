@@ -26,7 +26,7 @@ final class GeneratedWeek {
     private static final int MINUTES = 60 * HOURS;
     private static final EventNames NAMES = new EventNames("indexer:events", "indexer:history", new DatabaseTag(0));
 
-    /** Counts an hour's skips as version 0.7.0 did, whose counters are the largest. */
+    /** A Lua script that writes an hour's skip counters in the format of version 0.7.0, which is the largest. */
     private static final String COUNT_HOUR = """
             local nodes, jobs, first = tonumber(ARGV[1]), tonumber(ARGV[2]), tonumber(ARGV[3])
             local fields = 0
@@ -82,7 +82,7 @@ final class GeneratedWeek {
         return start.plus(HOURS, ChronoUnit.HOURS);
     }
 
-    /** A run on the disk of {@code web0}, from the week's last half hour. It belongs to {@code job0}. */
+    /** The id of a run of {@code job0} on the disk of {@code web0}, from the week's last half hour. */
     static String recentRun() {
         return PastRuns.id((MINUTES - NODES) * JOBS);
     }

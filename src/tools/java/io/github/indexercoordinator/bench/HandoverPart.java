@@ -10,7 +10,10 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.Objects;
 
-/** How soon one of three nodes begins what another had to leave: after TERM, and after KILL. By the clock of Redis. */
+/**
+ * Measures how soon another of three nodes restarts a run after its node gets SIGTERM (a handoff) or SIGKILL (a
+ * takeover). Uses the clock of Redis.
+ */
 final class HandoverPart implements Bench.Part {
     private static final String INDEXER = "catalog_product_price";
     private static final int ROUNDS = 6;
@@ -40,13 +43,13 @@ final class HandoverPart implements Bench.Part {
         }
     }
 
-    /** Ends the holder, and returns when the next could have begun, in ms of the server. */
+    /** Stops or kills the lock's holder, and returns the time at which the lock becomes free, in epoch milliseconds. */
     @FunctionalInterface
     private interface End {
         long of(NodeProcess holder, RespConnection redis, EventFeed events) throws Exception;
     }
 
-    /** The ms from the moment at which a run could be begun again until it was. */
+    /** Measures one restart, and returns the milliseconds from when the lock became free until another node won it. */
     private double round(Site site, RespConnection redis, EventFeed events, End end) throws Exception {
         JsonObject won = begun(redis, events);
         NodeProcess holder = site.node(won.getString("node"));
@@ -60,7 +63,10 @@ final class HandoverPart implements Bench.Part {
         return took;
     }
 
-    /** A run that both other nodes have been refused, so that they watch it. */
+    /**
+     * Starts a run and returns its {@code lock-won} event. Waits until both other nodes have skipped the trigger, so
+     * that they are watching the run.
+     */
     private static JsonObject begun(RespConnection redis, EventFeed events) throws Exception {
         BenchNodes.ask(redis, "PUBLISH", "indexer:trigger", BenchNodes.trigger(INDEXER));
         JsonObject won = events.next("lock-won");
@@ -79,7 +85,7 @@ final class HandoverPart implements Bench.Part {
         return (Long) BenchNodes.ask(redis, "EVAL", LEASE_END, "1", "indexer_lock:" + INDEXER);
     }
 
-    /** When the last event was written into the history. */
+    /** The time at which the newest event was added to the history stream. */
     private static long last(RespConnection redis) throws IOException {
         Object entries = BenchNodes.ask(redis, "XREVRANGE", "indexer:history", "+", "-", "COUNT", "1");
         String id = String.valueOf(((List<?>) ((List<?>) entries).get(0)).get(0));
@@ -91,7 +97,7 @@ final class HandoverPart implements Bench.Part {
         site.startNodes(settings(site), "web" + nodes);
     }
 
-    /** The command ends once there is a file of its trigger's name. */
+    /** The job's command exits once a file that is named after its trigger id exists. */
     private static String settings(Site site) {
         return """
                 redis: { uris: ["%s"] }

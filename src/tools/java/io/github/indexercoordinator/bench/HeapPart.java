@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Measures the live heap per aged job, as the difference between two idle nodes. */
+/** Measures the live heap per job with a full ledger, as the difference between two idle nodes. */
 final class HeapPart implements Bench.Part {
     private static final int FEW = 100;
     private static final int MANY = 600;
@@ -44,7 +44,7 @@ final class HeapPart implements Bench.Part {
         }
     }
 
-    /** The histogram starts with a full garbage collection. */
+    /** The node's live heap. Taking the class histogram forces a full garbage collection first. */
     private static long liveBytes(NodeProcess node) throws IOException, InterruptedException {
         String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
         Process histogram = new ProcessBuilder(

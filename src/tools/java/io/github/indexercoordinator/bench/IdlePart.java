@@ -18,7 +18,7 @@ final class IdlePart implements Bench.Part {
     static final int MEASURED_SECONDS = 60;
 
     private static final int MAX_REQUESTS = 600;
-    /** Each job's poll reads its ledger once. The 20 or more rounds of batch reads must add little to that. */
+    /** Each job's poll reads its ledger once. The 20 or more batch reads in the same minute must add little to that. */
     private static final int MAX_READS_OF_EACH_LEDGER = 4;
 
     private record Load(long redisRequests, long mysqlRequests, long mysqlBytes, Duration cpu) {
@@ -74,7 +74,7 @@ final class IdlePart implements Bench.Part {
             Duration cpuBefore = node.info().totalCpuDuration().orElseThrow();
             idle(node, MEASURED_SECONDS);
             Duration cpu = node.info().totalCpuDuration().orElseThrow().minus(cpuBefore);
-            long mysqlRequests = mysqlRequests(mysql) - mysqlBefore - 2; // Without the queries that count.
+            long mysqlRequests = mysqlRequests(mysql) - mysqlBefore - 2; // Excludes the measurement's own queries.
             long mysqlBytes = mysqlBytes(mysql) - bytesBefore;
             return new Load(monitoredRequests(site.redis(), redis), mysqlRequests, mysqlBytes, cpu);
         } finally {
@@ -90,7 +90,10 @@ final class IdlePart implements Bench.Part {
         }
     }
 
-    /** {@code Questions} omits the preparation of a statement, which is a round trip too. */
+    /**
+     * The number of requests to the server so far. Adds the preparations of statements, which are round trips that
+     * {@code Questions} omits.
+     */
     static long mysqlRequests(MysqlProbe mysql) throws Exception {
         return Long.parseLong(
                 mysql.tell("SELECT CAST(SUM(variable_value) AS SIGNED) FROM information_schema.global_status"

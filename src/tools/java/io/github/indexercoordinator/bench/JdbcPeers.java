@@ -33,7 +33,10 @@ import org.quartz.spi.OperableTrigger;
 import org.quartz.utils.ConnectionProvider;
 import org.quartz.utils.DBConnectionManager;
 
-/** Starts db-scheduler or Quartz with ten threads, and returns how to trigger a job. The first JVM creates the tables. */
+/**
+ * Starts db-scheduler or Quartz with ten threads, and returns a function that triggers a job. The first JVM creates the
+ * tables.
+ */
 final class JdbcPeers {
     private static final int THREADS = 10;
     private static final String TASKS_TABLE = """
@@ -65,7 +68,7 @@ final class JdbcPeers {
 
     Consumer<String> dbScheduler(PeerProcess.Kind kind) throws SQLException {
         if (kind == PeerProcess.Kind.LOCK_AND_FETCH) {
-            pool.setTransactionIsolation("TRANSACTION_READ_COMMITTED"); // Gap locks would deadlock it.
+            pool.setTransactionIsolation("TRANSACTION_READ_COMMITTED"); // Gap locks would cause deadlocks.
         }
         createTables(TASKS_TABLE);
         var task = Tasks.oneTime("task").execute((instance, context) -> peer.work());
@@ -79,7 +82,7 @@ final class JdbcPeers {
                         peer.ended(end.getExecution().getId());
                     }
                 });
-        // Only its MySQL dialect offers lock-and-fetch. MariaDB understands that SQL since 10.6.
+        // Only db-scheduler's MySQL dialect offers lock-and-fetch. MariaDB understands that SQL since 10.6.
         Scheduler scheduler = (kind == PeerProcess.Kind.FETCH
                         ? builder
                         : builder.pollUsingLockAndFetch(1, 4).jdbcCustomization(new MySQL8JdbcCustomization(true)))
@@ -151,7 +154,7 @@ final class JdbcPeers {
             @Override
             public void shutdown() {}
         });
-        // Quartz calls its listeners before it stores the end of a run.
+        // A listener would be too early, because Quartz calls its listeners before it stores the end of a run.
         JobStoreTX store = new JobStoreTX() {
             @Override
             public void triggeredJobComplete(

@@ -6,7 +6,9 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.concurrent.TimeUnit;
 
-/** Does cycles on one event loop, so many at a time, each followed at once by the next. */
+/**
+ * Runs lock cycles on one event loop, with a fixed number in flight. Each completed cycle starts the next one at once.
+ */
 final class Loops {
     private final Context context;
 
@@ -15,10 +17,10 @@ final class Loops {
     }
 
     /**
-     * What a block of cycles took.
+     * The timings of a block of cycles.
      *
-     * @param nanos all of it
-     * @param each every cycle
+     * @param nanos the duration of the whole block
+     * @param each the duration of each cycle, in nanoseconds
      */
     record Block(long nanos, Samples each) {
         double perSecond() {

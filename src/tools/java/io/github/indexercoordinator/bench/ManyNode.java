@@ -25,15 +25,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 
-/** A whole node but for the processes: holds many leases for half a minute and prints, as JSON, how that went. */
+/**
+ * Runs a complete node that only simulates its commands. It holds many leases for about half a minute, and prints the
+ * results as JSON.
+ */
 public final class ManyNode {
     private static final int HOLD_SECONDS = 35;
 
-    /** Nobody asks for metrics. */
+    /** The mode without additional load. */
     static final String QUIET = "quiet";
-    /** Metrics are asked for all the time. */
+    /** The mode in which clients scrape the metrics. */
     static final String SCRAPED = "scraped";
-    /** Strangers do what they can. */
+    /** The mode in which a {@link Flood} of connections and triggers hits the node. */
     static final String FLOODED = "flooded";
 
     private final PrometheusMeterRegistry metrics = NodeRegistry.ofThisProcess();
@@ -45,9 +48,9 @@ public final class ManyNode {
     private ManyNode() {}
 
     /**
-     * Measures once.
+     * Runs one measurement.
      *
-     * @param args the configuration file, and what is done to the node
+     * @param args the configuration file and the mode
      */
     public static void main(String[] args) throws Exception {
         Path file = Path.of(args[0]);
@@ -59,7 +62,7 @@ public final class ManyNode {
             System.exit(0);
         } catch (Exception failed) {
             failed.printStackTrace();
-            System.exit(1); // threads of the node would keep it alive
+            System.exit(1); // The node's threads would keep the process alive.
         }
     }
 
@@ -100,7 +103,10 @@ public final class ManyNode {
         return deployment;
     }
 
-    /** Counts events, because a trigger whose reply has timed out can still win its lock. */
+    /**
+     * Triggers the jobs and waits until all hold their locks. Counts events rather than replies, because a trigger
+     * whose reply has timed out can still win its lock.
+     */
     private void triggerAll() throws Exception {
         Set<String> held = ConcurrentHashMap.newKeySet();
         Promise<Void> allHeld = Promise.promise();
@@ -121,7 +127,7 @@ public final class ManyNode {
         }
     }
 
-    /** Repeats a trigger that an overloaded store has left undecided. */
+    /** Triggers the job, and repeats the trigger if an overloaded store has left it undecided. */
     private Future<Void> trigger(String job, Set<String> held) {
         return vertx.eventBus().<JsonObject>request("indexer.trigger", job).compose(reply -> {
             boolean undecided = reply.body().containsKey("error")

@@ -12,7 +12,10 @@ import java.nio.file.Path;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** One node with a thousand indexers, half of them held at once; as a process of its own, so that its heap holds nothing else. */
+/**
+ * Measures a node with 1,000 jobs, half of which run at once. The node has its own process, so that its heap contains
+ * nothing else.
+ */
 final class ManyPart implements Bench.Part {
     static final int INDEXERS = 1000;
     static final int HELD = 500;
@@ -48,7 +51,7 @@ final class ManyPart implements Bench.Part {
         return result.getLong("beats") >= HELD && result.getLong("lost") == 0;
     }
 
-    /** MySQL alone, so that no renewal in Redis can hide a late one. */
+    /** Uses only MySQL, so that a renewal in Redis cannot hide a late one in MySQL. */
     private static void measureOnMysql(Site site, Report report) throws Exception {
         try (MariadbProcess mariadb = new MariadbProcess().start();
                 SqlProxy proxy = new SqlProxy(mariadb.port())) {
@@ -89,7 +92,7 @@ final class ManyPart implements Bench.Part {
         return "indexer%03d".formatted(number);
     }
 
-    /** What the node prints at its end. */
+    /** Runs a {@link ManyNode} in this mode, and returns the JSON that it prints last. */
     static JsonObject result(Path file, String mode) throws IOException, InterruptedException {
         Process node = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

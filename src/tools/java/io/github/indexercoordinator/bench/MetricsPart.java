@@ -5,7 +5,7 @@ import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** What asking for metrics costs a node with a thousand indexers, and whether it delays a heartbeat. */
+/** Measures how long a metrics scrape takes on a node with 1,000 jobs, and whether scrapes delay heartbeats. */
 final class MetricsPart implements Bench.Part {
 
     @Override

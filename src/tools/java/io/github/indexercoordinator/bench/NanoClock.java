@@ -3,7 +3,10 @@ package io.github.indexercoordinator.bench;
 import io.github.indexercoordinator.time.BootClock;
 import java.time.Duration;
 
-/** The JVM's own clock; good enough where no process is to be ended by it. */
+/**
+ * A clock based on {@code System.nanoTime()}. It is sufficient as long as no process has to be killed at one of its
+ * deadlines.
+ */
 final class NanoClock implements BootClock {
     @Override
     public Duration now() {

@@ -8,7 +8,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.function.Consumer;
 
-/** Starts nothing: each command works until it is told to stop. */
+/** A launcher that starts no process. Each command appears to run until it is stopped. */
 final class NoProcesses implements CommandLauncher {
     @Override
     public GuardedProcess launch(GuardedCommand command, GuardTerm first, Consumer<String> output) {

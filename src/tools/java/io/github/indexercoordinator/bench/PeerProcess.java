@@ -17,7 +17,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/** One of a contender's two JVMs. It answers each command on its input with a line of counters. */
+/**
+ * One of the two JVMs of a {@link Contender}. It responds to each command on its standard input with a line of
+ * counters.
+ */
 public final class PeerProcess {
     static final List<String> JOBS =
             IntStream.range(0, 100).mapToObj(job -> "job" + job).toList();
@@ -88,7 +91,7 @@ public final class PeerProcess {
         scheduler.accept(job);
     }
 
-    /** All that a job does. */
+    /** The body of every job, which only records its start time. */
     void work() {
         startedAt = System.nanoTime();
     }

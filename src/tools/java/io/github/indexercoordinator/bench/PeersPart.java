@@ -13,7 +13,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.DoubleStream;
 
-/** Compares jobs that do nothing with db-scheduler, Quartz and a bare spawn. The contenders take turns in each round. */
+/**
+ * Compares the coordinator with db-scheduler, Quartz and a bare process spawn, using jobs that do nothing. The
+ * contenders take turns in each round.
+ */
 final class PeersPart implements Bench.Part {
     private static final int WARM_UP_SECONDS = 8;
     private static final int ROUNDS = 3;

@@ -4,7 +4,10 @@ import io.github.indexercoordinator.lock.LockStore;
 import io.vertx.core.Future;
 import java.util.List;
 
-/** A store that tells no events: a lock with its record, to be held beside locks that have neither. */
+/**
+ * A lock store wrapper that disables events, for a fair comparison with locks that publish none. The ledger is still
+ * written.
+ */
 record QuietStore(LockStore store) implements LockStore {
     @Override
     public String name() {

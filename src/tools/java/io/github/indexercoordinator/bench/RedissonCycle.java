@@ -14,7 +14,9 @@ import org.redisson.api.RLock;
 import org.redisson.api.RedissonClient;
 import org.redisson.config.Config;
 
-/** Redisson's lock, taken and released; each slot is a thread of its own to it. */
+/**
+ * Acquires and releases Redisson's lock. Each slot uses its own thread id, so Redisson treats it as a separate owner.
+ */
 final class RedissonCycle implements Cycle, AutoCloseable {
     private final RedissonClient client;
     private final Map<String, RLock> locks = new ConcurrentHashMap<>();

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 
-/** The Markdown table. */
+/** Prints the results as a Markdown table. */
 final class Report {
     private static final Path CPUS = Path.of("/proc/cpuinfo");
 
@@ -18,7 +18,7 @@ final class Report {
         this.out = out;
     }
 
-    /** Prints on what is measured, and the table's head. */
+    /** Prints the date, the hardware and software, and the table's header. */
     void begin() throws IOException {
         Runtime java = Runtime.getRuntime();
         out.printf(
@@ -43,12 +43,12 @@ final class Report {
                 .orElse(System.getProperty("os.arch"));
     }
 
-    /** A figure that depends on the machine, and therefore cannot fail. */
+    /** Prints a figure that depends on the machine, and therefore cannot fail the benchmark. */
     void row(String what, String figure) {
         out.printf("| %s | %s | | |%n", what, figure);
     }
 
-    /** A result or count that must be right on any machine. */
+    /** Prints a result or count that must be right on any machine. The benchmark fails unless {@code met} is true. */
     void check(String what, String figure, String required, boolean met) {
         failed |= !met;
         out.printf("| %s | %s | %s | %s |%n", what, figure, required, met ? "ok" : "**FAILED**");

@@ -31,7 +31,10 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/** All that a run asks of the lock stores: taken, written down and told, released with its outcome and told. */
+/**
+ * The lock store operations of one run: acquiring the lock and recording the run, then releasing the lock and recording
+ * the outcome. Both steps publish an event if the store supports that.
+ */
 final class RunCycle implements Cycle {
     private static final LockEvent NOTHING = new LockEvent("", "", "", "", false);
     private static final Duration TTL = Duration.ofSeconds(30);
@@ -49,7 +52,7 @@ final class RunCycle implements Cycle {
         timers = new VertxTimers(vertx);
     }
 
-    /** One indexer. */
+    /** The lock state of one job. */
     private final class Slot implements Lease.Listener {
         private final LedgerMemory memory = new LedgerMemory();
         private final RunEvents events;
@@ -118,7 +121,7 @@ final class RunCycle implements Cycle {
         return slot(name).begin().compose(grant -> slot(name).release(grant).mapEmpty());
     }
 
-    /** How long it takes until the command could start; released afterwards. */
+    /** Returns the nanoseconds until the lock is granted and a command could start. Then releases the lock. */
     long nanosToBegin(String name) throws Exception {
         long asked = System.nanoTime();
         Grant grant = slot(name).begin().await(10, TimeUnit.SECONDS);

@@ -3,7 +3,7 @@ package io.github.indexercoordinator.bench;
 import java.util.Arrays;
 import java.util.Locale;
 
-/** Values measured again and again, in order of size. */
+/** The sorted values of a repeated measurement. */
 final class Samples {
     private final double[] sorted;
 
@@ -21,7 +21,7 @@ final class Samples {
         return of(Arrays.stream(nanos).asDoubleStream().toArray());
     }
 
-    /** The value that this part of all, 0 to 1, does not exceed. */
+    /** The value at this quantile, from 0 for the minimum to 1 for the maximum. */
     double quantile(double part) {
         return sorted[(int) Math.min(sorted.length - 1L, Math.round(part * (sorted.length - 1)))];
     }
@@ -34,7 +34,7 @@ final class Samples {
         return quantile(0.5);
     }
 
-    /** The median and, in brackets, the least and the largest. */
+    /** Formats the median, followed by the minimum and maximum in parentheses. */
     String spread(String format) {
         String form = format + " (" + format + "–" + format + ")";
         return form.formatted(median(), quantile(0), quantile(1));

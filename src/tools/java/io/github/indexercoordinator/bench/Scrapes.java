@@ -15,12 +15,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/** Asks a node for its metrics: first now and then as Prometheus does, then without a pause from many sides. */
+/** Scrapes a node's metrics: first at intervals, as Prometheus does, and then continuously from several threads. */
 final class Scrapes {
     private static final int SINGLE = 20;
     private static final int WARMING = 5;
     private static final int STORMING = 8;
-    // Longer than a node gives the same answer again.
+    // Meant to exceed the time for which a node caches its response.
     private static final int APART_MILLIS = 700;
 
     private final HttpClient client = HttpClient.newHttpClient();
@@ -31,7 +31,7 @@ final class Scrapes {
                 .build();
     }
 
-    /** For so many seconds. */
+    /** Scrapes for this many seconds, and returns the results. */
     JsonObject during(int seconds) throws Exception {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         List<Long> micros = single();
@@ -81,7 +81,7 @@ final class Scrapes {
         return answered;
     }
 
-    /** How many microseconds it took. */
+    /** Scrapes once, and returns the duration in microseconds. */
     private long scrape() throws IOException, InterruptedException {
         long begun = System.nanoTime();
         int status = client.send(request, BodyHandlers.ofByteArray()).statusCode();

@@ -8,7 +8,10 @@ import java.util.Map;
 
 /** The cost of one command, including its child processes. */
 record ShellCall(double elapsedMillis, double cpuMillis) {
-    /** Runs the command with this JVM's Java and, as under cron, almost no variables. It must succeed silently. */
+    /**
+     * Runs the command with this JVM's Java and, as under cron, almost no variables. The command must exit 0 and print
+     * nothing to standard error.
+     */
     @CanIgnoreReturnValue
     static ShellCall run(Path home, String command) throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder("bash", "-c", "time " + command + " >/dev/null");

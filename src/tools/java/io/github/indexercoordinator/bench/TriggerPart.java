@@ -9,7 +9,10 @@ import io.github.indexercoordinator.testing.Site;
 import java.io.IOException;
 import java.util.List;
 
-/** From the publishing of a trigger until its {@code lock-won} is heard, with three nodes that race for it, and with one. */
+/**
+ * Measures the time from publishing a trigger until its {@code lock-won} event is received, with three competing nodes
+ * and with one node.
+ */
 final class TriggerPart implements Bench.Part {
     private static final String INDEXER = "catalog_product_price";
     private static final String CHANNEL = "indexer:events:lock-won:" + INDEXER;
@@ -22,7 +25,7 @@ final class TriggerPart implements Bench.Part {
     @Override
     public void measure(Site site, Report report) throws Exception {
         compare(site, report, "three nodes", "web1", "web2", "web3");
-        // Three nodes and three servers take turns on the few cores of one machine.
+        // Also measures a single node, because three nodes and three servers compete for the few cores of one machine.
         compare(site, report, "one node", "web1");
     }
 
@@ -51,12 +54,13 @@ final class TriggerPart implements Bench.Part {
                 EventFeed events = new EventFeed(new RespConnection(port), event -> {})) {
             wins.send("SUBSCRIBE", CHANNEL);
             expect(wins, "subscribe");
-            // A Redlock node whose first connection to this server has timed out is ready without it.
+            // A Redlock node can be ready before it has subscribed to this server, if its first connection has timed
+            // out.
             Eventually.eventually(
                     "every node has subscribed",
                     () -> List.of(TRIGGERS, (long) nodes.length).equals(redis.ask("PUBSUB", "NUMSUB", TRIGGERS)));
             cold(report, what, times(redis, wins, events, nodes.length, COLD));
-            // Skips warm the way to the lock without a process for each.
+            // Skipped triggers warm up the locking code without starting a process each.
             BenchNodes.skip(redis, events, INDEXER, WARMING_SKIPS * nodes.length);
             times(redis, wins, events, nodes.length, WARMING_RUNS);
             Times warm = times(redis, wins, events, nodes.length, TIMES);
@@ -75,8 +79,8 @@ final class TriggerPart implements Bench.Part {
         for (int i = 0; i < count; i++) {
             trips[i] = roundTrip(redis);
             won[i] = trigger(redis, wins, nodes);
-            // The next one finds all at rest. Who has just released may hear of it before that is confirmed, and
-            // queues it.
+            // Waits until all nodes are idle before the next trigger. A node can also report "queued", if it received
+            // the trigger before its previous release was confirmed.
             for (int loser = 1; loser < nodes; loser++) {
                 events.next("skipped", "queued");
             }

@@ -14,12 +14,17 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Measures how much more CPU time a node with one waiting command uses than an idle node, on a host with many processes. */
+/**
+ * Measures how much more CPU time a node with one waiting command uses than an idle node, on a host with many
+ * processes.
+ */
 final class WatchingPart implements Bench.Part {
     private static final int PROCESSES = 1500;
-    /** A multiple of the heartbeat interval, so that each round has equally many complete searches. */
+    /**
+     * A multiple of the heartbeat interval, so that each round has the same number of full searches of {@code /proc}.
+     */
     private static final int ROUND_SECONDS = 30;
-    /** Each process exits at the end of its input, so none outlives this JVM. */
+    /** A script that starts the idle processes. Each exits at the end of its input, so none outlives this JVM. */
     private static final String CROWD =
             "exec 3<&0; for i in $(seq %d); do cat <&3 >/dev/null & done; echo; wait".formatted(PROCESSES);
 

@@ -21,13 +21,18 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Tries the routes and commands against a {@link GeneratedWeek}, with the heap sizes of the launcher. */
+/** Exercises the HTTP routes and CLI commands against a {@link GeneratedWeek}, with the heap sizes of the launcher. */
 final class WeekPart implements Bench.Part {
     private static final Duration LIMIT = Duration.ofMinutes(5);
-    /** The node closes a connection that waits for 20 s, which depends on the machine. A crash is checked separately. */
+    /**
+     * The status of a request without a response. This is not a failure, because the node closes a connection that
+     * waits for 20 s, and a slow machine can take that long. A crash is checked separately.
+     */
     private static final int NO_RESPONSE = 0;
 
-    /** The week's last four minutes have more. */
+    /**
+     * The number of events to replay. The week's last four minutes, where the replay starts, contain more than this.
+     */
     private static final int REPLAYED_EVENTS = 10_000;
 
     private static final List<String> READS = List.of(

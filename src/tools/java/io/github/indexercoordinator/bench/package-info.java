@@ -1,4 +1,4 @@
-/** The program behind {@code scripts/bench}: measures what docs/reference/performance.md promises. */
+/** The benchmarks that {@code scripts/bench} runs. They measure the figures in docs/reference/performance.md. */
 @NullMarked
 package io.github.indexercoordinator.bench;
 
