@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A command whose guard is still being started on another thread. A guard starts nothing before it has received a
- * deadline, and only {@link #admit} can give it one. So a start that was stopped before then never runs its command.
+ * deadline, and deadlines are sent only after {@link #admit}. A start that is stopped before that call therefore never
+ * runs its command.
  */
 final class BackgroundStart implements GuardedProcess {
     private final GuardedCommand command;
@@ -25,7 +26,11 @@ final class BackgroundStart implements GuardedProcess {
         this.term = first;
     }
 
-    /** Creates the run with the newest deadlines, and forwards all later calls to it. Fails if it was stopped. */
+    /**
+     * Creates the run with the newest deadlines, and forwards all later calls to that run.
+     *
+     * @throws CommandStartException if this start has been stopped
+     */
     synchronized GuardedRun admit(Function<GuardTerm, GuardedRun> factory) throws CommandStartException {
         if (stopped) {
             throw stoppedBeforeStart();
@@ -43,7 +48,7 @@ final class BackgroundStart implements GuardedProcess {
         try {
             processIds.complete(process.processIds());
         } catch (RuntimeException | Error unexpected) {
-            processIds.tryFail(unexpected); // They only speed up a takeover, so the run continues without them.
+            processIds.tryFail(unexpected); // The ids only speed up a takeover, so the run continues without them.
         }
         process.aboutToKillChildren().onComplete(aboutToKillChildren);
         process.ended().onComplete(ended);

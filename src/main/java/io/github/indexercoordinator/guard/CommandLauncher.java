@@ -26,7 +26,7 @@ public interface CommandLauncher {
      * @param output receives each line of output, on a separate thread
      * @return the command, whose {@link GuardedProcess#ended} fails with a {@link CommandStartException} if it was not
      *     started and never will be
-     * @throws CommandStartException if that is known at once
+     * @throws CommandStartException if the failure to start is known immediately
      */
     default GuardedProcess launchInBackground(GuardedCommand command, GuardTerm first, Consumer<String> output)
             throws CommandStartException {
@@ -34,7 +34,8 @@ public interface CommandLauncher {
     }
 
     /**
-     * Checks whether this host can start a command that keeps this process's streams. Blocks, and starts no command.
+     * Checks whether this host can start a command that inherits this process's standard streams. Blocks, and starts no
+     * command.
      *
      * @param command the program and its arguments
      * @throws CommandStartException if the guard could not be started

@@ -12,11 +12,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends a guard its control lines; guard.sh describes them. Nothing here waits for the guard: a thread of the executor writes,
- * one at a time, and of several terms that wait only the last is sent. So a guard that does not read costs one thread and a line.
+ * Sends control lines to a guard, in the protocol that {@code guard.sh} defines. No method blocks: the lines are
+ * written on the executor, by one thread at a time. If several deadline updates are waiting, only the newest is sent. A
+ * guard that does not read therefore costs one thread and a bounded amount of memory.
  */
 final class ControlLines {
-    /** A KILL on a busy host needs a moment to be carried out, and nothing may be alive at the end of the lease. */
+    /**
+     * How long before the end of the lease the guard sends KILL at the latest. KILL takes time on a busy host, and all
+     * processes must have exited when the lease ends.
+     */
     static final Duration LEAD = Duration.ofMillis(200);
 
     private static final int MOST_SIGNALS = 100;
@@ -39,7 +43,7 @@ final class ControlLines {
         write();
     }
 
-    /** From now on every term says: stop now. */
+    /** Makes the guard stop the command now. Later deadline updates repeat the stop request. */
     synchronized void stop(GuardTerm last) {
         stopped = true;
         until(last);
@@ -71,7 +75,7 @@ final class ControlLines {
                 guard.flush();
             }
         } catch (IOException e) {
-            // Still "writing": there is nobody left to write to.
+            // The "writing" flag stays set, so that no further write is attempted.
             log.debug("A guard has closed its input: {}", e.getMessage());
         }
     }
@@ -86,7 +90,11 @@ final class ControlLines {
         return line;
     }
 
-    /** @param stopped whether the command is to end now */
+    /**
+     * Formats the control line that sets the deadlines.
+     *
+     * @param stopped whether the command must stop now
+     */
     static String until(GuardTerm term, boolean stopped) {
         return "until " + (stopped ? 0 : centis(term.stopAt())) + " "
                 + centis(term.killBy().minus(LEAD));

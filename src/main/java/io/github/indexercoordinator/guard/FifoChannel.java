@@ -16,15 +16,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Two FIFOs in a directory that only we can enter, when the command keeps our own standard streams. The guard removes them as
- * soon as it has them open.
+ * The two FIFOs that connect this process to a guard when the guard's standard streams are reserved for the command.
+ * They are in a directory that only this user can enter. The guard deletes them as soon as it has opened them.
  */
 final class FifoChannel implements AutoCloseable {
     private static final long PATIENCE_S = 10;
     private static final Logger log = LoggerFactory.getLogger(FifoChannel.class);
 
     private final Path directory;
-    // Reader and writer at once: opening a FIFO so waits for nobody, and lets the next open wait for nobody.
+    // Each FIFO is held open for both reading and writing, so that neither this open nor a later one blocks.
     private final List<RandomAccessFile> holders;
     private final OutputStream control;
     private final InputStream words;
@@ -39,7 +39,11 @@ final class FifoChannel implements AutoCloseable {
         this.words = new FileInputStream(wordPath);
     }
 
-    /** @throws IOException if they could not be made; nothing is left behind */
+    /**
+     * Creates and opens the FIFOs.
+     *
+     * @throws IOException if they could not be created; nothing is left behind
+     */
     static FifoChannel open() throws IOException {
         return FileAccess.to("the temporary directory " + configuredDirectory())
                 .call(FifoChannel::create, FifoChannel::discard);
@@ -55,7 +59,10 @@ final class FifoChannel implements AutoCloseable {
         }
     }
 
-    /** The JVM ignores TMPDIR. An explicit java.io.tmpdir takes precedence over it. */
+    /**
+     * The configured temporary directory. TMPDIR, which the JVM itself ignores, is used if {@code java.io.tmpdir} has
+     * its default value.
+     */
     private static String configuredDirectory() {
         String property = System.getProperty("java.io.tmpdir");
         String variable = System.getenv().getOrDefault("TMPDIR", "");
@@ -79,17 +86,20 @@ final class FifoChannel implements AutoCloseable {
         return directory.toString();
     }
 
-    /** Towards the guard. */
+    /** The stream of control lines to the guard. */
     OutputStream control() {
         return control;
     }
 
-    /** From the guard; ends when the guard is gone. */
+    /** The stream of status lines from the guard. After {@link #close}, it ends when the guard exits. */
     InputStream words() {
         return words;
     }
 
-    /** The guard has opened its ends, or is gone. A repeated call is harmless. */
+    /**
+     * Deletes the FIFOs and closes the handles that kept them open. The two streams stay open. Call this after the
+     * guard has opened its ends or has exited. Idempotent.
+     */
     @Override
     public void close() {
         for (RandomAccessFile holder : holders) {

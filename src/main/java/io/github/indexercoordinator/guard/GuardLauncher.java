@@ -43,7 +43,10 @@ public final class GuardLauncher implements CommandLauncher {
     /** Linux limits a variable, including its name, to 128 KiB. The script is ASCII. */
     private static final int LONGEST_SCRIPT = 120 * 1024;
 
-    /** Many jobs can be due in the same second. Starting all at once would slow each start down to its time limit. */
+    /**
+     * Limits concurrent starts. Many jobs can be due in the same second, and starting all at once could make each start
+     * time out.
+     */
     static final int STARTS_AT_ONCE = 8;
 
     private static final Duration LONGEST_TURN = Duration.ofSeconds(1);
@@ -99,7 +102,10 @@ public final class GuardLauncher implements CommandLauncher {
         return start;
     }
 
-    /** A slow start gives up its turn, so that it does not hold up the jobs behind it. */
+    /**
+     * Runs a start when its turn comes. A slow start continues but gives up its turn, so that it does not delay other
+     * jobs.
+     */
     private void inTurn(BackgroundStart start, Step step) {
         turns.execute(() -> reportFailure(start, () -> {
             // Not runAsync, which skips its task if the timeout completes the future before the thread runs.
@@ -148,7 +154,7 @@ public final class GuardLauncher implements CommandLauncher {
             throws CommandStartException {
         Optional<Path> cgroup = cgroups.create(command.runId());
         String mark = mark();
-        // A command that keeps our own standard streams leaves none to the guard.
+        // If the command uses this process's standard streams, the guard needs FIFOs for its control and status lines.
         try (@Nullable FifoChannel fifos = command.streams() == Streams.CAPTURED ? null : FifoChannel.open()) {
             Process guard = FileAccess.to("the working directory"
                             + command.directory()
@@ -157,7 +163,8 @@ public final class GuardLauncher implements CommandLauncher {
                     .within(GuardedRun.START_LIMIT)
                     .call(() -> start(command, mark, cgroup, fifos), Process::destroyForcibly);
             if (fifos != null) {
-                // A guard that dies before it has opened its ends would leave us listening for ever.
+                // If the guard dies before it has opened the FIFOs, the read of its status would otherwise block
+                // forever.
                 var unused = guard.onExit().thenRun(fifos::close);
             }
             RunProcesses processes = new RunProcesses(proc, mark, cgroup, clock);
@@ -200,8 +207,7 @@ public final class GuardLauncher implements CommandLauncher {
         try {
             run.begin(words, output);
         } catch (RuntimeException | Error e) {
-            // No thread to be had, perhaps. Nobody would hear this guard: its input closes, and it ends what it has
-            // started.
+            // Out of threads, for example. Nothing would read the guard's status, so make it stop the command.
             guard.destroy();
             throw e;
         }
@@ -237,14 +243,14 @@ public final class GuardLauncher implements CommandLauncher {
     }
 
     /**
-     * Puts the command into the guard's script. Among the guard's arguments, it would look like a second copy to a
-     * job that searches the process list.
+     * Puts the command into the guard's script. In the guard's arguments, the command would look like a second instance
+     * to a job that searches the process list.
      *
-     * @return empty if the command must be passed as arguments
+     * @return the extended script; empty if the command must be passed as arguments
      */
     private static Optional<String> includeCommand(String script, List<String> command) {
         if (command.stream().anyMatch(word -> word.contains("\0"))) {
-            // A shell would truncate the word, whereas Java refuses it.
+            // A shell would truncate the argument at the NUL, whereas Java rejects it.
             return Optional.empty();
         }
         boolean canBeArguments = command.stream().noneMatch(NativeText::hasRawBytes);
@@ -274,10 +280,10 @@ public final class GuardLauncher implements CommandLauncher {
                 SCRIPT);
     }
 
-    /** Everything before the command's own words. */
+    /** The guard's command line, without the job's program and its arguments. */
     private List<String> arguments(GuardedCommand command, Optional<Path> cgroup, String fifos) {
         List<String> line = new ArrayList<>(tools.guard());
-        // The text itself stays out of ps.
+        // The script is passed in a variable, so that ps does not show it.
         line.addAll(List.of("eval \"$" + TEXT + "\"", GUARD_NAME, command.runId()));
         line.add(Long.toString(command.killGrace().toMillis() / 10));
         line.add(cgroup.map(Path::toString).orElse(""));
@@ -290,7 +296,8 @@ public final class GuardLauncher implements CommandLauncher {
         if (command.streams() == Streams.CAPTURED) {
             environment.keySet().removeIf(NodeVariables::isPrivate);
         }
-        // The guard tells its command, and is no process of the run itself.
+        // The guard sets the run id for the command. With that variable, the guard itself would count as a process of
+        // the run.
         command.environment().forEach((name, value) -> {
             if (!name.equals(RUN_ID)) {
                 environment.put(name, value);
@@ -304,7 +311,10 @@ public final class GuardLauncher implements CommandLauncher {
         }
     }
 
-    /** A missing program is left to the guard, which reports it as a shell does. */
+    /**
+     * Checks that the working directory is usable and that the program's file system responds. A missing program is
+     * left to the guard, which reports it as a shell does.
+     */
     private static void checkFiles(GuardedCommand command, Path directory) throws CommandStartException {
         String program = command.command().get(0);
         String searchPath = command.environment().getOrDefault("PATH", GuardTools.searchPath());

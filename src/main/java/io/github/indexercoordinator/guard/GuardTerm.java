@@ -10,7 +10,7 @@ import java.time.Duration;
  * @param killBy the end of the lease, by which all processes must have exited
  */
 public record GuardTerm(Duration stopAt, Duration killBy) {
-    // How often the guard looks at the clock.
+    // The longest interval at which the guard reads the clock.
     private static final Duration GUARD_TICK = Duration.ofMillis(250);
 
     /**

@@ -70,7 +70,9 @@ public record GuardedCommand(
         CAPTURED,
         /** The command uses this process's streams, as under {@code exec}. */
         INHERITED,
-        /** The command reads this process's input. Its output and errors are passed on, and also delivered line by line. */
+        /**
+         * The command reads this process's input. Its output and errors are passed on, and also delivered line by line.
+         */
         COPIED
     }
 }

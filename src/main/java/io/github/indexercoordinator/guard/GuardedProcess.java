@@ -84,7 +84,10 @@ public interface GuardedProcess {
             this(exitCode, byItself, false);
         }
 
-        /** Parses the guard's {@code empty} or {@code exited} line, which continues with {@code CODE [ended] [children]}. */
+        /**
+         * Parses the guard's {@code empty} or {@code exited} line, which continues with
+         * {@code CODE [ended] [children]}.
+         */
         static Ending read(String[] words) {
             List<String> flags = List.of(words);
             return new Ending(Integer.parseInt(words[1]), !flags.contains("ended"), flags.contains("children"));

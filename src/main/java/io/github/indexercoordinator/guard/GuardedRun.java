@@ -27,17 +27,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One command under its guard, seen from this side. Believes the guard's last word; when that does not come in time, or the guard
- * is gone without it, ends the run by itself and looks for what is left.
+ * The JVM's side of one command that runs under a guard. The guard normally reports that all of the run's processes
+ * have exited. If that report is overdue, or the guard exits without it, this class kills the remaining processes and
+ * verifies their exit itself.
  */
 final class GuardedRun implements GuardedProcess {
     /** Starting a process can take seconds on an overloaded server. */
     static final Duration START_LIMIT = Duration.ofSeconds(30);
 
-    /** How much longer than it should take we wait for the guard. */
+    /** How long to wait for the guard or for output before taking the next step. */
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
-    /** The same for a stop in the midst of the lease, where there is no hurry: many guards may be searching at once. */
+    /**
+     * How long after {@code killGrace} the guard may take to report the end, if the lease lasts that long. This is
+     * generous, because many guards may be searching for processes at the same time.
+     */
     private static final Duration STOP_PATIENCE = Duration.ofSeconds(5);
 
     /** Limits the wait for output that keeps arriving after the command's processes have exited. */
@@ -54,7 +58,7 @@ final class GuardedRun implements GuardedProcess {
     private final CompletableFuture<String> firstWord = new CompletableFuture<>();
     private final CompletableFuture<Void> outputRead = new CompletableFuture<>();
     private final AtomicBoolean lineDelivered = new AtomicBoolean();
-    /** Set by the first to know how it ends. */
+    /** Set by the first thread that takes charge of ending the run, so that only one does. */
     private final AtomicBoolean concluding = new AtomicBoolean();
 
     private final Promise<Ending> ended = Promise.promise();
@@ -88,9 +92,9 @@ final class GuardedRun implements GuardedProcess {
     }
 
     /**
-     * Lets the guard start the command, and waits until it has.
+     * Sends the guard its first deadlines, and waits until it has started the command.
      *
-     * @throws CommandStartException if it has not, and nothing is alive
+     * @throws CommandStartException if the command was not started, and no process of the run is left
      */
     void begin(InputStream words, Consumer<String> output) throws CommandStartException {
         ended.future().onComplete(over -> cancelTimers());
@@ -119,7 +123,10 @@ final class GuardedRun implements GuardedProcess {
         }
     }
 
-    /** A stopped guard would never report the command's exit, and the lease would be renewed until the timeout. */
+    /**
+     * Resumes a guard that a signal has suspended. Such a guard would never report the command's exit, and the lease
+     * would be renewed until the job's timeout.
+     */
     private void continueStoppedGuard() {
         try {
             if (guard.isAlive() && processes.isStopped(guard.pid())) {
@@ -175,10 +182,7 @@ final class GuardedRun implements GuardedProcess {
         return ended.future();
     }
 
-    /**
-     * Hears what the guard says until it is gone: {@code refused}, or {@code started PID} and at last {@code empty CODE}, with {@code ended}
-     * behind it if the command did not end by itself.
-     */
+    /** Reads the guard's status lines until the guard exits. The header of {@code guard.sh} defines them. */
     private void listen(InputStream stream) {
         try (BufferedReader words = new BufferedReader(new InputStreamReader(stream, StandardCharsets.US_ASCII))) {
             for (String line = words.readLine(); line != null; line = words.readLine()) {
@@ -193,7 +197,7 @@ final class GuardedRun implements GuardedProcess {
 
     private void hear(String[] words) {
         if (words[0].equals("started")) {
-            processes.addSession(Long.parseLong(words[1])); // the command leads the session of its number
+            processes.addSession(Long.parseLong(words[1])); // The command's process id is also its session id.
             firstWord.complete("started");
         } else if (words[0].equals("refused")) {
             concluding.set(true);
@@ -208,7 +212,7 @@ final class GuardedRun implements GuardedProcess {
         }
     }
 
-    /** Nothing of the run is alive. */
+    /** Handles the guard's report that all of the run's processes have exited. */
     private void empty(Ending ending) {
         if (concluding.compareAndSet(false, true)) {
             endAfterOutput(ending);
@@ -230,7 +234,10 @@ final class GuardedRun implements GuardedProcess {
         }
     }
 
-    /** The next run may need what this one writes, so it lasts until its output is written, or until it is interrupted. */
+    /**
+     * Waits until the output has been copied, because the next run may depend on it. The wait ends early if the run is
+     * interrupted or the copy becomes idle.
+     */
     private void awaitCopy(OutputCopy copying, Ending ending) {
         if (ending.exitCode() == 0) {
             signalled = false; // The command has handled the signal, and has completed its work.
@@ -240,7 +247,10 @@ final class GuardedRun implements GuardedProcess {
         } while (!outputRead.isDone() && copying.isActive() && ending.byItself() && !stopped && !signalled);
     }
 
-    /** The guard is gone; unless it has said its last word, what it did not do is done now. */
+    /**
+     * Kills the guard and the run's remaining processes, and ends the run, unless the guard has already sent its final
+     * status.
+     */
     private void guardGone() {
         if (concluding.compareAndSet(false, true)) {
             try {
@@ -257,7 +267,10 @@ final class GuardedRun implements GuardedProcess {
         firstWord.complete("gone");
     }
 
-    /** The reported result counts only if the node has nothing to kill, because a child's work may be incomplete. */
+    /**
+     * Returns the result that the guard has reported, unless the node has killed processes or still has to. The work of
+     * such a child process may be incomplete.
+     */
     private Optional<Ending> resultIfComplete() {
         if (reportedExit == null || killedByNode || !processes.areGone()) {
             return Optional.empty();
@@ -303,7 +316,7 @@ final class GuardedRun implements GuardedProcess {
                 .drain(guard.getErrorStream());
     }
 
-    /** A shell may lose a line that it was slow to read. */
+    /** Repeats the stop request until the run ends, because a shell can lose a line if its read times out partway. */
     private void insist() {
         if (!concluding.get()) {
             look();
@@ -356,7 +369,7 @@ final class GuardedRun implements GuardedProcess {
         return term.killBy();
     }
 
-    /** When the guard must have said its last word. */
+    /** The time by which the guard must have sent its final status. The node then kills the processes itself. */
     private synchronized Duration giveUpAt() {
         Duration stopping = term.stopAt().plus(command.killGrace()).plus(STOP_PATIENCE);
         Duration killing = term.killBy().minus(ControlLines.LEAD.dividedBy(2));
@@ -377,7 +390,10 @@ final class GuardedRun implements GuardedProcess {
         }
     }
 
-    /** The timer ends with the run, which it would otherwise keep in memory until the end of the lease. */
+    /**
+     * Schedules a task. The timer is cancelled when the run ends, because it would otherwise keep the run in memory
+     * until the end of the lease.
+     */
     private void after(Duration delay, Runnable task) {
         CompletableFuture<Boolean> timer = new CompletableFuture<>();
         timers.add(timer);

@@ -14,12 +14,12 @@ public interface HandlerHost extends CommandLauncher {
     /** Whether the job's handler has been called and has not completed, even if its run was abandoned. */
     boolean isRunning(String job);
 
-    /** The handlers that a node with this launcher reports to the fleet. */
+    /** The jobs for which a node with this launcher reports an available handler to the fleet. */
     static Set<String> availableIn(CommandLauncher launcher) {
         return launcher instanceof HandlerHost host ? host.availableJobs() : Set.of();
     }
 
-    /** Which jobs a node with this launcher may run. */
+    /** The profile that decides which jobs a node with this launcher may run. */
     static NodeProfile profile(String node, CommandLauncher launcher) {
         return new NodeProfile(node, launcher instanceof HandlerHost host ? host.jobs() : Set.of());
     }

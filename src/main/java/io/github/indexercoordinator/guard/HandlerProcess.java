@@ -5,6 +5,8 @@ public interface HandlerProcess extends GuardedProcess {
     /** Fails {@link #ended}, unless the handler completes within {@code killGrace}. */
     void abandonAfterGrace();
 
-    /** Reports the loss to the handler and asks it to stop. Implies {@link #abandonAfterGrace}. */
+    /**
+     * Reports the loss of the lease to the handler, and asks the handler to stop. Implies {@link #abandonAfterGrace}.
+     */
     void leaseLost();
 }

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Remembers when each process started, so that samples open no file of a process that is older than a run. */
+/**
+ * Caches the start time of each process, so that a sample need not open the files of processes that are older than a
+ * run.
+ */
 final class KnownProcesses {
     private final Path proc;
     private final Map<Long, Known> byPid = new HashMap<>();
@@ -35,7 +38,7 @@ final class KnownProcesses {
         this.proc = proc;
     }
 
-    /** Lists the processes, learns about the new ones, and forgets those that have exited. */
+    /** Lists the processes, adds the new ones to the cache, and removes those that have exited. */
     ProcessTable refresh() throws IOException {
         ProcessTable table = new ProcessTable(proc);
         Set<Long> pids = table.pids();
@@ -67,13 +70,13 @@ final class KnownProcesses {
                 live.add(known);
             });
         } catch (IOException e) {
-            // It has exited, or is hidden.
+            // The process has exited, or is hidden.
         }
     }
 
     /**
-     * The processes that may belong to a run. An older process cannot have inherited the run's mark, and cannot enter an
-     * existing session, so it counts only if it was already in one of these.
+     * The processes that may belong to a run: those that are not older than the run, and those in one of the given
+     * sessions. An older process cannot have inherited the run's mark, and cannot join an existing session later.
      */
     List<Long> candidates(long runStartTicks, Set<Long> sessions) {
         long[] sorted = sessions.stream().mapToLong(Long::longValue).sorted().toArray();

@@ -32,7 +32,7 @@ public final class NativeText {
     /** Whether this JVM can pass the text on unchanged. */
     public static boolean survives(String text) {
         if (Platform.isWindows()) {
-            return true; // Java names files there in UTF-16, whatever the locale, and starts no commands.
+            return true; // On Windows, Java uses UTF-16 for file names in every locale, and no commands are started.
         }
         return JVM_USES_UTF_8 || text.chars().allMatch(character -> character < 0x80);
     }

@@ -22,8 +22,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * Passes a command's output and errors on to those of this process, byte for byte, and also delivers them as lines. Each
- * stream has its own thread, so a slow reader delays only the command.
+ * Passes a command's output and errors on to those of this process, byte for byte, and also delivers them as lines.
+ * Each stream has its own thread, so a slow reader delays only the command.
  */
 final class OutputCopy {
 
@@ -41,7 +41,10 @@ final class OutputCopy {
     private final Tee errors;
     private final OutputLines.Receiver lines;
 
-    /** The order between two pipes is unknown. These lines are delivered last, so that a long output cannot bury them. */
+    /**
+     * The last lines of standard error. They are delivered after all other lines, so that long standard output cannot
+     * displace them. The true order between two pipes is unknown anyway.
+     */
     private final Deque<String> lastErrors = new ArrayDeque<>();
 
     OutputCopy(Process guard, OutputLines.Receiver lines) {
@@ -57,7 +60,7 @@ final class OutputCopy {
                 .isPresent();
     }
 
-    /** Reads only the link, because the file may be on a mount that hangs. */
+    /** The target of a file descriptor. Reads only the symbolic link, because the file may be on a mount that hangs. */
     private static Optional<String> destination(Path descriptor) {
         try {
             return Optional.of(Files.readSymbolicLink(descriptor).toString());
@@ -106,7 +109,10 @@ final class OutputCopy {
         }
     }
 
-    /** False if both streams have ended, or have waited for the command ever since the previous call. */
+    /**
+     * Whether either stream is writing, or has written since the previous call. Streams that have ended or only wait
+     * for the command are inactive.
+     */
     boolean isActive() {
         return output.isActive() || errors.isActive();
     }
@@ -169,7 +175,10 @@ final class OutputCopy {
             }
         }
 
-        /** A closed reader reaches the command as SIGPIPE. A full disk cannot be passed on, and must not kill it. */
+        /**
+         * Handles a failed write. If the reader has closed its pipe, the copy stops and the command receives SIGPIPE.
+         * Any other failure, such as a full disk, is only reported, because it must not kill the command.
+         */
         private void onWriteFailure(IOException cause) {
             if (isPipe()) {
                 readerGone = true;

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Cuts a stream into lines. A line longer than {@link Limits#LINE_CHARACTERS} characters comes in pieces, so that output without an end of
- * line takes no memory. Bytes that are no UTF-8 become U+FFFD.
+ * Splits a stream into lines. A line longer than {@link Limits#LINE_CHARACTERS} characters is delivered in pieces, so
+ * that output without line breaks needs only limited memory. Invalid UTF-8 becomes U+FFFD.
  */
 public final class OutputLines {
     private static final int MARGIN = 512;
@@ -23,12 +23,15 @@ public final class OutputLines {
     private final Receiver lines;
     private final StringBuilder line = new StringBuilder();
 
-    /** A consumer of lines that also follows a line while it is being printed. */
+    /** A consumer of lines that also receives the incomplete line while it is being printed. */
     public interface Receiver extends Consumer<String> {
-        /** Receives all that was printed since the last line, whenever that grows. */
+        /** Receives the text since the last delivered line, each time that this text grows. */
         default void unfinished(String line) {}
 
-        /** Reports that some of the output was not passed on to this process's own, perhaps unnoticed by the command. */
+        /**
+         * Reports that some output could not be copied to this process's standard output. The command may not have
+         * noticed.
+         */
         default void onCopyLost() {}
 
         /** How much of an unfinished line can be delivered as a piece without cutting a secret in two. */
@@ -36,7 +39,7 @@ public final class OutputLines {
             return unfinished.length();
         }
 
-        /** The consumer itself if it is a receiver; otherwise one that passes it only whole lines. */
+        /** Adapts a consumer, which then receives only finished lines. A receiver is returned unchanged. */
         static Receiver of(Consumer<String> lines) {
             return lines instanceof Receiver receiver ? receiver : lines::accept;
         }
@@ -51,7 +54,7 @@ public final class OutputLines {
         take(text.endsWith("\n") ? text : text + "\n");
     }
 
-    /** Reads to the end, or until the stream is closed, whatever the receiver of the lines throws. */
+    /** Reads the stream until it ends or is closed. An exception from {@link Receiver#accept} loses only that line. */
     void drain(InputStream stream) {
         char[] buffer = new char[Limits.LINE_CHARACTERS];
         try (Reader reader = new InputStreamReader(stream, StandardCharsets.UTF_8)) {
@@ -94,7 +97,7 @@ public final class OutputLines {
             int preferred = endOfPiece();
             int maskable = lines.maskableLength(line.substring(0, preferred));
             int end = maskable > 0 ? maskable : preferred;
-            // The two halves of a character outside the basic plane stay together.
+            // Do not split a surrogate pair.
             deliver(Character.isHighSurrogate(line.charAt(end - 1)) ? end - 1 : end);
         }
     }

@@ -19,7 +19,10 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** This host's processes. Each fact is read from {@code /proc} once, so many runs can share one search. Not thread-safe. */
+/**
+ * A snapshot of this host's processes. Each file in {@code /proc} is read at most once, so many runs can share one
+ * search. Not thread-safe.
+ */
 public final class ProcessTable {
     private static final int STATE = 0;
     private static final int SESSION = 3;
@@ -68,15 +71,19 @@ public final class ProcessTable {
     /**
      * The live processes of a run: those with its mark, in its cgroup, or in one of its sessions.
      *
-     * @param mark a variable, {@code INDEXER_…=VALUE}
-     * @param sessions receives the further sessions that marked processes lead
+     * @param mark the environment variable that the run's processes have, as {@code INDEXER_…=VALUE}
+     * @param sessions the run's known sessions, to which this method adds those that it finds
      */
     Set<Long> membersOf(String mark, Optional<Path> cgroup, Set<Long> sessions) throws IOException {
         Set<Long> all = pids();
         return membersOf(mark, cgroup, sessions, known -> all);
     }
 
-    /** The same, but outside the cgroup it searches only the candidates for the sessions that are known so far. */
+    /**
+     * The live processes of a run. Outside the cgroup, only the candidates are searched.
+     *
+     * @param candidates returns the processes to search, given the sessions that are known so far
+     */
     Set<Long> membersOf(
             String mark, Optional<Path> cgroup, Set<Long> sessions, Function<Set<Long>, Collection<Long>> candidates)
             throws IOException {
@@ -89,7 +96,7 @@ public final class ProcessTable {
                 .filter(pid -> marks(pid).contains(mark))
                 .filter(this::lives)
                 .forEach(found::add);
-        // A session whose leader has no mark does not belong to the run.
+        // A member's session belongs to the run only if its leader is also a member, or has exited.
         found.stream()
                 .map(this::session)
                 .filter(id -> id > 0 && (found.contains(id) || !all.contains(id)))
@@ -101,7 +108,10 @@ public final class ProcessTable {
         return found;
     }
 
-    /** The guard can remove the cgroup during this read. The kernel allows that only once the cgroup is empty. */
+    /**
+     * The processes in a cgroup. The guard may remove the cgroup during this read, which the kernel allows only if it
+     * is empty.
+     */
     private static List<Long> inCgroup(Path cgroup) throws IOException {
         Path members = cgroup.resolve("cgroup.procs");
         try {
@@ -127,7 +137,10 @@ public final class ProcessTable {
         return stat(pid).fields()[STATE].equals("T");
     }
 
-    /** {@link java.io.File#list} would be faster, but it reports no error that cuts the list short. */
+    /**
+     * The ids of all processes. {@link java.io.File#list} would be faster, but it reports no error that cuts the list
+     * short.
+     */
     Set<Long> pids() throws IOException {
         if (pids.isEmpty()) {
             List<Long> listed = new ArrayList<>();
@@ -174,7 +187,10 @@ public final class ProcessTable {
         return stats.computeIfAbsent(pid, key -> Stat.of(read(pid, "stat")));
     }
 
-    /** These files report no size, so {@link Files#readString} would need more system calls and a new buffer for each. */
+    /**
+     * Reads a file of a process. Such files report no size, so {@link Files#readString} would need more system calls
+     * and a new buffer for each.
+     */
     private String read(long pid, String file) {
         try (InputStream content = new FileInputStream(proc + "/" + pid + "/" + file)) {
             StringBuilder text = new StringBuilder();
@@ -183,7 +199,7 @@ public final class ProcessTable {
             }
             return text.toString();
         } catch (IOException e) {
-            return ""; // It has exited, or belongs to another user.
+            return ""; // The process has exited, or belongs to another user.
         }
     }
 }

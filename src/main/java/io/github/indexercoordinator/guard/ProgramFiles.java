@@ -43,7 +43,7 @@ public final class ProgramFiles {
         return firstBytes(file).matches("(?s)#![^\n]*\r\n.*");
     }
 
-    /** Empty if the file is unreadable. */
+    /** The start of a file, long enough for an interpreter line; empty if the file is unreadable. */
     static String firstBytes(Path file) {
         try (InputStream content = Files.newInputStream(file)) {
             return new String(content.readNBytes(LONGEST_INTERPRETER_LINE), StandardCharsets.ISO_8859_1);

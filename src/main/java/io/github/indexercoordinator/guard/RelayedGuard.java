@@ -18,9 +18,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command whose guard was started by a client process on this host. The client forwards our control lines to the
- * guard, echoes them, and sends us the guard's reports. It announces each signal, and delivers it after our
- * confirmation or a short wait. Used from one context.
+ * A command whose guard was started by a client process on this host. The client forwards the node's control lines to
+ * the guard, echoes them, and returns the guard's status lines. The client also announces each signal, and delivers it
+ * after the node's confirmation or a short wait. Used from one context.
  */
 public final class RelayedGuard implements GuardedProcess {
     private static final Pattern UNTIL = Pattern.compile("until \\d+ (\\d{1,15})");
@@ -46,10 +46,11 @@ public final class RelayedGuard implements GuardedProcess {
     }
 
     /**
-     * Sends the first term.
+     * Sends the first deadlines.
      *
      * @param owner the run's owner token, by which its processes are found; a restarted node does not know their mark
-     * @param announcedSignals must call {@link #signal} once the command may receive the signal
+     * @param announcedSignals receives each signal that the client announces, and must call {@link #signal} once the
+     *     command may receive it
      */
     public void attach(String owner, GuardTerm first, Consumer<String> announcedSignals) {
         processes = new RunProcesses(Path.of("/proc"), "INDEXER_LOCK_OWNER=" + owner, Optional.empty(), clock);
@@ -73,7 +74,10 @@ public final class RelayedGuard implements GuardedProcess {
         lines.accept("proceed");
     }
 
-    /** A client without an echo for a whole term counts as disconnected, or a suspended one would keep its locks. */
+    /**
+     * Sends new deadlines. A client counts as disconnected once the last deadline that it has echoed has passed.
+     * Otherwise, a suspended client would keep its locks.
+     */
     @Override
     public void extend(GuardTerm newTerm) {
         if (term == null) {
@@ -111,7 +115,10 @@ public final class RelayedGuard implements GuardedProcess {
         }
     }
 
-    /** The guard stops the command, but cannot confirm it, so the locks must expire. */
+    /**
+     * Fails {@link #ended}. The guard stops the command but can no longer confirm the exit, so the locks must be left
+     * to expire.
+     */
     public void onDisconnect() {
         ended.tryFail(new UnprovenEndException("the exec process is gone; its guard will stop the command"));
     }

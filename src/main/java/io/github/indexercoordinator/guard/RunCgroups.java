@@ -7,13 +7,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Makes a cgroup v2 for each run below our own, where that is delegated to us: nothing can leave it, and the kernel ends all of it
- * at once. Where it is not, runs have none.
+ * Creates a cgroup v2 for each run, below the cgroup of this process. Daemonizing does not take a process out of its
+ * cgroup, and the kernel can kill all members at once. If the parent cgroup is not delegated to this user, runs have no
+ * cgroup.
  *
- * @param parent where they are made
+ * @param parent the cgroup in which they are created
  */
 record RunCgroups(Optional<Path> parent) {
-    /** Below this process's own cgroup. */
+    /** Uses this process's own cgroup as the parent. */
     static RunCgroups ofThisProcess() {
         try {
             return new RunCgroups(own(
@@ -37,7 +38,7 @@ record RunCgroups(Optional<Path> parent) {
         return mount.flatMap(root -> path.map(below -> Path.of(root + below)));
     }
 
-    /** A new cgroup that can be killed; empty where none can be made. */
+    /** Creates a cgroup that supports {@code cgroup.kill}; empty if that is not possible. */
     Optional<Path> create(String runId) {
         return parent.flatMap(directory -> create(directory.resolve("indexer-run-" + runId)));
     }
@@ -55,12 +56,12 @@ record RunCgroups(Optional<Path> parent) {
         }
     }
 
-    /** Takes an empty one away; the guard has done it unless it was killed. */
+    /** Removes a cgroup if it is empty. The guard normally does this itself, unless it was killed. */
     static void remove(Path group) {
         try {
             Files.deleteIfExists(group);
         } catch (IOException e) {
-            // Somebody is still in it; who asked knows that already.
+            // The cgroup still contains a process, so it is left in place.
         }
     }
 }

@@ -35,14 +35,17 @@ public record RunProcessIds(String runId, Optional<Path> cgroup, Set<Long> sessi
         return table.membersOf(mark(), cgroup, new HashSet<>(sessions));
     }
 
-    /** The live processes, except one that is older than the run and has only taken on its mark. */
+    /**
+     * The run's live processes, for a sample. Skips a process that is older than the run, even if it has set the run's
+     * mark.
+     */
     Set<Long> sampled(ProcessTable table, KnownProcesses known) throws IOException {
         return table.membersOf(mark(), cgroup, new HashSet<>(sessions), soFar -> known.candidates(startTicks, soFar));
     }
 
     /**
-     * Whether the table has neither a process nor a guard of this run. A process shows no environment during {@code
-     * execve}, so only several consecutive tables prove that.
+     * Whether the table has neither a process nor a guard of this run. A process shows no environment during
+     * {@code execve}, so only the same result from several consecutive tables proves that the run has ended.
      */
     public boolean areAbsentFrom(ProcessTable table) throws IOException {
         return alive(table).isEmpty() && !table.hasProcessWith(List.of(GuardLauncher.GUARD_NAME, runId));

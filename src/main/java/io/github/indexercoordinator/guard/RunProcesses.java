@@ -16,14 +16,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The processes of one run as {@code /proc} shows them: those that carry its mark, and those in a session that is its own. Knows no more
- * than the guard, and ends by our own means what that has left. Blocks: only for threads of its own.
+ * Finds and kills the processes of one run: those that have its mark in their environment, are in its cgroup, or are in
+ * one of its sessions. The guard uses the same criteria, and this class is the fallback for a guard that has died or
+ * hangs. Its methods block, so call them only on a dedicated thread.
  */
 final class RunProcesses {
     private static final Duration AT_LEAST = Duration.ofSeconds(2);
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final int SEARCHES = 3;
-    /** The exit code of what was killed. */
+    /** The exit code of a process that was killed with SIGKILL. */
     private static final int KILLED = 128 + 9;
 
     private static final Logger log = LoggerFactory.getLogger(RunProcesses.class);
@@ -34,7 +35,7 @@ final class RunProcesses {
     private final BootClock clock;
     private final Set<Long> sessions = new HashSet<>();
 
-    /** @param mark the variable that each of them carries */
+    /** @param mark the environment variable that the run's processes have, as {@code NAME=VALUE} */
     RunProcesses(Path proc, String mark, Optional<Path> cgroup, BootClock clock) {
         this.proc = proc;
         this.mark = mark;
@@ -42,20 +43,21 @@ final class RunProcesses {
         this.clock = clock;
     }
 
-    /** Counts a session among the run's. */
+    /** Treats all processes in this session as part of the run. */
     synchronized void addSession(long id) {
         sessions.add(id);
     }
 
     /**
-     * KILLs the guard, then the run, until nothing is left or the time is over; tries for two seconds at least.
+     * Kills the guard, and then kills the run's processes until none is left. Gives up at {@code killBy}, but tries for
+     * at least two seconds.
      *
-     * @return failed with {@link UnprovenEndException} unless nothing is left
+     * @return a future that has failed with an {@link UnprovenEndException} if a process may be left
      */
     Future<GuardedProcess.Ending> end(Process guard, String runId, Duration killBy) {
         Duration least = clock.now().plus(AT_LEAST);
         Duration limit = least.compareTo(killBy) > 0 ? least : killBy;
-        // Not by Process: that would close the streams before they are read.
+        // Process.destroyForcibly would close the streams before they are read.
         guard.toHandle().destroyForcibly();
         // A command that the guard has forked but not yet started is in the guard's session, without a mark.
         addSession(guard.pid());
@@ -71,7 +73,7 @@ final class RunProcesses {
                 "the guard of run " + runId + " has died, and some of the run's processes may still be running"));
     }
 
-    /** KILLs what there is, and does not look whether it helped. */
+    /** Sends SIGKILL to the run's current processes, without waiting for them to exit. */
     synchronized void kill() {
         try {
             if (cgroup.isPresent() && Files.exists(cgroup.get())) {
@@ -85,7 +87,10 @@ final class RunProcesses {
         }
     }
 
-    /** Looks three times, for in the midst of an exec a process shows no mark. */
+    /**
+     * Whether all of the run's processes have exited. Searches three times, because a process shows no mark during
+     * {@code execve}.
+     */
     boolean areGone() {
         for (int i = 0; i < SEARCHES; i++) {
             if (!nobodyNow()) {
@@ -105,17 +110,22 @@ final class RunProcesses {
         }
     }
 
-    /** Their TCP connections. Throws {@link UncheckedIOException} if the processes cannot be listed. */
+    /**
+     * The TCP connections of the run's processes.
+     *
+     * @throws UncheckedIOException if the processes cannot be listed
+     */
     synchronized Set<TcpConnection> connections() {
         try {
-            // Sessions found on the way are not kept: in a long run their numbers may come to belong to strangers.
+            // Sessions that this search finds are not kept, because unrelated processes may reuse their ids during a
+            // long run.
             return new TcpTable(proc).of(alive(new HashSet<>(sessions)));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot list the processes of a run", e);
         }
     }
 
-    /** Those that live, without zombies. */
+    /** The run's live processes, excluding zombies. */
     private Set<Long> alive(Set<Long> sessions) throws IOException {
         return new ProcessTable(proc).membersOf(mark, cgroup, sessions);
     }

@@ -16,7 +16,10 @@ import java.util.stream.Collectors;
  * only if a socket may have connected. A sample therefore never proves that a run has ended. Blocks. Not thread-safe.
  */
 public final class RunSampler {
-    /** Limits how long a change behind a known inode stays unseen, as when a program connects a socket twice. */
+    /**
+     * Forces a read of the TCP table at this interval, because a known socket can change, as when a program connects it
+     * twice.
+     */
     static final int SAMPLES_PER_TCP_READ = 30;
 
     private final Path proc;
@@ -66,7 +69,10 @@ public final class RunSampler {
         return describe(inodes, unix);
     }
 
-    /** A TCP socket is in no table before it connects, so only an entry in a different table rules it out. */
+    /**
+     * Whether any of these sockets may be a TCP socket. A TCP socket is in no table before it connects, so only an
+     * entry in another protocol's table rules that out.
+     */
     private boolean mayIncludeTcp(Set<String> inodes) {
         return !inodes.isEmpty()
                 && !SocketRow.in(proc, "udp", "udp6", "raw", "raw6", "netlink")

@@ -31,7 +31,7 @@ record SocketRow(String line) {
         return column(INODE);
     }
 
-    /** Counts from 0. Empty if the line has no such column. */
+    /** The column at this zero-based index; empty if the line has no such column. */
     String column(int index) {
         int start = 0;
         int end = 0;

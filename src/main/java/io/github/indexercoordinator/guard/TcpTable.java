@@ -17,8 +17,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The established TCP connections of this host's network namespace, as {@code /proc/net/tcp} and {@code tcp6} show them. Blocks for
- * some milliseconds. Where there is no {@code /proc}, there are none; nor of processes that belong to another user.
+ * The established TCP connections of this process's network namespace, from {@code /proc/net/tcp} and {@code tcp6}.
+ * Methods block for a few milliseconds. Without {@code /proc}, no connections are found. A search by process id skips
+ * processes that this user may not inspect.
  */
 public record TcpTable(Path proc) {
     private static final int LOCAL = 1;
@@ -32,7 +33,7 @@ public record TcpTable(Path proc) {
     private static final int WORD = 8;
     private static final int HEX = 16;
 
-    /** Those that some processes have. */
+    /** The established connections of these processes. */
     Set<TcpConnection> of(Collection<Long> pids) {
         return settled(socketsOf(pids)).values().stream()
                 .flatMap(Optional::stream)
@@ -46,12 +47,15 @@ public record TcpTable(Path proc) {
         return inodes;
     }
 
-    /** Those of all processes. */
+    /** The established connections of all processes. */
     public Set<TcpConnection> all() {
         return rows().flatMap(row -> connection(row).stream()).collect(Collectors.toSet());
     }
 
-    /** Those of these sockets that are connected, listening or closing, by inode. Only the first have a connection. */
+    /**
+     * Looks up these sockets, and returns those that are established, listening or closing, by inode. The value is
+     * empty unless the socket is established.
+     */
     Map<String, Optional<TcpConnection>> settled(Set<String> inodes) {
         if (inodes.isEmpty()) {
             return Map.of();
@@ -77,7 +81,7 @@ public record TcpTable(Path proc) {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(open)) {
             files.forEach(file -> socket(file).ifPresent(inodes::add));
         } catch (IOException e) {
-            // The process is gone, or not ours to see.
+            // The process has exited, or belongs to another user.
         }
     }
 
@@ -88,11 +92,14 @@ public record TcpTable(Path proc) {
                     ? Optional.of(target.substring(SOCKET.length(), target.length() - 1))
                     : Optional.empty();
         } catch (IOException e) {
-            return Optional.empty(); // closed meanwhile
+            return Optional.empty(); // The descriptor was closed meanwhile.
         }
     }
 
-    /** {@code 0100007F:0CEA}: words as the machine has them in memory, and the port. An IPv4 address in IPv6 comes out as such. */
+    /**
+     * Parses an address such as {@code 0100007F:0CEA}: hexadecimal 32-bit words in native byte order, then the port. An
+     * IPv4-mapped IPv6 address is returned as an IPv4 address.
+     */
     private static InetSocketAddress address(String text) {
         int colon = text.indexOf(':');
         ByteBuffer bytes = ByteBuffer.allocate(colon / 2).order(ByteOrder.nativeOrder());
