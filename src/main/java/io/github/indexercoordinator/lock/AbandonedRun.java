@@ -7,14 +7,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The job's newest run that was interrupted and not repeated because of {@code onInterrupt: fail} or {@code exec
- * --slot}. The record outlasts later runs, because they do not complete its work.
+ * The job's newest run that was interrupted and not repeated because of {@code onInterrupt: fail} or
+ * {@code exec --slot}. The record outlasts later runs, because they do not complete its work.
  *
- * @param at when it was abandoned
- * @param startedAtMillis since 1970. For a run that was found after a split, the start of the last run but one.
- * @param nextWasQueued whether the following run had been requested by then
- * @param byExec whether it was an {@code exec --slot}
- * @param unknown whether its result may be in a lock store that was unreachable
+ * @param at when the run was abandoned
+ * @param startedAtMillis when the run started, since 1970. For a run that was found after a split, this is the start of
+ *     the job's second-newest run at that time.
+ * @param nextWasQueued whether the following run had already been requested when this one was abandoned
+ * @param byExec whether the run was an {@code exec --slot}
+ * @param unknown whether the run's result may be in a lock store that was unreachable
  */
 public record AbandonedRun(
         String node,
@@ -24,13 +25,13 @@ public record AbandonedRun(
         boolean nextWasQueued,
         boolean byExec,
         boolean unknown) {
-    /** Empty if the run turned out to have completed. */
+    /** The stored record, which is empty if the run turned out to have completed. */
     private static final LedgerField<Optional<AbandonedRun>> FIELD = new LedgerField<>(
             "abandoned",
             run -> run.map(AbandonedRun::toJson).orElseGet(JsonObject::new),
             json -> json.isEmpty() ? Optional.empty() : Optional.of(fromJson(json)));
 
-    /** The newest one, however old it is. */
+    /** The job's newest abandoned run, however old it is. */
     public static Optional<AbandonedRun> newest(Ledger ledger) {
         return recorded(ledger).filter(run -> !run.hasResultIn(ledger));
     }
@@ -59,7 +60,10 @@ public record AbandonedRun(
                 /* unknown= */ false));
     }
 
-    /** Whether no later run replaces it. A run that was queued already does not: nobody had seen the interruption. */
+    /**
+     * Whether the interruption is still unresolved, because no later run has made up for it. A run that was already
+     * queued does not count, because it was requested before the interruption was known.
+     */
     public boolean isOpenIn(Ledger ledger) {
         return AtMostOnce.lastFailureWasAbandoned(ledger)
                 || (nextWasQueued && startBeforeLast(ledger) <= startedAtMillis);
@@ -70,7 +74,7 @@ public record AbandonedRun(
         if (ledger.settledFence() > run.fence()) {
             return ledger;
         }
-        // A release that is repeated after a write conflict may have found a queued trigger, but keeps its time.
+        // A release that is retried after a write conflict may find a queued trigger, but keeps the recorded time.
         Optional<AbandonedRun> recorded = of(ledger, run.fence());
         AbandonedRun abandoned = new AbandonedRun(
                 run.info().node(),
@@ -83,7 +87,10 @@ public record AbandonedRun(
         return ledger.with(FIELD, run.fence(), Optional.of(abandoned));
     }
 
-    /** Records a run that later runs have replaced unknowingly. It stays open until yet another one starts. */
+    /**
+     * Records a run that later runs have replaced in the ledger without knowing of it. The record stays open until one
+     * more run starts.
+     */
     static Ledger recordReplaced(Ledger ledger, long fence, TrackedRun run, long atMillis) {
         AbandonedRun abandoned = new AbandonedRun(
                 run.node(),
@@ -96,7 +103,7 @@ public record AbandonedRun(
         return ledger.withNewest(FIELD, fence, Optional.of(abandoned));
     }
 
-    /** Whether the record was about a later run than this one, and has been withdrawn. */
+    /** Whether the record described a run with a larger fencing token than this, and has been withdrawn. */
     static boolean isWithdrawnAfter(Ledger ledger, long fence) {
         return ledger.get(FIELD)
                 .filter(run -> run.fence() > fence && run.value().isEmpty())
@@ -134,7 +141,10 @@ public record AbandonedRun(
         return ledger.get(FIELD).map(LedgerField.Tagged::fence).orElse(0L);
     }
 
-    /** Withdraws the record if a store has the run's result, which the merge may have dropped. */
+    /**
+     * Withdraws the record if any store has the run's result. The copies are checked too, because the merge may have
+     * dropped that result.
+     */
     static Ledger withdrawIfCompleted(Ledger merged, List<Ledger> copies) {
         long fence = recordedFence(merged);
         return of(merged, fence)
@@ -144,8 +154,9 @@ public record AbandonedRun(
     }
 
     /**
-     * For a ledger that is merged from all stores: a run that has neither a result nor a lock was interrupted.
+     * Confirms that a run with an unknown result was interrupted, unless the run still holds a lock.
      *
+     * @param ledger must be merged from all stores
      * @param alive the ids of the runs that hold a lock
      */
     static Ledger confirm(Ledger ledger, Set<String> alive) {

@@ -34,7 +34,10 @@ public final class AtMostOnce {
         return ledger.get(MARK, ledger.fence()).isPresent();
     }
 
-    /** Lets another node take the run. Only the token's owner may call this, if it never started the command. */
+    /**
+     * Withdraws the mark, so that another node may start the run. Only the token's owner may call this, and only if it
+     * never started the command.
+     */
     public static Ledger withdraw(Ledger ledger, String token) {
         return unsettledMark(ledger)
                 .filter(mark -> mark.value().equals(token))
@@ -42,7 +45,10 @@ public final class AtMostOnce {
                 .orElse(ledger);
     }
 
-    /** Keeps one decision from abandoning a run that may still be alive. Joining any other copy restores the mark. */
+    /**
+     * Removes the marks for one decision, so that the decision does not abandon a run that may still be alive. Merging
+     * the result with a marked copy restores them.
+     */
     static Ledger hideMark(Ledger ledger) {
         Map<String, LedgerField.Stored> fields = new HashMap<>(ledger.fields());
         fields.remove(MARK.name());
@@ -65,9 +71,9 @@ public final class AtMostOnce {
     }
 
     /**
-     * Abandons a marked run whose lock has expired. Empty if there is none.
+     * Abandons a marked run whose lock has expired. Returns empty if there is no such run.
      *
-     * @param token the caller's; a run with this token has not started yet
+     * @param token the caller's owner token. A run with this token has not started yet, and is not abandoned.
      */
     static Optional<Ledger> abandonExpired(Ledger ledger, LockObservation locks, String token) {
         return unsettledMark(ledger)
@@ -80,7 +86,10 @@ public final class AtMostOnce {
                         : AbandonedRun.withUnknown(next, ledger.fence(), /* unknown= */ true));
     }
 
-    /** An {@code exec} of several jobs can take the expired lock before any node has seen it free. */
+    /**
+     * Whether the marked run no longer holds its lock. The lock need not be free, because an {@code exec} of several
+     * jobs can take it before any node has noticed the expiry.
+     */
     private static boolean hasLostLock(Ledger ledger, Tagged<String> mark, LockObservation locks) {
         // Version 0.3 keeps the mark of a retracted grant, because the lock's holder may be running its trigger.
         boolean inProgress = Decision.isRunning(ledger, mark.value());
@@ -89,7 +98,8 @@ public final class AtMostOnce {
 
     private static Ledger abandonMarked(Ledger ledger, Tagged<String> mark, long now) {
         RunInfo info = ledger.last().info();
-        // The run may have completed during a store outage. The earliest possible end lets its late release win.
+        // The run may have completed during a store outage. Record the earliest possible end time, so that the run's
+        // own release wins the merge if it arrives later.
         LastRun ended = new LastRun(mark.fence(), mark.value(), 0, info)
                 .ended(RunOutcome.INTERRUPTED, "", Math.max(info.startedAtMillis(), info.endedAtMillis() + 1));
         return abandon(ledger, ended, now);

@@ -28,11 +28,13 @@ final class Attempt {
 
     /** Where the stores' state comes from. */
     enum Basis {
-        /** A store's last reply. It can only lead to a grant, because the conditional write then verifies it. */
+        /**
+         * A prediction from the store's last reply. It is used only for a grant, whose conditional write verifies it.
+         */
         PREDICTION,
-        /** A read. If another process is about to record its run, the stores are read again. */
+        /** A read. If another process has taken the locks and is about to record its run, the stores are read again. */
         READ,
-        /** A read after several retries, which is used even if that run is still not recorded. */
+        /** A read after several retries. It is used even if the process that has the locks has not recorded its run. */
         READ_AFTER_WAITING
     }
 
@@ -130,8 +132,9 @@ final class Attempt {
     }
 
     /**
-     * Like a poll, a late slot or a catch-up reaches the stores as soon as they are back, when other nodes have
-     * restored nothing yet. A catch-up at a node's start follows no outage, and does not wait.
+     * Whether this attempt must wait after a reconnect, as a poll does. Late slots and catch-ups must, because they
+     * reach the stores as soon as those are up again, before other nodes have restored anything. A catch-up at a node's
+     * start follows no outage, and does not wait.
      */
     private boolean actsAsPoll() {
         boolean delaysCatchUp = !race.memory().reconnects().isStarting(readAt);
@@ -139,15 +142,18 @@ final class Attempt {
                 .allMatch(trigger -> trigger.isLateSlot(readAt) || (delaysCatchUp && trigger.isCatchUp()));
     }
 
-    /** When to read again, if other nodes may be about to store something on which a late slot's decision depends. */
+    /**
+     * The delay before the next read, if other nodes may be about to store something on which a late slot's decision
+     * depends. Empty if the decision can be made now.
+     */
     private Optional<Duration> waitBeforeDeciding(LastRun last, List<LockStore> writable) {
         if (triggers.stream().noneMatch(trigger -> trigger.isLateSlot(readAt)) || !actsAsPoll()) {
             return Optional.empty();
         }
         Reconnects reconnects = race.memory().reconnects();
         boolean resultIsMissing = last.fence() > 0 && last.info().endedAtMillis() == 0;
-        // Another server may have called much earlier in the slot. Only the restored id would then show that a lost run
-        // covers the call, and queuing the call would replace that id.
+        // Another server may have made its call much earlier in the slot. Only the restored trigger id would then show
+        // that a lost run covers this call, and queuing the call now would overwrite that id.
         boolean idMayBeMissing =
                 !reconnects.isStarting(readAt) && triggers.stream().anyMatch(TriggerRequest::isCall);
         if (!resultIsMissing && !idMayBeMissing) {
@@ -176,8 +182,9 @@ final class Attempt {
     }
 
     /**
-     * The fencing token is chosen after the locks are taken, so it covers every trigger for which another node found
-     * them free. The locks are kept if a store may have recorded the run.
+     * Takes the locks in all stores, and then decides again. The fencing token is thus chosen after the locks are
+     * taken, so it covers every trigger for which another node found them free. If the attempt ends undecided, the
+     * locks are freed, unless a store may have recorded the run.
      */
     private Future<Optional<RaceOutcome>> lockAndRunAgain(Map<LockStore, View> views, Reading reading) {
         return locking.send(views, reading)
@@ -192,7 +199,10 @@ final class Attempt {
                 });
     }
 
-    /** When to read again, if a lock that looks free may be in use. The waits run concurrently, and never add up. */
+    /**
+     * The delay before the next read, if a lock that looks free may be in use. Several reasons to wait run
+     * concurrently, so their delays never add up.
+     */
     private Optional<Duration> waitForHolders(Answer answer, Reading reading, List<LockStore> writable) {
         List<Duration> waits = new ArrayList<>();
         if (!renewsOwnLocks(reading) && !stores.mayGrant(writable, race.terms().ttl())) {
@@ -221,7 +231,10 @@ final class Attempt {
         return Optional.ofNullable(writes).flatMap(WriteRound::conflict);
     }
 
-    /** Unless the job waits for external locks, such a lock covers the triggers, and nothing is stored for them. */
+    /**
+     * Applies the rule. If an external program holds the job's lock, the triggers count as covered and are not stored,
+     * unless the job waits for external locks.
+     */
     private Answer decide(Reading reading, LockObservation locks) {
         if (race.terms().waitsForExternalLocks() || !reading.obstacles().foreign()) {
             return race.rule().decide(reading.ledger(), triggers, locks, claim.token());
@@ -232,8 +245,8 @@ final class Attempt {
     }
 
     /**
-     * An idle job's poll writes back what the stores have lost and this node remembers, such as a failure, its retry or a
-     * pause. Otherwise only the job's next run would.
+     * Makes an idle job's poll write back state that the stores have lost and this node still has, such as a failure,
+     * its retry or a pause. Otherwise, only the job's next run would restore that state.
      */
     private Answer restoringLostState(Answer answer, Reading reading, LockObservation locks) {
         if (!triggers.isEmpty() || locks.jobTaken() || !answer.idle()) {
@@ -250,7 +263,7 @@ final class Attempt {
 
     private boolean needsAnotherRead(Answer answer, Reading reading) {
         return switch (basis) {
-            // A predicted clock is behind, so only a read can show that the last run covered a trigger.
+            // The predicted clock lags behind the store's, so only a read can show that the last run covered a trigger.
             case PREDICTION -> !answer.granted() || answer.perTrigger().contains(Kind.SETTLED);
             case READ ->
                 answer.kind() == Kind.WAITS
@@ -260,15 +273,19 @@ final class Attempt {
     }
 
     /**
-     * Whether the answer is wrong if the stores have lost a live holder's lock. Giving up a run, or queuing it for
-     * another node, restores the ledger without that lock, and the next race would then grant it at once.
+     * Whether the answer would be wrong if the stores had lost a live holder's lock. Besides a grant, this applies to
+     * giving up a run and to queuing it for another node. Both restore the ledger without that lock, so the next race
+     * would grant the lock at once.
      */
     private static boolean reliesOnFreeLock(Answer answer, LockObservation locks) {
         boolean leftToOthers = answer.mustBeStored() && !locks.jobTaken() && (!locks.groupTaken() || answer.idle());
         return answer.granted() || answer.kind() == Kind.GIVEN_UP || leftToOthers;
     }
 
-    /** Whether the stores still hold the lease that is being resumed. A restarted Redis may renew it, unlike a new one. */
+    /**
+     * Whether the stores still hold the locks of the run that is being resumed. A restarted Redis may renew such a
+     * lease, although it may not grant a new one yet.
+     */
     private boolean renewsOwnLocks(Reading reading) {
         return stores.quorum() == 1
                 && claim.inUse()
@@ -333,7 +350,10 @@ final class Attempt {
         return done(new RaceOutcome.Refused(answer, reading.obstacles().holders(), left));
     }
 
-    /** A token names one run only, so the published run is closed and the race continues with a new token. */
+    /**
+     * Retracts an unconfirmed grant that differs from the run that is now due. An owner token identifies only one run,
+     * so the race continues with a new token.
+     */
     private Future<Optional<RaceOutcome>> retract(Reading reading) {
         Answer noRun = new Answer(Kind.WAITS, AtMostOnce.withdraw(reading.ledger(), claim.token()), false, List.of());
         return write(noRun, reading)
@@ -341,8 +361,8 @@ final class Attempt {
     }
 
     /**
-     * Restores which trigger ids have had their run, without waiting for holders. Another node's late slot could
-     * otherwise repeat one of them when the wait ends.
+     * Ends a poll that must wait for holders, but first restores which trigger ids have had their run. Otherwise,
+     * another node's late slot could repeat one of those runs when the wait ends.
      */
     private Future<Optional<RaceOutcome>> pollDuringRecovery(Answer answer, Reading reading, Duration wait) {
         RaceOutcome outcome = new RaceOutcome.Recovering(wait, Optional.empty());
@@ -379,7 +399,8 @@ final class Attempt {
 
     private Future<Optional<RaceOutcome>> unavailable() {
         Duration recoveryTime = race.recovery().restoreTime();
-        // Just after a reconnect, other nodes wait only one recovery time for what this node's poll restores.
+        // A poll retries slowly, except just after a reconnect: other nodes then wait only one recovery time for the
+        // state that this poll restores.
         boolean hasJustReconnected =
                 race.memory().reconnects().recoveryLeft(recoveryTime, readAt).isPresent();
         if (actsAsPoll() && !hasJustReconnected) {

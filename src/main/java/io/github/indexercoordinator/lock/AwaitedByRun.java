@@ -4,17 +4,18 @@ import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 
 /**
- * Marks a job that a running job waits for with {@code trigger --wait}. A waiting deployment must not hold it back,
- * because the deployment waits for that running job. The mark ends when the job's next run and its retries have ended.
+ * Marks a job that a running job waits for with {@code trigger --wait}. A waiting deployment must not hold back the
+ * marked job, because the deployment itself waits for the running job. The mark ends when the marked job's next run and
+ * its retries have ended.
  */
 public final class AwaitedByRun {
-    /** Only its tag matters: the time at which it was set, which is comparable with fencing tokens. */
+    /** The value is unused. The tag is the time at which the mark was set, which is comparable with fencing tokens. */
     private static final LedgerField<Boolean> FIELD =
             new LedgerField<>("awaited", set -> new JsonObject(), json -> true);
 
     private AwaitedByRun() {}
 
-    /** Call it before sending the trigger. */
+    /** Marks the job. Call this before sending the trigger. */
     public static Future<?> mark(LockOperations locks, String job) {
         return locks.set(job, FIELD, true);
     }

@@ -8,10 +8,10 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * An operator's newest {@code cancel} that dropped pending work. It is tagged with the highest fencing token that it
- * settled, so that a trigger's sender can tell it from a completed run.
+ * An operator's newest {@code cancel} that dropped pending work. The record is tagged with the highest fencing token
+ * that it settled, so that a trigger's sender can distinguish a cancellation from a completed run.
  *
- * @param aboveFence the triggers that wanted a higher fencing token than this were dropped
+ * @param aboveFence the triggers that wanted a higher fencing token than this, up to the tag, were dropped
  */
 public record Cancellation(long aboveFence, String by) {
     private static final LedgerField<Cancellation> FIELD = new LedgerField<>(
@@ -28,8 +28,8 @@ public record Cancellation(long aboveFence, String by) {
             new LedgerField<>("cancelRequested", Function.identity(), Function.identity());
 
     /**
-     * When an operator last ran {@code cancel}, even if it found nothing to cancel. No store shows a slot that waits
-     * on a server that is cut off, so only this time can drop it.
+     * When an operator last ran {@code cancel}, even if there was nothing to cancel. A slot that waits on a
+     * disconnected server is in no store, so that server needs this time to drop the slot.
      */
     public static Instant lastRequest(Ledger ledger) {
         Instant requested = ledger.get(REQUEST)
@@ -65,7 +65,7 @@ public record Cancellation(long aboveFence, String by) {
         return ledger.withNewest(TIME, clock, Instant.ofEpochMilli(clock / 1000));
     }
 
-    /** Who cancelled the trigger that wanted this fencing token. */
+    /** The operator who cancelled the trigger that wanted this fencing token. */
     static Optional<String> by(Ledger ledger, long want) {
         return ledger.get(FIELD)
                 .filter(cancelled -> cancelled.value().aboveFence < want && want <= cancelled.fence())

@@ -8,17 +8,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The owner token with which a {@link Race} asks for its next run, and the grant that may already be stored under it.
+ * The owner token with which a {@link Race} requests its next run, and the grant that may already be stored under that
+ * token.
  *
- * <p>If the reply to a grant is lost, the node cannot know whether the store has set the locks and published {@code
- * lock-won}. Unless the other stores are enough, the race ends undecided and keeps the token. The next race then has
- * one of two results:
- *
+ * <p>If the reply to a grant is lost, the node cannot know whether the store has set the locks and published
+ * {@code lock-won}. Unless enough other stores have confirmed the grant, the race ends undecided and keeps the token.
+ * The next race then has one of two results:
  * <ul>
- *   <li>It grants the same run. The write is repeated and the run starts. Redis publishes one {@code lock-won} for
- *       each token.
- *   <li>It grants no run, or a different one. The {@link UnconfirmedGrant} is then retracted, which frees the locks
- *       and publishes {@code released}. The next run gets a new token.
+ *   <li>It grants the same run. The write is repeated and the run starts. Redis publishes one {@code lock-won} for each
+ *       token.
+ *   <li>It grants no run, or a different one. The {@link UnconfirmedGrant} is then retracted, which frees the locks and
+ *       publishes {@code released}. The next run gets a new token.
  * </ul>
  *
  * <p>If the node dies first, a stored grant is a pending run whose lock expires, so another node takes it over. Used
@@ -73,12 +73,15 @@ final class Claim {
         return unconfirmed != null && !unconfirmed.describes(run);
     }
 
-    /** The token now belongs to the run. */
+    /** Leaves the current token to the run that has started, and creates a new token for the next run. */
     void runStarted() {
         renewToken();
     }
 
-    /** These stores have freed the token's locks and retracted its grant. The others receive the retraction later. */
+    /**
+     * Records that these stores have freed the token's locks and retracted its unconfirmed grant, if it has one. The
+     * other stores receive the retraction later.
+     */
     void freedIn(Set<LockStore> stores) {
         if (unconfirmed != null && !stores.isEmpty()) {
             unconfirmed.retractExceptIn(stores);

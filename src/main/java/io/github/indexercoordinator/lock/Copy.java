@@ -30,7 +30,7 @@ record Copy(String text, Ledger ledger, UnknownFields unknown, Optional<LedgerFa
         return fault.isPresent() && fault.get().kind() == LedgerFault.Kind.NEWER_FORMAT;
     }
 
-    /** Takes the unknown fields from the most advanced of the stores' copies, if this one is behind it. */
+    /** This copy with the unknown fields of the most advanced copy, if any of the given copies is ahead of this one. */
     Copy withUnknownFieldsOfNewest(Collection<Copy> copies) {
         Copy newest = this;
         for (Copy copy : copies) {
@@ -41,7 +41,7 @@ record Copy(String text, Ledger ledger, UnknownFields unknown, Optional<LedgerFa
         return new Copy(text, ledger, newest.unknown, fault);
     }
 
-    /** The text that replaces this one. A text in a newer format is never changed. */
+    /** The text that stores {@code next} in place of this copy. A text in a newer format is never changed. */
     String textOf(Ledger next) {
         boolean unchanged = fault.isEmpty() && next.equals(ledger);
         return unchanged || newerFormat() ? text : LedgerText.write(next, unknown.carriedTo(next));

@@ -9,15 +9,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The waiting triggers that an {@link Attempt} has found covered by a run in progress. After a conflict or a lost reply,
- * a later attempt may find that this run has ended, and the id that the first one stored makes a new trigger look like
- * a duplicate. Not thread-safe.
+ * Remembers the waiting triggers that an {@link Attempt} has found covered by a run in progress, and that run's holder.
+ * After a conflict or a lost reply, a later attempt may find that the run has ended. The trigger id that the first
+ * attempt stored would then make a new trigger look like a duplicate. Not thread-safe.
  */
 final class CoveredTriggers {
-    /** By identity, because two triggers that arrive within one tick of the boot clock can be equal. */
+    /** Keyed by identity, because two triggers that arrive within one tick of the boot clock can be equal. */
     private final IdentityHashMap<TriggerRequest, Holder> holders = new IdentityHashMap<>();
 
-    /** Takes an attempt's decision, and forgets the triggers that no longer wait. */
+    /** Records the triggers that an attempt has found covered, and forgets those that are no longer waiting. */
     void record(List<TriggerRequest> triggers, Answer answer, Obstacles obstacles) {
         if (!holders.isEmpty()) {
             Set<TriggerRequest> waiting = Collections.newSetFromMap(new IdentityHashMap<>());

@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class DataLossRecovery {
     private static final Duration DEFAULT_RESTART_POLL = Duration.ofMillis(500);
-    /** Shorter than the time for which stores keep an application lock's ledger, and longer than most heartbeats. */
+    /**
+     * How long the ledger of a named socket lock is expected to exist after it was last seen. This is shorter than the
+     * time for which stores keep such a ledger, and longer than most heartbeat intervals.
+     */
     private static final Duration APPLICATION_LEDGER_LIFETIME = Duration.ofSeconds(15);
 
     private final LockTerms terms;
@@ -42,7 +45,7 @@ final class DataLossRecovery {
         return terms.heartbeat().plus(stores.longestTimeout());
     }
 
-    /** If the stores have lost the last run, the time that its holder still has to restore its lock. */
+    /** If the stores have lost the last run, returns the time that its holder still has to restore its lock. */
     Optional<Duration> waitForHolder(Reading reading, Duration now) {
         boolean intact =
                 stores.remember(reading.copies().values(), reading.ledger().fence());
@@ -50,7 +53,7 @@ final class DataLossRecovery {
             reset();
             return Optional.empty();
         }
-        // A loss that was last observed long ago says nothing about a new one.
+        // A loss that was last observed long ago is treated as a separate one, so the wait restarts.
         if (lostSince == null || now.minus(lossSeenAt).compareTo(restoreTime().multipliedBy(2)) > 0) {
             lostSince = now;
         }
@@ -63,28 +66,37 @@ final class DataLossRecovery {
         lostSince = null;
     }
 
-    /** {@link LockStores#mayGrant} has already enforced the longer wait after a restart. */
+    /**
+     * Whether every store has restarted without its data since the last run was confirmed. In that case,
+     * {@link LockStores#mayGrant} already enforces a longer wait.
+     */
     private boolean lostInRestart(Reading reading, Duration now) {
         Duration sinceConfirmed = now.minus(memory.confirmed());
         return reading.copies().keySet().stream()
                 .allMatch(store -> store.timeSinceDataLoss().compareTo(sinceConfirmed) < 0);
     }
 
-    /** The ledger of an application lock expires soon after its release, so its absence shows no loss. */
+    /**
+     * Whether the ledger may be missing without any data loss. The ledger of a named socket lock expires soon after its
+     * release.
+     */
     private boolean mayHaveExpired(Duration now) {
         return LockKeys.isChosen(terms.names().get(0))
                 && now.minus(memory.confirmed()).compareTo(APPLICATION_LEDGER_LIFETIME) > 0;
     }
 
-    /** When to read again while a restarted Redis grants nothing. Another store may return before that wait ends. */
+    /**
+     * The delay before the next read while a restarted Redis grants no locks. It is limited to the restore time,
+     * because another store may become available before that wait ends.
+     */
     Duration restartPollDelay() {
         return Collections.min(
                 List.of(stores.restartWaitLeft(terms.ttl()).orElse(DEFAULT_RESTART_POLL), restoreTime()));
     }
 
     /**
-     * Stores what a decision has recorded about its triggers, but not the last run. Restoring that as well would hide
-     * the loss from other nodes and end the wait. Never fails.
+     * Stores a decision's ledger without its last run. Restoring the last run as well would hide the data loss from
+     * other nodes and end their wait. Never fails.
      */
     Future<WriteRound.Result> storeTriggers(Reading reading, Ledger decided, String token) {
         Ledger withoutRun = new Ledger(

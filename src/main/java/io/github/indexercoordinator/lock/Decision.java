@@ -13,12 +13,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Decides whether a job's triggers start a run now. It is a pure function of the ledger and the locks, and the only
- * place with this rule: nodes, commands and the simulation all call it.
+ * Decides whether a job's triggers start a run now. The decision is a pure function of the ledger and the locks. This
+ * is the only implementation of the rule: nodes, commands and the simulation all call it.
  *
  * <p>Each trigger <em>wants</em> a fencing token. Any completed run with that token or a larger one <em>settles</em>
- * it. A fencing token is at least the store's clock in microseconds when its run starts, so it can be compared with the
- * time at which a trigger arrived.
+ * the trigger. A fencing token is at least the store's clock in microseconds when its run starts, so it can be compared
+ * with the time at which a trigger arrived.
  */
 public final class Decision {
     /** A run is not repeated after this many consecutive attempts have died with their node. */
@@ -36,9 +36,15 @@ public final class Decision {
         WAITS,
         /** No run is pending, and a completed run has covered the trigger. */
         SETTLED,
-        /** The job is paused. A run that is already pending stays pending, and a new trigger is a {@link DroppedTrigger}. */
+        /**
+         * The job is paused. A run that is already pending stays pending, and a new trigger is a
+         * {@link DroppedTrigger}.
+         */
         PAUSED,
-        /** The run is not repeated: it has died with too many nodes, or it may start {@link AtMostOnce}. */
+        /**
+         * The run is not repeated, because too many attempts have died with their node, or because it may start only
+         * {@link AtMostOnce}.
+         */
         GIVEN_UP
     }
 
@@ -75,10 +81,10 @@ public final class Decision {
     }
 
     /**
-     * The rule for a job.
+     * Decides a job's triggers and its pending run.
      *
      * @param ledger the merged ledgers of this node's memory and of all stores that responded
-     * @param triggers the triggers. With none, only a pending run can start.
+     * @param triggers the waiting triggers. With none, only a pending run can start.
      * @param token the caller's owner token. A stored run with this token is the caller's own unconfirmed grant.
      */
     public static Answer decide(
@@ -124,7 +130,10 @@ public final class Decision {
         return new Answer(kind, next, mustBeStored, perTrigger);
     }
 
-    /** Finds the fencing token that each trigger wants. A duplicate wants the same as the first trigger with its id. */
+    /**
+     * Finds the fencing token that each trigger wants. A duplicate wants the same token as the first trigger with its
+     * id.
+     */
     private static Demand demand(
             Ledger ledger, List<TriggerRequest> triggers, boolean running, LockObservation locks, Terms terms) {
         List<Want> wants = new ArrayList<>();
@@ -160,7 +169,7 @@ public final class Decision {
     private static Want lateWant(
             Ledger ledger, TriggerRequest trigger, LateSlot slot, boolean running, LockObservation locks, Terms terms) {
         Ledger.Request request = trigger.request(locks.clockMicros());
-        // Unlike for other triggers, the duplicate window does not apply: it may be shorter than the wait.
+        // The duplicate window does not apply to a late slot, because the slot may have waited longer than that window.
         Optional<Long> earlier = trigger.id().map(id -> ledger.triggerIds().get(TriggerRequest.key(id)));
         if (earlier.isPresent()) {
             return Want.ofSlot(earlier.get(), request);
@@ -189,13 +198,13 @@ public final class Decision {
     }
 
     /**
-     * What the new triggers and the ledger's pending run ask for together.
+     * The combined demand of the new triggers and the ledger's pending run.
      *
      * @param wants one for each trigger, in order of arrival
      * @param ids the wanted fencing tokens by the keys of the trigger ids, in the same order
      */
     private record Demand(Ledger ledger, boolean running, List<Want> wants, Map<String, Long> ids) {
-        /** The lowest fencing token that settles all of them. */
+        /** The lowest fencing token that settles all triggers and the pending run. */
         long neededFence() {
             return wants.stream().mapToLong(Want::fence).reduce(ledger.wantedFence(), Math::max);
         }
@@ -213,7 +222,10 @@ public final class Decision {
             return wantsAbove(ledger.wantedFence()).anyMatch(want -> !want.isFollowUp());
         }
 
-        /** A queued trigger keeps its place. Otherwise, it goes to the first trigger that wants the needed token. */
+        /**
+         * The request to store as the queued trigger. One that is already queued keeps its place. Otherwise, this is
+         * the first trigger that wants the needed fencing token.
+         */
         Ledger.Request requestToQueue() {
             long need = neededFence();
             Ledger.Request first = wantsAbove(ledger.wantedFence())
@@ -232,7 +244,10 @@ public final class Decision {
                     .map(this::orWhole);
         }
 
-        /** Replaces a partial request with the newest one for the whole work that still needs a run. */
+        /**
+         * Replaces a request for a partial run with the newest request for a full run that is still unsettled, if there
+         * is one.
+         */
         private Ledger.Request orWhole(Ledger.Request request) {
             // The trigger of a run in progress stays in nextTrigger, and counts only if that run must be repeated.
             boolean storedCounts = ledger.hasQueuedTrigger() || (unfinished(ledger) && !running);
@@ -251,7 +266,7 @@ public final class Decision {
     }
 
     /**
-     * The rule for {@code exec}, which answers no trigger. It starts as soon as the locks are free, even if the job is
+     * Decides an {@code exec}, which settles no trigger. It starts as soon as the locks are free, even if the job is
      * paused. A run that is already recorded under this owner token continues: either its grant was not confirmed, or
      * another process has started it.
      */
@@ -262,7 +277,7 @@ public final class Decision {
         if (isRunning(ledger, token)) {
             return new Answer(Kind.GRANTED, ledger, true, List.of());
         }
-        // This replaces the last run, whose failure must be recorded first.
+        // The exec replaces the last run in the ledger, so a failure of that run must be recorded first.
         Ledger before = AtMostOnce.abandonExpired(ledger, locks, token).orElse(ledger);
         long fence = Math.max(locks.clockMicros(), before.fence() + 1);
         LastRun run = new LastRun(
@@ -271,7 +286,10 @@ public final class Decision {
         return new Answer(Kind.GRANTED, archived.execStarted(run), true, List.of());
     }
 
-    /** The rule for a command whose node has restarted. It keeps its locks unless another owner has held them since. */
+    /**
+     * Decides whether a command continues after its node has restarted. The command keeps its locks unless another
+     * owner has held them since.
+     */
     public static Answer resume(Ledger ledger, LockObservation locks, String token) {
         return isRunning(ledger, token)
                 ? exec(ledger, locks, ledger.last().info(), token)
@@ -282,7 +300,10 @@ public final class Decision {
         return ledger.last().ownerToken().equals(token) && ledger.last().info().endedAtMillis() == 0;
     }
 
-    /** A slot has one run, whether a trigger or an {@code exec --slot} came first. */
+    /**
+     * Whether an {@code exec --slot} has taken this trigger's slot. A slot has only one run, whichever of the two came
+     * first.
+     */
     private static boolean isTakenByExec(Ledger ledger, TriggerRequest trigger) {
         return trigger.followUp().isEmpty()
                 && trigger.id().filter(id -> SlotCall.hasTaken(ledger, id)).isPresent();
@@ -309,8 +330,9 @@ public final class Decision {
         if ((received <= fence && fence <= locks.clockMicros()) || (running && !terms.queuesWhenBusy())) {
             return fence; // The last run started after the trigger, or covers it under whenBusy: skip.
         }
-        // The arrival time is rounded up, and a fencing token in the future would cover triggers during its run.
-        // A node that is starting a run for the same trigger may reach only the store whose clock is behind.
+        // Limit the arrival time to the earliest store clock, for two reasons. The arrival time is rounded up, and a
+        // fencing token in the future would cover triggers that arrive during its run. Also, a node that is starting a
+        // run for the same trigger may reach only the store whose clock is behind.
         return nextRunAfter(Math.min(received, locks.earliestClockMicros()), ledger);
     }
 
@@ -319,7 +341,7 @@ public final class Decision {
             return 0;
         }
         if (followUp.isCatchUp()) {
-            // The slot's own run settles it, if the stores have lost that run and its node restores it.
+            // The stores may have lost the slot's own run. If its node restores that run, it must settle the catch-up.
             LateSlot slot = new LateSlot(Instant.ofEpochMilli(followUp.position() / 1000));
             return nextRunAfter(slot.earliestRunMicros(locks), ledger);
         }
@@ -366,16 +388,17 @@ public final class Decision {
         return all == Kind.WAITS && running && want.fence() <= ledger.fence() ? Kind.COVERED : all;
     }
 
-    /** The run that starts now. It carries the id and source of the newest trigger that it answers. */
+    /** The run that starts now. It carries the id and source of the newest trigger that it serves. */
     private static LastRun run(
             Ledger ledger, Optional<Ledger.Request> unsettled, long need, long clockMicros, Terms terms, String token) {
         LastRun last = ledger.last();
         boolean ours = last.ownerToken().equals(token);
         if (ours && need <= last.fence()) {
-            return last; // Its grant was not confirmed, so the same run starts now.
+            return last; // The caller's earlier grant was not confirmed, so the same run starts now.
         }
         boolean retracted = showsSettledRun(ledger);
-        // An exec or socket lock that got in first has a larger fence, but did not answer the queued trigger.
+        // An exec or socket lock that took the lock first has a larger fencing token, but did not serve the queued
+        // trigger.
         boolean queued = ledger.wantedFence() > last.fence() || last.info().kind() != RunKind.JOB || retracted;
         Ledger.Request by = unsettled.orElseGet(
                 () -> queued ? ledger.nextTrigger() : last.info().request());
@@ -389,7 +412,10 @@ public final class Decision {
         return new LastRun(fence, token, ours ? last.tries() : last.tries() + 1, info.after(last.info()));
     }
 
-    /** After a retracted grant, {@code last} describes the run before it, which the next run does not repeat. */
+    /**
+     * Whether the details in {@code last} describe a run that needs no repeat. After a retracted grant, {@code last}
+     * has that grant's fencing token but the details of the previous run, and would look unfinished.
+     */
     private static boolean showsSettledRun(Ledger ledger) {
         RunInfo last = ledger.last().info();
         boolean cancelled = Cancellation.lastTime(ledger).toEpochMilli() > last.startedAtMillis();
@@ -397,7 +423,10 @@ public final class Decision {
                 && (!last.outcome().isCutShort() || cancelled || AtMostOnce.lastFailureWasAbandoned(ledger));
     }
 
-    /** If the store never applied the retracted grant, its fencing token is above the one that is still wanted. */
+    /**
+     * Whether {@code last} is a retracted grant that was to repeat an interrupted run. If the store never applied that
+     * grant, its retraction has raised the last fencing token above the wanted one, so {@link #unfinished} is false.
+     */
     private static boolean showsRetractedRepeat(Ledger ledger) {
         RunInfo last = ledger.last().info();
         boolean wasRepeat = last.neverStarted()

@@ -8,8 +8,8 @@ import java.util.function.Function;
 
 /**
  * Records a job's last success, and its last change of each Magento index, together with the jobs that named it in
- * {@code after} at that time. A dependency that is added later therefore does not react to an old result. Each index has
- * its own fields, so a run that does not change an index cannot erase an earlier change.
+ * {@code after} at that time. A dependency that is added later therefore does not react to an old result. Each index
+ * has its own fields, so a run that does not change an index cannot erase an earlier change.
  */
 public final class Dependents {
     private static final LedgerField<JsonArray> SUCCESS = jobList("dependents");
@@ -20,17 +20,17 @@ public final class Dependents {
         return dependents.isEmpty() ? ledger : ledger.with(SUCCESS, fence, hashes(dependents));
     }
 
-    /** The fencing token of the last successful run that this dependent must follow. */
+    /** The fencing token of the upstream job's last success, if this job was one of its dependents at that time. */
     public static Optional<Long> lastSuccessFence(Ledger upstream, String dependent) {
         return fenceFor(upstream, SUCCESS, dependent);
     }
 
-    /** Records an update of an index, whose dependents must wait for a purge. */
+    /** Records an update of an index. Its dependents become due only after the cache purge. */
     public static Ledger recordUpdate(Ledger ledger, long fence, String index) {
         return ledger.with(updated(index), fence, JsonObject.of());
     }
 
-    /** Whether an index has an update that {@link #recordIndexed} has not followed yet. */
+    /** Whether an index has been updated since the last call of {@link #recordIndexed} for it. */
     public static boolean awaitsPurge(Ledger ledger, String index) {
         return fenceOf(ledger, updated(index)) > fenceOf(ledger, indexed(index));
     }
@@ -68,7 +68,7 @@ public final class Dependents {
                 name, jobs -> JsonObject.of("jobs", jobs), json -> json.getJsonArray("jobs", JsonArray.of()));
     }
 
-    /** Hashes instead of names, because the size of a ledger is limited. */
+    /** Hashes the job names, because the size of a ledger is limited. */
     private static JsonArray hashes(List<String> jobs) {
         return new JsonArray(jobs.stream().map(TriggerRequest::key).toList());
     }

@@ -7,13 +7,13 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The state of {@code exec --all}. It holds a lock of its own besides those of the jobs, and that lock's ledger records
- * its runs. A deployment therefore changes no job's result, and it also holds back jobs that a reload adds meanwhile.
+ * The state of {@code exec --all}. A deployment holds a lock of its own besides those of the jobs, and is recorded in
+ * that lock's ledger. It therefore changes no job's result, and it also holds back jobs that a reload adds meanwhile.
  *
  * @param lock the status of {@link #LOCK}
  */
 public record Deployment(LockStatus lock) {
-    /** No job or group can have this name. */
+    /** The name of the deployment's own lock. No job or group can have this name. */
     public static final String LOCK = "#deployment";
 
     /** The newest failure before the last deployment. */
@@ -24,9 +24,10 @@ public record Deployment(LockStatus lock) {
      * A deployment that did not succeed.
      *
      * @param at when it ended, or when it started if it died
-     * @param outcome {@link RunOutcome#NONE} if it died without recording one
-     * @param reason the script's exit code in words; empty if it has none, or an older version has recorded it
-     * @param duration how long the script ran
+     * @param outcome {@link RunOutcome#NONE} if it died without recording an outcome
+     * @param reason the script's exit code as text; empty if there is no exit code, or if an older version recorded the
+     *     failure
+     * @param duration how long the script ran; zero if the reason is empty
      * @param superseded whether a later deployment has succeeded
      */
     public record Failure(
@@ -53,7 +54,10 @@ public record Deployment(LockStatus lock) {
         return isRunning() ? earlierFailure(lock.ledger()) : failureOfEnded(lock.ledger());
     }
 
-    /** When the last deployment held the locks. Empty if it died, because nothing records when. */
+    /**
+     * The period in which the last deployment held the locks. Empty if it died, because the time of its death is not
+     * recorded.
+     */
     public Optional<Suspensions.Period> period() {
         RunInfo run = lock.ledger().last().info();
         long end = isRunning() ? lock.clockMicros() / 1000 : run.endedAtMillis();
@@ -61,15 +65,15 @@ public record Deployment(LockStatus lock) {
     }
 
     /**
-     * This reading together with the previous one. A store that loses the record of a failed deployment is no evidence
-     * of a successful one, and a store that loses a running deployment's lock is no evidence of its death.
+     * Combines this reading with the previous one, in case a store has lost data. The loss of a failure record must not
+     * look like a successful deployment, and the loss of a running deployment's lock must not look like its death.
      */
     public Deployment after(Deployment previous) {
         Ledger known = previous.lock.ledger();
         if (previous.isRunning() && lock.holder().isEmpty() && lock.clockMicros() < previous.leaseEnd()) {
             LastRun last = lock.ledger().merge(known).last();
             if (last.fence() == known.fence() && last.info().endedAtMillis() == 0) {
-                return previous; // Its next heartbeat restores the lock.
+                return previous; // The deployment's next heartbeat restores the lock.
             }
         }
         boolean replaced = lock.ledger().fence() > known.fence() && !previous.isRunning();

@@ -6,8 +6,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Records that nodes have loaded a job with {@code enabled: false}, and when that ended. Deadlines and waiting commands
- * use it. Only a node's own configuration decides whether it starts a run.
+ * Records that nodes have loaded a job with {@code enabled: false}, and when the job was enabled again. Deadlines and
+ * waiting commands use this record. Whether a node starts a run depends only on that node's own configuration.
  */
 public final class DisabledMark {
     /** Whether the job is disabled, tagged with the time of the change. */
@@ -22,7 +22,10 @@ public final class DisabledMark {
         return ledger.get(FIELD).map(LedgerField.Tagged::value).orElse(false);
     }
 
-    /** When the job was last enabled, or 1970 if it was never disabled. Empty until a node has cleared the mark. */
+    /**
+     * When the job was last enabled, or 1970 if it was never disabled. Empty while the job is disabled, and until a
+     * node has cleared the mark.
+     */
     public static Optional<Instant> enabledSince(IndexerSettings job, Ledger ledger) {
         if (!job.policy().enabled() || isSet(ledger)) {
             return Optional.empty();

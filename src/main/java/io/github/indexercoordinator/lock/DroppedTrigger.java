@@ -16,7 +16,7 @@ public final class DroppedTrigger {
 
     /** When a pause first dropped a trigger since the job's last run started. */
     public static Optional<Instant> outstanding(Ledger ledger) {
-        // The field's value is the time of the first drop, and its tag that of the newest.
+        // The field's value is the time of the first drop, and its tag is the time of the newest.
         return ledger.get(FIELD).stream()
                 .flatMap(drops -> Stream.of(drops.value(), Instant.ofEpochMilli(drops.fence() / 1000)))
                 .filter(at -> at.isAfter(settledUntil(ledger)))
@@ -24,15 +24,15 @@ public final class DroppedTrigger {
     }
 
     /**
-     * Records a drop at a time in µs. An outstanding record is not enough: the store may have lost a run that answered
-     * it, and the nodes that remember that run would ignore the record.
+     * Records a drop at a time in µs, even if an earlier record looks outstanding. The store may have lost a run that
+     * settled the earlier record, and the nodes that know of that run would ignore that record.
      */
     static Ledger record(Ledger ledger, long clock) {
         long at = Math.max(clock / 1000, settledUntil(ledger).toEpochMilli() + 1);
         return ledger.withNewest(FIELD, at * 1000, outstanding(ledger).orElse(Instant.ofEpochMilli(at)));
     }
 
-    /** The time up to which a run or a {@code cancel} has answered what was due. */
+    /** The time up to which a run or a {@code cancel} has settled everything that was due. */
     static Instant settledUntil(Ledger ledger) {
         Instant lastStart = Instant.ofEpochMilli(RunStats.of(ledger).startedAtMillis());
         return Collections.max(List.of(lastStart, Cancellation.lastTime(ledger)));

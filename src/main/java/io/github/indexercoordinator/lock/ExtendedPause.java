@@ -4,11 +4,11 @@ import io.vertx.core.json.JsonObject;
 import java.util.Optional;
 
 /**
- * Keeps a pause that a longer one with a different reason has replaced. Ending the longer one by its reason restores it,
- * so a script cannot end an operator's pause early.
+ * Keeps a pause that a longer pause with a different reason has replaced. A resume that names the longer pause's reason
+ * restores the kept pause, so a script cannot end an operator's pause early.
  */
 final class ExtendedPause {
-    /** The pause has the number of the one that replaced it. */
+    /** The kept pause, stored with the number of the pause that replaced it. */
     private static final LedgerField<Pause> FIELD = new LedgerField<>(
             "extendedPause",
             pause -> JsonObject.of(
@@ -22,7 +22,10 @@ final class ExtendedPause {
 
     private ExtendedPause() {}
 
-    /** Records what the next pause replaces, at a time in µs. A script that repeats its own pause keeps the record. */
+    /**
+     * Records the pause that {@code next} replaces, at a time in µs. If {@code next} has the same reason as the current
+     * pause, the existing record is kept.
+     */
     static Ledger keep(Ledger ledger, Pause next, long clock) {
         Optional<Pause> replaced =
                 ledger.pause().reason().equals(next.reason()) ? beneath(ledger) : Optional.of(ledger.pause());
@@ -32,7 +35,10 @@ final class ExtendedPause {
                 .orElse(ledger);
     }
 
-    /** What follows when the current pause is ended by its reason, at a time in µs. */
+    /**
+     * The pause state after a resume that names the current pause's reason, at a time in µs. This is the kept pause,
+     * unless there is none or it has expired.
+     */
     static Pause restored(Ledger ledger, long clock) {
         return beneath(ledger)
                 .filter(pause -> pause.untilMicros() > clock)

@@ -41,7 +41,7 @@ final class FieldReader {
         return json.fieldNames();
     }
 
-    /** The fields that no call has asked for. */
+    /** The fields that have not been read. */
     JsonObject unread() {
         return unread;
     }

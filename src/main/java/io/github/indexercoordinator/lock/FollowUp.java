@@ -11,7 +11,8 @@ import java.util.function.Function;
  * takes effect once, however many nodes send it and however late it arrives. It always asks for a new run, even with
  * {@code whenBusy: skip}.
  *
- * @param cause {@code retry}, {@code catch-up}, {@code after:JOB} or {@code after:index:NAME}; also the trigger's source
+ * @param cause {@code retry}, {@code catch-up}, {@code after:JOB} or {@code after:index:NAME}; also the trigger's
+ *     source
  * @param position orders the follow-ups of one sequence: a fencing token, or a slot in µs since 1970
  * @param sequence names the follow-ups whose positions can be compared; usually the cause
  */
@@ -32,7 +33,10 @@ public record FollowUp(String cause, long position, String sequence) {
         return new FollowUp(AFTER + job, succeededFence);
     }
 
-    /** Several jobs change an index, and only the fencing tokens of one job are ordered. */
+    /**
+     * The follow-up to a job's change of an index. Each job has its own sequence, because several jobs can change an
+     * index and only the fencing tokens of one job are ordered.
+     */
     public static FollowUp afterIndex(String index, String job, long fence) {
         return new FollowUp(AFTER + IndexSources.PREFIX + index, fence, "indexes:" + job);
     }
@@ -41,7 +45,10 @@ public record FollowUp(String cause, long position, String sequence) {
         return new FollowUp(CATCH_UP, slot.toEpochMilli() * 1000);
     }
 
-    /** Whether the job still needs it. Any newer run replaces a retry or a catch-up, and so does a {@code cancel}. */
+    /**
+     * Whether the job still needs this follow-up. A retry or a catch-up is superseded by any newer run, and by a
+     * {@code cancel}.
+     */
     public boolean neededIn(Ledger ledger) {
         if (isCatchUp() && Cancellation.lastTime(ledger).toEpochMilli() * 1000 >= position) {
             return false;

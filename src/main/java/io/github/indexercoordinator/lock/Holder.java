@@ -23,7 +23,7 @@ public record Holder(
         Optional<RunInfo> run,
         Optional<Duration> runningFor) {
 
-    /** @param ledger the same store's ledger of this lock */
+    /** @param ledger this lock's ledger in the same store */
     static Holder of(String name, Lock lock, String store, Ledger ledger, long clockMicros) {
         boolean known = lock.owner().equals(ledger.last().ownerToken());
         return new Holder(
@@ -49,22 +49,25 @@ public record Holder(
         return run.map(RunInfo::node).or(() -> OwnerToken.node(ownerToken));
     }
 
-    /** Whether the lock was revoked, and only keeps others out until its run has stopped. */
+    /** Whether the lock was revoked, and only blocks other owners until its run has stopped. */
     public boolean revoked() {
         return OwnerToken.revoked(ownerToken);
     }
 
-    /** Whether its run has recorded its end, so that the lock is only left to expire. */
+    /** Whether the holder's run has recorded its end, so that the lock is only waiting to expire. */
     public boolean hasEnded() {
         return run.filter(info -> info.endedAtMillis() > 0).isPresent();
     }
 
-    /** Whether an external program has it. An {@code exec} of several jobs is recorded in only one of their ledgers. */
+    /**
+     * Whether the holder is an external program. An empty {@link #run} does not show that, because an {@code exec} of
+     * several jobs is recorded in only one of their ledgers.
+     */
     public boolean external() {
         return node().isEmpty() && !revoked();
     }
 
-    /** The holder as messages name it. */
+    /** The holder's name for use in messages. */
     public String displayName() {
         return revoked() ? "a cancelled run" : node().orElseGet(() -> "'" + ownerToken + "' (an external program)");
     }

@@ -2,9 +2,14 @@ package io.github.indexercoordinator.lock;
 
 import io.vertx.core.json.JsonObject;
 
-/** Counts how often a job's pending run has started again after an interruption. Only settling the run resets it. */
+/**
+ * Counts how often a job's pending run has restarted after an interruption. The count is reset only when the run is
+ * settled.
+ */
 public final class Interruptions {
-    /** The detail of an interrupted run that has saved its progress and made way for a deployment. It is not counted. */
+    /**
+     * The detail of an interrupted run that has saved its progress and made way for a deployment. It is not counted.
+     */
     public static final String YIELDED = "yielded to a deployment";
 
     private static final LedgerField<Integer> FIELD = new LedgerField<>(
@@ -20,7 +25,7 @@ public final class Interruptions {
                 .orElse(0);
     }
 
-    /** Adds one to the ledger of a grant if its run repeats a run that had started. */
+    /** Increments the count in a grant's ledger, if the granted run repeats a run that had started. */
     static Ledger count(Ledger before, Ledger granted) {
         RunInfo previous = before.last().info();
         boolean repeats =

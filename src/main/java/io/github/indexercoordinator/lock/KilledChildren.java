@@ -8,9 +8,10 @@ import java.util.Optional;
 /**
  * The job's newest completed run whose child processes were killed after {@code waitForChildren}.
  *
- * @param since the first such run of a series, in which no two are more than an hour apart
- * @param at when the newest one ended
- * @param cleared whether a later run has completed without that
+ * @param since when the first such run of the current series ended. A new series starts only if the record was cleared
+ *     and the previous such run ended at least an hour earlier.
+ * @param at when the newest such run ended
+ * @param cleared whether a later run has succeeded without leaving child processes
  */
 public record KilledChildren(String node, String runId, Instant since, Instant at, boolean cleared) {
     private static final LedgerField<KilledChildren> FIELD =

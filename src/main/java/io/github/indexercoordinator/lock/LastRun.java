@@ -15,7 +15,8 @@ import java.util.Optional;
  * @param fence its fencing token: larger than that of every earlier run, and at least the store's clock, in µs since
  *     1970, when the run started
  * @param ownerToken the value of its locks; empty if it was revoked
- * @param tries how many runs have started since one last recorded its end; 0 once this one has
+ * @param tries the number of consecutive job runs, up to this one, that have not recorded their end; 0 once this job
+ *     run has ended. An {@code exec} keeps the count of the run before it.
  */
 public record LastRun(long fence, String ownerToken, int tries, RunInfo info) {
     public static final LastRun NONE = new LastRun(0, "", 0, RunInfo.NONE);
@@ -25,7 +26,7 @@ public record LastRun(long fence, String ownerToken, int tries, RunInfo info) {
         return OwnerToken.runId(ownerToken);
     }
 
-    /** The newer run. Of two copies of the same run, the one that has ended. */
+    /** Returns the newer run. Of two copies of the same run, returns the one that has ended. */
     LastRun merge(LastRun other) {
         if (fence != other.fence) {
             return fence > other.fence ? this : other;
@@ -40,9 +41,9 @@ public record LastRun(long fence, String ownerToken, int tries, RunInfo info) {
     }
 
     /**
-     * The event of this run's start.
+     * The {@code lock-won} event of this run.
      *
-     * @param locks that it holds, the job's own first
+     * @param locks the locks that the run holds, the job's own first
      */
     public CoordinatorEvent.LockWon startEvent(
             Instant atMillis, Duration ttl, List<String> locks, List<String> stores) {
@@ -67,7 +68,7 @@ public record LastRun(long fence, String ownerToken, int tries, RunInfo info) {
         return new LastRun(fence, ownerToken, 0, info.ended(outcome, detail, atMillis, id()));
     }
 
-    /** This failed run with the line of its output that best explains the failure. */
+    /** A copy of this failed run, with the line of its output that best explains the failure. */
     public LastRun withError(String error) {
         return new LastRun(fence, ownerToken, tries, info.withError(error));
     }
@@ -77,7 +78,7 @@ public record LastRun(long fence, String ownerToken, int tries, RunInfo info) {
         return new LastRun(fence, ownerToken, tries, info.ended(outcome, "", atMillis, id()));
     }
 
-    /** This {@code exec} with the exit code of its failed command. */
+    /** A copy of this {@code exec}, marked as failed with its command's exit code. */
     public LastRun execFailed(int exitCode, long atMillis) {
         String reason = "exit code " + exitCode;
         if (info.kind() == RunKind.DEPLOYMENT) {
@@ -87,7 +88,7 @@ public record LastRun(long fence, String ownerToken, int tries, RunInfo info) {
         return info.kind().countsAsResult() ? ended.withError(reason) : ended;
     }
 
-    /** The end of an {@code exec} that was cancelled between its grant and the start of its command. */
+    /** A copy of this {@code exec}, marked as cancelled between its grant and the start of its command. */
     public LastRun neverStarted(long atMillis) {
         return new LastRun(
                 fence,

@@ -11,39 +11,40 @@ import java.util.Optional;
  * as of its own time, because other nodes and operators may have reached the stores meanwhile.
  *
  * <p>A triggered slot takes this path:
- *
  * <ol>
  *   <li>{@code trigger.SchedulePoller} or {@code trigger.CallGrace} gives it a time and a grace period.
  *   <li>While the stores are down, {@code indexer.PendingTriggers} keeps the newest slot in memory. A caller repeats
  *       its call to learn the decision.
- *   <li>When they return, {@link Attempt} waits for the last run's result, if that is missing. For a call, it
- *       also waits for restored trigger ids.
+ *   <li>When the stores are up again, {@link Attempt} waits for the last run's result, if that is missing. For a call,
+ *       it also waits for restored trigger ids.
  *   <li>{@link Decision} drops the slot by the rules in this class, or else queues it.
  *   <li>{@link Reconnects} delays its run, so that another node can restore a run that the stores have lost.
  * </ol>
  *
  * <p>A call of {@code exec --slot} waits in its own process instead, and {@link SlotCall} applies these rules to it.
  *
- * @param at when the slot came, by the stores' clock
+ * @param at when the slot was due, by the stores' clock
  */
 record LateSlot(Instant at) {
     /** How much earlier than this node another one may have started the same slot. */
     private static final Duration CLOCK_TOLERANCE = Duration.ofSeconds(2);
 
-    /** Empty for any other trigger, and for a slot that is on time. */
+    /** The trigger's late slot; empty if the trigger is not a slot, or is on time. */
     static Optional<LateSlot> of(TriggerRequest trigger, LockObservation locks) {
         return trigger.slotAt()
                 .filter(slotAt -> trigger.isLateSlot(locks.readAt()))
                 .map(slotAt -> at(slotAt, locks));
     }
 
-    /** The slot that came at this time of the boot clock. */
+    /** The slot that was due at this time of the boot clock. */
     static LateSlot at(Duration slotAt, LockObservation locks) {
         Instant now = Instant.EPOCH.plus(locks.clockMicros(), ChronoUnit.MICROS);
         return new LateSlot(now.minus(locks.readAt().minus(slotAt)));
     }
 
-    /** Whether a start or a {@code cancel} has followed the slot. A run of only a part of the work does not count. */
+    /**
+     * Whether a run has started or a {@code cancel} was requested since the slot was due. A partial run does not count.
+     */
     boolean isSupersededIn(Ledger ledger) {
         boolean isWhole = PartialRuns.isWhole(ledger, ledger.last().info().request());
         return isCancelledIn(ledger) || (isWhole && RunStats.of(ledger).startedAtMillis() >= at.toEpochMilli());
@@ -53,7 +54,10 @@ record LateSlot(Instant at) {
         return !Cancellation.lastRequest(ledger).isBefore(at);
     }
 
-    /** Whether the job's last run, or an {@code exec} of this job alone, was in progress then and has completed. */
+    /**
+     * Whether the job's last run, or an {@code exec} of this job alone, was in progress at the slot's time and has
+     * completed.
+     */
     boolean fellIntoCompletedWork(Ledger ledger) {
         RunStats last = RunStats.of(ledger);
         return last.startedAtMillis() <= at.toEpochMilli() && at.toEpochMilli() < last.completedAtMillis();
@@ -72,7 +76,10 @@ record LateSlot(Instant at) {
         return Suspensions.pausesIn(ledger).contains(at);
     }
 
-    /** The earliest start, in µs, of a run for this slot. A store may have lost that run, which its node restores. */
+    /**
+     * The earliest time, in µs, at which a run for this slot can have started. A store may have lost that run, and its
+     * node may still restore it.
+     */
     long earliestRunMicros(LockObservation locks) {
         return Math.min(at.minus(CLOCK_TOLERANCE).toEpochMilli() * 1000, locks.earliestClockMicros());
     }

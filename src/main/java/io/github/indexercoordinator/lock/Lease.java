@@ -23,11 +23,14 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the locks that a race has won. A heartbeat repeats the race's write in every store, so a store that was down or
- * lost its data gets the locks again.
+ * Renews and releases the locks that a race has won. A heartbeat repeats the race's write in every store, so a store
+ * that was down or lost its data gets the locks again.
  *
- * <p>The lease is lost when it is revoked, when too few stores hold it, or when a second holder is known to be alive.
- * The lock of an ended run in one store does not end it. Used from the job's context, on which the listener is called.
+ * <p>The lease is lost when it is revoked, when too few stores hold it, or when a second holder is known to be alive. A
+ * lock that an ended run has left in one store is not a second holder.
+ *
+ * <p>The caller must stop the work when the lease is lost, and may call {@link #release} only after all of the run's
+ * processes have exited. Used from the job's context, on which the listener is called.
  */
 public final class Lease {
     private static final Duration RETRY = Duration.ofMillis(250);
@@ -60,9 +63,9 @@ public final class Lease {
     /** Receives the renewals and the loss of a lease. */
     public interface Listener {
         /**
-         * A renewal is sent to this store.
+         * Called before a renewal is sent to this store.
          *
-         * @return called when the store has replied, or the request has failed
+         * @return a callback that runs when the store has replied, or the request has failed
          */
         default Runnable renewing(String store) {
             return () -> {};
@@ -74,12 +77,14 @@ public final class Lease {
         /** The work must stop now, so that it has exited when the lease ends. Called once, unless resumed. */
         void lost(Loss reason);
 
-        /** Whether revoked locks are still renewed, because the work has no limit on its time to stop. */
+        /**
+         * Whether revoked locks are still renewed. This is for work that cannot be forced to stop within a time limit.
+         */
         default boolean keepsRevokedLocks() {
             return false;
         }
 
-        /** Replaces {@link #lost} for a revocation whose locks are kept. May be called more than once. */
+        /** Called instead of {@link #lost} for a revocation whose locks are kept. May be called more than once. */
         default void revoked() {}
     }
 
@@ -118,7 +123,7 @@ public final class Lease {
         }
     }
 
-    /** Sends nothing until {@link #start}. */
+    /** Creates a lease, which sends no heartbeat until {@link #start} is called. */
     public Lease(
             LockTerms lockTerms,
             Grant grant,
@@ -146,14 +151,14 @@ public final class Lease {
                         stores.longestTimeout())));
     }
 
-    /** Until when the work may continue, by the boot clock. */
+    /** The end of the lease, by the boot clock. The work must have exited by then. */
     public Duration validUntil() {
         return stores.leaseEnd(leaseEnds(), lockTerms);
     }
 
     /**
-     * Whether the result must be stored now. Once the lock has expired, another node would repeat a run that has none.
-     * The margin covers a few requests that time out.
+     * Whether the lease is so close to its end that the run's result must be stored now. After the lock has expired,
+     * another node would repeat a run without a stored result. The margin allows for a few requests that time out.
      */
     public boolean isAboutToEnd() {
         Duration margin = Collections.min(
@@ -190,7 +195,10 @@ public final class Lease {
         parts.stream().filter(part -> !part.awaitingReply).forEach(part -> renewIn(part, Duration.ZERO));
     }
 
-    /** A heartbeat comes early if the last write has waited so long in this node's queue that the lease is short. */
+    /**
+     * The delay until the next heartbeat. If the last write took longer than a command timeout, as when it waited in
+     * this node's queue, that time is deducted, because it has already used up part of the lease.
+     */
     private Duration untilHeartbeat(Duration leaseEnd) {
         Duration took = clock.now().minus(leaseEnd.minus(lockTerms.lease()));
         return took.compareTo(stores.longestTimeout()) <= 0
@@ -227,7 +235,10 @@ public final class Lease {
         });
     }
 
-    /** Revoked locks are read first, because the write would take them again after an operator has freed them. */
+    /**
+     * Sends a renewal. Revoked locks are read first, because the write would take them again after an operator has
+     * freed them.
+     */
     private Future<View> send(StoreLease part, Write write) {
         if (!part.revoked) {
             return part.store.write(write);
@@ -316,7 +327,10 @@ public final class Lease {
         }
     }
 
-    /** Compares this run with a store's last run, before a write replaces one of the two. */
+    /**
+     * Records an overlap between this run and a store's last run, if there is one, before a write replaces either of
+     * them.
+     */
     private void noteOverlap(Ledger stored, long storeClockMicros) {
         Duration now = clock.now();
         Duration aliveUntil = Collections.min(List.of(stoppedAt == null ? now : stoppedAt, validUntil()));
@@ -356,7 +370,7 @@ public final class Lease {
         memory.confirm(stored.ledger().fence(), clock.now());
     }
 
-    /** The timer fires early enough for the work to be killed before the lease ends. */
+    /** Schedules the loss of the lease, early enough for the work to be killed before the lease ends. */
     private void scheduleDeadline() {
         if (deadline != null) {
             deadline.cancel();
@@ -386,14 +400,16 @@ public final class Lease {
     }
 
     /**
-     * Records the end of the run and releases the locks. Call it only after all of the run's processes have exited. It
-     * completes when enough stores have applied the write, or one TTL after the lease has ended. A
-     * store that is down receives the write later. After {@link #letExpire}, it only records the end.
+     * Records the end of the run and releases the locks. Call this only after all of the run's processes have exited.
+     * After {@link #letExpire}, it only records the end.
+     *
+     * <p>The future completes when a quorum of the stores has applied the write, or one TTL after the lease has ended.
+     * A store that is down receives the write later.
      *
      * @param end applies the run's end to a ledger
-     * @param released published with the write, unless the stores did not publish {@code lock-won}, which must come
-     *     first
-     * @return whether every store that publishes events has published it
+     * @param released the event to publish with the write. It is omitted if the stores did not publish
+     *     {@code lock-won}, which must come first.
+     * @return whether every store that publishes events has published the event
      */
     public Future<Boolean> release(UnaryOperator<Ledger> end, LockEvent released) {
         stop();
@@ -412,7 +428,10 @@ public final class Lease {
         return writes.compose(all -> release.written.future()).map(written -> stores.allPublished(published));
     }
 
-    /** Whether enough stores have applied the {@link #release}. It also completes without them, after a long outage. */
+    /**
+     * Whether a quorum of the stores has applied the {@link #release}. After a long outage, the release completes
+     * although this is false.
+     */
     public boolean isResultStored() {
         return resultStored;
     }
@@ -452,8 +471,8 @@ public final class Lease {
     }
 
     /**
-     * Restarts the heartbeats after {@link #stop}, for work that outlasts the run's processes. Does nothing once the lease
-     * has ended. If the reason for an earlier loss persists, the next heartbeat reports it again.
+     * Restarts the heartbeats after {@link #stop}, for work that outlasts the run's processes. Does nothing once the
+     * lease has ended. If the reason for an earlier loss persists, the next heartbeat reports it again.
      *
      * @param reason records in the ledger why the locks are kept
      */
@@ -484,12 +503,15 @@ public final class Lease {
             this.limit = limit;
         }
 
-        /** Whether the store has applied the release. If it is down, the write is retried in the background. */
+        /**
+         * Writes the release to one store, and returns whether the store has applied it. If the store is down, the
+         * write is retried in the background.
+         */
         Future<Boolean> writeTo(StoreLease part, Optional<LockEvent> event) {
             Copy base = baseForWrite(part);
             Ledger next = end.apply(base.ledger().merge(memory.ledger()));
             memory.learn(next); // The run has ended even if no store applies this write.
-            // Revoked locks are freed first, so that the nodes which the event wakes find them free.
+            // Revoked locks are freed before the event is published, so that the nodes that it wakes find them free.
             boolean freesRevoked = part.revoked && !leftToExpire;
             String token = leftToExpire ? LockOperations.NO_OWNER : grant.run().ownerToken();
             Write write = freesRevoked
@@ -500,7 +522,8 @@ public final class Lease {
                     retryLater(part, event);
                     return Future.succeededFuture(false);
                 }
-                // A revocation causes no conflict if a heartbeat had already brought its ledger from another store.
+                // The locks can be revoked even if the write had no conflict: a heartbeat may already have copied the
+                // revocation's ledger from another store.
                 boolean stillRevoked = !leftToExpire
                         && answer.result().locks().stream()
                                 .anyMatch(lock -> lock.owner().equals(revokedToken()));
@@ -521,8 +544,9 @@ public final class Lease {
         }
 
         /**
-         * A store that never learns of the end would cause the run to be repeated. Retries stop only when a later run,
-         * which records that end too, has started here.
+         * Retries the release, because a store that never receives the run's end would cause the run to be repeated.
+         * The retries stop only when the store can no longer hold the locks and this process knows of a later run,
+         * whose ledger also records that end.
          */
         private void retryLater(StoreLease part, Optional<LockEvent> event) {
             boolean lockGone = clock.now().compareTo(limit) >= 0;

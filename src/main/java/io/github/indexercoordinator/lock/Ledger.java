@@ -13,12 +13,14 @@ import java.util.Optional;
  * so does every node. Immutable.
  *
  * <p>Each part only grows. Two copies are therefore {@linkplain #merge merged} by taking the larger of each part, in
- * any order and any number of times. A run is pending while {@code wantedFence} is larger than {@code settledFence}. A
- * run that is interrupted or dies with its node leaves it that way, so it is repeated without any further write.
+ * any order and any number of times.
+ *
+ * <p>A run is pending while {@code wantedFence} is larger than {@code settledFence}. A run that is interrupted or dies
+ * with its node stays pending, so it is repeated without any further write.
  *
  * @param last the run with the largest fencing token
- * @param wantedFence the triggers need a completed run with at least this fencing token
- * @param settledFence the triggers up to this fencing token need no run any more. Their run has succeeded, failed or
+ * @param wantedFence the lowest fencing token that a completed run must have to settle all triggers
+ * @param settledFence the fencing token up to which triggers no longer need a run. Their run has succeeded, failed or
  *     timed out, or it was cancelled, revoked or given up.
  * @param nextTrigger the trigger that last raised {@code wantedFence}
  * @param triggerIds for the {@linkplain TriggerRequest#key key} of each recent trigger id, the fencing token that it
@@ -57,12 +59,15 @@ public record Ledger(
         return wantedFence > settledFence;
     }
 
-    /** Whether a trigger waits for a run that has not started. An exec or socket lock may have come in between. */
+    /**
+     * Whether a trigger waits for a run that has not started. An exec or socket lock may have started since the
+     * trigger, but does not count as its run.
+     */
     public boolean hasQueuedTrigger() {
         return hasPendingRun() && (wantedFence > fence() || last.info().kind() != RunKind.JOB);
     }
 
-    /** Since when the pending run has waited for anything other than the job's previous run. */
+    /** When the pending run began to wait, not counting the wait for the job's previous run. */
     public Optional<Instant> waitingSince() {
         return hasPendingRun() && nextTrigger.atMillis() > 0
                 ? Optional.of(Instant.ofEpochMilli(
@@ -144,8 +149,8 @@ public record Ledger(
     }
 
     /**
-     * This stored copy together with what a reader has seen earlier. A run or {@code exec} that started after a data
-     * loss does not know the results before it, so an earlier failure counts until a newer result replaces it.
+     * Combines this stored copy with the state that a reader has seen earlier. A run or {@code exec} that started after
+     * a data loss has no record of earlier results, so an earlier failure counts until a newer result replaces it.
      */
     public Ledger supplementedBy(Ledger known) {
         boolean lostFailures = hasLostFailuresOf(known);
@@ -189,7 +194,7 @@ public record Ledger(
         return new Ledger(last, wantedFence, settledFence, nextTrigger, pause, changed, fields);
     }
 
-    /** Everything up to this fencing token counts as settled, although no run has completed. */
+    /** Settles all triggers up to this fencing token without a completed run. */
     Ledger cancelledUpTo(long fence) {
         return new Ledger(
                 last,
@@ -201,14 +206,14 @@ public record Ledger(
                 fields);
     }
 
-    /** A trigger wants a completed run with at least this fencing token. */
+    /** Records that a trigger wants a completed run with at least this fencing token. */
     Ledger requested(long fence, Request by) {
         return fence > wantedFence ? new Ledger(last, fence, settledFence, by, pause, triggerIds, fields) : this;
     }
 
     /**
-     * A job run starts. Its trigger is also kept in {@code nextTrigger}, because an exec or a retraction may replace
-     * {@code last}.
+     * Records the start of a job run. Its trigger is also kept in {@code nextTrigger}, because an exec or a retraction
+     * may replace {@code last}.
      */
     Ledger started(LastRun run) {
         long wanted = Math.max(wantedFence, run.fence());
@@ -222,7 +227,7 @@ public record Ledger(
                 RunStats.archiveLastRun(this).fields);
     }
 
-    /** An {@code exec} or socket lock starts. It answers no trigger. */
+    /** Records the start of an {@code exec} or socket lock, which serves no trigger. */
     Ledger execStarted(LastRun run) {
         return new Ledger(
                 run, wantedFence, settledFence, nextTrigger, pause, triggerIds, RunStats.archiveLastRun(this).fields);
@@ -239,7 +244,7 @@ public record Ledger(
                 new Ledger(last.merge(run), wantedFence, done, nextTrigger, pause, triggerIds, fields), run);
     }
 
-    /** The last run is not repeated any more. */
+    /** Gives up the last run, so that it is not repeated. */
     Ledger givenUp(long atMillis) {
         return new Ledger(
                 last.givenUp(atMillis),
@@ -252,8 +257,9 @@ public record Ledger(
     }
 
     /**
-     * An operator has revoked the lock, and its holder will find a larger fencing token than its own. That settles a
-     * job run. An exec or socket lock answers no trigger, so what waited for it stays pending.
+     * Records that an operator has revoked the lock. The holder will find a larger fencing token than its own. A
+     * revoked job run is settled. An exec or socket lock serves no trigger, so the triggers that waited for it stay
+     * pending.
      */
     Ledger revoked(String by, long atMillis) {
         LastRun gone = last.revoked(by, atMillis);

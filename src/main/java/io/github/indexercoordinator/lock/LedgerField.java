@@ -28,7 +28,7 @@ public record LedgerField<T>(String name, Function<T, JsonObject> encoder, Funct
         private final long revision;
         private final String json;
 
-        /** Kept so that each value is decoded once. */
+        /** Caches the decoded value. */
         private volatile @Nullable Decoded decoded;
 
         /** @param revision orders the values written for the same fencing token */

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LedgerMemory {
     /**
-     * Only a recent read supports a prediction: the two clocks may drift apart by 1%, and no write shows the locks that
-     * the job yields to.
+     * The maximum age of the read on which a prediction is based. The boot clock and the store's clock may drift apart
+     * by 1%, and the reply to a write does not show the locks that the job yields to.
      */
     private static final Duration MAX_PREDICTION_AGE = Duration.ofSeconds(1);
     /**
@@ -31,7 +31,9 @@ public final class LedgerMemory {
     private Optional<UnreachableRuns> unreachableRuns = Optional.empty();
     private Ledger ledger = Ledger.NONE;
 
-    /** When the last read was sent, by the boot clock; null if it showed that the job is held back. */
+    /**
+     * When the last read was sent, by the boot clock; null if there is none, or if it showed that the job is held back.
+     */
     private @Nullable Duration readAt;
     /** When a store last returned the newest known run, by the boot clock. */
     private Duration confirmed = Duration.ZERO;
@@ -47,7 +49,10 @@ public final class LedgerMemory {
         return reconnects;
     }
 
-    /** Makes races wait for these runs. Only a process that polls regularly knows enough about them. */
+    /**
+     * Makes races wait for the runs that this tracker observes. Use it only in a process that polls regularly, because
+     * no other process has enough information about them.
+     */
     public void waitFor(UnreachableRuns runs) {
         unreachableRuns = Optional.of(runs);
     }
@@ -80,7 +85,7 @@ public final class LedgerMemory {
         }
     }
 
-    /** A store has returned the run with this fencing token. */
+    /** Records that a store has returned the run with this fencing token. */
     void confirm(long fence, Duration at) {
         if (fence >= ledger.fence()) {
             confirmed = at;
@@ -112,8 +117,9 @@ public final class LedgerMemory {
     }
 
     /**
-     * What a read would return if nothing had been written since the end of the last known run. A write based on a
-     * wrong prediction is a conflict. Empty if the store's last reply is missing, old, or about a different run.
+     * Predicts the result of a read, assuming that nothing has been written since the end of the last known run. A
+     * write based on a wrong prediction is a conflict. Empty if the store's last reply is missing, old, or about a
+     * different run.
      */
     Optional<View> predict(LockStore store, int locks, Duration now) {
         @Nullable Reply last = replies.get(store);

@@ -16,7 +16,10 @@ import org.slf4j.LoggerFactory;
 final class LedgerReader {
     private static final Logger LOG = LoggerFactory.getLogger(LedgerReader.class);
 
-    /** A clock that is further behind is ignored, because it would make new trigger ids look old. */
+    /**
+     * The most by which the earliest clock may lag behind the latest. A larger lag is capped, because it would make new
+     * trigger ids look old.
+     */
     private static final long MAX_CLOCK_LAG_MICROS = 60_000_000;
 
     private final String job;
@@ -28,10 +31,10 @@ final class LedgerReader {
     /**
      * The state of a job in all stores that responded.
      *
-     * @param copies each store's own ledger, which a conditional write must name
+     * @param copies each store's own ledger, which a conditional write to that store must expect
      * @param ledger the copies merged with each other and with this process's memory
      * @param clock the latest of the stores' clocks, in µs since 1970
-     * @param earliestClock the earliest of them
+     * @param earliestClock the earliest of the stores' clocks, but at most a minute before {@code clock}
      */
     record Reading(Map<LockStore, Copy> copies, Ledger ledger, Obstacles obstacles, long clock, long earliestClock) {}
 

@@ -4,7 +4,9 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Copies to each lock store what it has missed of a job's ledger, such as a pause during its outage. */
+/**
+ * Brings each lock store's copy of a job's ledger up to date, for example with a pause that it missed during an outage.
+ */
 final class LedgerRepair {
     private static final Logger LOG = LoggerFactory.getLogger(LedgerRepair.class);
 
@@ -16,11 +18,11 @@ final class LedgerRepair {
      * @param held whether the job's lock is held by the last run in {@code known}
      */
     static void start(Race.Context race, Map<LockStore, Copy> copies, Ledger known, boolean held) {
-        // If too few stores remember the last run, DataLossRecovery decides when it is written back.
+        // If too few stores still have the last run, DataLossRecovery decides when it is written back.
         if (copies.size() < 2 || !race.stores().remember(copies.values(), known.fence())) {
             return;
         }
-        // A run in progress is left to its heartbeats. Without its lock, a copy of it would look like a dead run.
+        // A run in progress is restored by its own heartbeats. Copied without its lock, it would look like a dead run.
         Ledger missed = held && known.last().info().endedAtMillis() == 0
                 ? Ledger.NONE.paused(known.pause()).cancelledUpTo(known.settledFence())
                 : known;

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * number, because readers preserve what they do not know. Only a change that older readers would misread raises it.
  */
 final class LedgerText {
-    /** Also the format of a ledger that names none. */
+    /** The current format number. A ledger without a format number is also read in this format. */
     static final int FORMAT = 2;
 
     private static final int LONGEST_DETAIL = 200;
@@ -29,7 +29,7 @@ final class LedgerText {
 
     private LedgerText() {}
 
-    /** Builds no JSON tree, because every lock and every release waits for this. */
+    /** Serializes a ledger. It builds no JSON tree, because every acquisition and release waits for this method. */
     static String write(Ledger ledger, UnknownFields unknown) {
         LastRun last = ledger.last();
         Pause pause = ledger.pause();
@@ -212,7 +212,8 @@ final class LedgerText {
                         failures,
                         json.number("failingSince"),
                         RunError.decode(json.text("error")),
-                        // Older versions write neither: the last run is then the best guess.
+                        // Older versions store neither the failing node nor its run. The last run's node is the best
+                        // guess.
                         failingNode.isEmpty() && failures != 0 ? json.text("node") : failingNode,
                         json.text("failingRun")));
     }

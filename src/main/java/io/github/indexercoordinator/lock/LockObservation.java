@@ -10,9 +10,10 @@ import java.util.List;
  * @param unrecordedHolder whether that owner is not in the job's ledger, as with an {@code exec} of several jobs
  * @param groupTaken whether another owner holds the lock of one of the job's groups, or a lock that the job yields to
  * @param clockMicros the latest of the stores' clocks, since 1970
- * @param earliestClockMicros the earliest of them; a run that another node is granted after this read has a later fencing token
+ * @param earliestClockMicros the earliest of the stores' clocks. A run that is granted to another node after this read
+ *     has a larger fencing token.
  * @param readAt when the read was sent, by the boot clock
- * @param missingStores the names of the stores that did not reply to the read, or to a write since
+ * @param missingStores the names of the stores that did not reply to the read, or to a later write
  */
 public record LockObservation(
         boolean jobTaken,
@@ -22,7 +23,7 @@ public record LockObservation(
         long earliestClockMicros,
         Duration readAt,
         List<String> missingStores) {
-    /** The same as if a group's lock were taken, so that triggers are stored instead of run. */
+    /** A copy in which a group's lock is taken, so that triggers are queued instead of run. */
     public LockObservation blocked() {
         return new LockObservation(
                 jobTaken,

@@ -21,8 +21,9 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * The operator's actions on locks: status, pause, resume and revoke. Nodes and commands both use them. A change goes to
- * every store that responds, and its future fails unless a quorum has applied it. May be used from any thread.
+ * The operator's actions on locks, such as status, pause, resume and revoke. Nodes and commands both use them. A change
+ * goes to every store that responds. A change to a ledger fails unless a quorum has applied it, whereas a revocation
+ * succeeds if any store has. May be used from any thread.
  */
 public record LockOperations(LockStores stores) {
     private static final int MAX_ATTEMPTS = 20;
@@ -30,8 +31,8 @@ public record LockOperations(LockStores stores) {
     static final String NO_OWNER = "-";
 
     /**
-     * Who last freed a revoked lock. Writing it changes the ledger, so that a renewal which is already on its way
-     * conflicts, instead of taking the lock again.
+     * The operator who last freed a revoked lock. Writing this field changes the ledger, so that a renewal that is
+     * already in flight conflicts instead of taking the lock again.
      */
     private static final LedgerField<String> FREED_BY =
             new LedgerField<>("freed", by -> JsonObject.of("by", by), json -> json.getString("by", ""));
@@ -63,11 +64,17 @@ public record LockOperations(LockStores stores) {
          */
         record Revoked(boolean published) implements Revocation {}
 
-        /** The lock has a different holder by now, or is a {@code GET_LOCK} that only its holder can release. */
+        /**
+         * Nothing was revoked. The lock's holder has changed, the lock is a {@code GET_LOCK} that only its holder can
+         * release, or the writes failed.
+         */
         record Unchanged(LockStatus now) implements Revocation {}
     }
 
-    /** Only a minority of the Redlock servers has a change, so a node that reads the others would miss it. */
+    /**
+     * Only a minority of the Redlock servers has applied a change, so a node that reads the other servers would miss
+     * it.
+     */
     public static final class UnconfirmedException extends Exception {
         private UnconfirmedException(String errors) {
             super("only a minority of the lock stores has the change, so it may not take effect;"
@@ -95,7 +102,8 @@ public record LockOperations(LockStores stores) {
     /**
      * The {@link #status} of each name, in the same order. See {@link LockStore#readEach} for the limits.
      *
-     * @param earlier by name, an unmodified result of an earlier call, which saves parsing unchanged ledgers
+     * @param earlier returns, for a name, the unmodified result of an earlier call, so that unchanged ledgers are not
+     *     parsed again
      */
     public List<Future<LockStatus>> statusOfEach(List<String> names, Function<String, Optional<LockStatus>> earlier) {
         List<List<Future<View>>> byStore = stores.members().stream()
@@ -129,8 +137,8 @@ public record LockOperations(LockStores stores) {
     }
 
     /**
-     * The {@linkplain LockStore#applicationLocks application locks} that are held, at most {@link
-     * Limits#DOOR_LOCKS_SHOWN}. Never fails.
+     * The {@linkplain LockStore#applicationLocks named socket locks} that are held, at most
+     * {@link Limits#DOOR_LOCKS_SHOWN}. Never fails.
      */
     public Future<List<LockStatus>> applicationLocks() {
         List<Future<List<String>>> known = stores.members().stream()
@@ -199,10 +207,10 @@ public record LockOperations(LockStores stores) {
     /** Drops a job's queued trigger and planned retry. A run in progress continues, but would not be repeated. */
     public Future<Changed> dropPending(String job, String by) {
         return change(job, status -> {
-            // A run that has already died must be recorded first, because nothing reports a settled one.
+            // A run that has already died must be recorded as abandoned first, because a settled run is never reported.
             Ledger ledger = AtMostOnce.abandonExpired(status.ledger(), status.observation(), NO_OWNER)
                     .filter(abandoned ->
-                            status.storeErrors().isEmpty()) // An unreachable store may still have its lock.
+                            status.storeErrors().isEmpty()) // An unreachable store may still have the run's lock.
                     .orElse(status.ledger());
             return Cancellation.dropPending(ledger, by, status.clockMicros());
         });
@@ -213,7 +221,7 @@ public record LockOperations(LockStores stores) {
         return change(job, status -> Cancellation.dismissMissedRuns(status.ledger(), status.clockMicros()));
     }
 
-    /** Writes back what the stores have lost of a ledger. */
+    /** Merges a known ledger into the stores, to restore what they have lost. */
     public Future<Changed> restore(String name, Ledger known) {
         return change(name, status -> known);
     }
@@ -336,7 +344,10 @@ public record LockOperations(LockStores stores) {
                 .compose(reply -> expire(store, names, token, reply, tries - 1));
     }
 
-    /** A GET_LOCK ends only with its connection. */
+    /**
+     * Whether the revocation has taken effect. It has no effect on a GET_LOCK, which only its own connection can
+     * release.
+     */
     private static Future<Boolean> isReleased(LockStore store, Revoke request) {
         return store.read(request.names())
                 .map(now -> !now.locks().get(0).owner().equals(request.ownerToken()));

@@ -20,7 +20,7 @@ import java.util.Set;
  * <p>All nodes take the stores in the same order. One instance serves one {@link Attempt}, on the job's context.
  */
 final class LockRound {
-    /** The owner token that has last taken the locks. It tells readers that a run is about to be recorded. */
+    /** The owner token that last took the locks. It shows readers that a run is about to be recorded. */
     private static final LedgerField<String> ACQUIRING =
             new LedgerField<>("acquiring", token -> JsonObject.of("run", token), json -> json.getString("run", ""));
 
@@ -35,7 +35,10 @@ final class LockRound {
         this.race = race;
     }
 
-    /** Whether another process has this job's lock in a store in which it has yet to record its run, or to give up. */
+    /**
+     * Whether another process has taken this job's lock in a store, and has neither recorded its run there nor given
+     * up.
+     */
     static boolean isUnderWay(String job, Reading reading) {
         return reading.obstacles().holders().stream()
                 .filter(holder -> holder.name().equals(job) && holder.run().isEmpty())
@@ -44,14 +47,17 @@ final class LockRound {
                         .anyMatch(token -> token.value().equals(holder.ownerToken())));
     }
 
-    /** Those of these stores that have not failed to reply to this round. */
+    /** The given stores in write order, except for those in which a write of this round has failed. */
     List<LockStore> writable(Set<LockStore> stores) {
         return race.stores().inWriteOrder().stream()
                 .filter(store -> stores.contains(store) && !failed.contains(store))
                 .toList();
     }
 
-    /** Whether a grant may be recorded. One store records it in the write that takes the locks. */
+    /**
+     * Whether a grant may be recorded, because all writable stores have set the locks. No lock round is needed for a
+     * resumed run, or for a single store, which takes the locks and records the run in one write.
+     */
     boolean isComplete(Set<LockStore> stores) {
         return race.stores().members().size() == 1
                 || race.claim().inUse()
@@ -95,7 +101,10 @@ final class LockRound {
                 race.terms().names(), copy, next, token, race.terms().ttl(), Optional.empty());
     }
 
-    /** Frees the locks again. One that this misses is freed by the next attempt, or expires. Never fails. */
+    /**
+     * Frees the locks that this round has taken. If that fails, the next attempt frees them, or they expire. Never
+     * fails.
+     */
     Future<?> undo() {
         List<Future<View>> writes = new ArrayList<>();
         locked.forEach((store, view) -> {

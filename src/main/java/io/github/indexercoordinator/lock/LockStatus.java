@@ -73,17 +73,17 @@ public record LockStatus(
         return new LockStatus(name, own, clockMicros, holders, copies, storeErrors);
     }
 
-    /** This status with a ledger that has more than the stores returned. */
+    /** This status with a ledger that includes more state than the stores returned. */
     public LockStatus withLedger(Ledger known) {
         return new LockStatus(name, known, clockMicros, holders, copies, storeErrors);
     }
 
-    /** Whether stores have responded, and none of their own copies of the ledger passes this test. */
+    /** Whether at least one store has responded, and no store's own copy of the ledger passes this test. */
     public boolean isMissingInStores(Predicate<Ledger> test) {
         return !copies.isEmpty() && copies.values().stream().map(Copy::ledger).noneMatch(test);
     }
 
-    /** Whether a store that has responded lacks something that another one has. */
+    /** Whether the copy of any store that responded is behind the merged ledger. */
     public boolean hasOutdatedCopy() {
         return copies.values().stream().anyMatch(copy -> copy.ledger().isBehind(ledger));
     }
@@ -115,7 +115,7 @@ public record LockStatus(
                 /* missingStores= */ List.of());
     }
 
-    /** Empty if the job is not paused. */
+    /** The time until the pause ends; empty if the job is not paused. */
     public Optional<Duration> remainingPause() {
         long left = ledger.pause().untilMicros() - clockMicros;
         return left > 0 ? Optional.of(Duration.ofMillis(left / 1000 + 1)) : Optional.empty();
@@ -126,7 +126,7 @@ public record LockStatus(
         return ledger.hasQueuedTrigger() ? Optional.of(ledger.nextTrigger()) : Optional.empty();
     }
 
-    /** Who revoked the lock, for as long as it still keeps others out. */
+    /** The operator who revoked the lock; empty unless the revoked lock is still held. */
     public Optional<String> revokedBy() {
         return holder().filter(Holder::revoked)
                 .map(held -> ledger.last().info())
@@ -184,8 +184,8 @@ public record LockStatus(
     }
 
     /**
-     * Whether the trigger with this id was already waiting when the last run started, and no earlier run has answered
-     * it. A skipped id wants the token of the run that skipped it, so this needs no mark from the node.
+     * Whether the trigger with this id was already waiting when the last run started, and no earlier run has served it.
+     * The fencing tokens alone show this, because a skipped id wants the token of the run during which it was skipped.
      */
     public boolean waitedForLastRun(String triggerId) {
         Long want = ledger.triggerIds().get(TriggerRequest.key(triggerId));
@@ -194,18 +194,21 @@ public record LockStatus(
                 && (want > ledger.settledFence() || want > RunStats.lastArchivedFence(ledger));
     }
 
-    /** Who cancelled the trigger with this id. It then counts as {@link #isSettled} without a completed run. */
+    /**
+     * The operator who cancelled the trigger with this id. Such a trigger counts as {@link #isSettled} without a
+     * completed run.
+     */
     public Optional<String> cancelledBy(String triggerId) {
         return Optional.ofNullable(ledger.triggerIds().get(TriggerRequest.key(triggerId)))
                 .flatMap(want -> Cancellation.by(ledger, want));
     }
 
-    /** Who cancelled the job run with this fencing token, or its repeat. */
+    /** The operator who cancelled the job run with this fencing token, or its repeat. */
     public Optional<String> runCancelledBy(long fence) {
         return Cancellation.by(ledger, fence);
     }
 
-    /** The job's own run that holds the lock: a node's, or an {@code exec} of this job alone. */
+    /** The job's own run that holds the lock: a run by a node, or an {@code exec} of this job alone. */
     public Optional<RunInfo> currentRun() {
         return holder().flatMap(Holder::run).filter(RunInfo::countsAsResult);
     }

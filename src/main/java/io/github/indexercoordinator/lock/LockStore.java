@@ -15,20 +15,20 @@ import java.util.Optional;
  * together with it.
  *
  * <p>The ledger and the locks are read and written atomically. MySQL also takes a {@code GET_LOCK} for each lock, to
- * exclude external programs that use it. That is a separate step, and a write is undone if it fails. A renewal that is
- * refused for this reason keeps its locks, because its run has yet to stop.
+ * exclude external programs that use that function. This is a separate step, and the write is undone if the step fails.
+ * A renewal that is refused for this reason keeps its locks, because its run has not stopped yet.
  *
  * <p>A failed future means that the store is down: <b>a failed write may have been applied, or may still be applied
- * later</b>. Methods may be called from any thread, and their futures complete on the caller's context. {@code
- * LockStoreContract} tests an implementation.
+ * later</b>. Methods may be called from any thread, and their futures complete on the caller's context.
+ * {@code LockStoreContract} tests an implementation.
  */
 public interface LockStore {
     /** The {@link #timeSinceDataLoss} of a store that is not known to have lost data. */
     Duration FOREVER = Duration.ofSeconds(Long.MAX_VALUE);
 
     /**
-     * How long a store keeps the ledger of an {@linkplain #applicationLocks application lock} after its release, at
-     * least. It is longer than any command timeout, so that a repeated write still finds its own result.
+     * The minimum time for which a store keeps the ledger of a {@linkplain #applicationLocks named socket lock} after
+     * its release. It is longer than any command timeout, so that a repeated write still finds its own result.
      */
     Duration APPLICATION_LEDGER_RETENTION = Duration.ofSeconds(20);
 
@@ -61,7 +61,8 @@ public interface LockStore {
 
     /**
      * Whether the store publishes the {@linkplain Write#event event of a write} and adds it to the history. Redis does,
-     * except that it only stores the events of application locks. For the other stores, the caller publishes.
+     * although it stores the events of named socket locks without publishing them. For the other stores, the caller
+     * publishes.
      */
     default boolean publishesEvents() {
         return false;
@@ -76,16 +77,16 @@ public interface LockStore {
     }
 
     /**
-     * Lists the names of the application locks that are held. These are locks that a program takes through the local
-     * socket under a name of its own, such as {@code app_lock:report}, so the configuration cannot list them. The
-     * result may include locks that are no longer held.
+     * Lists the named socket locks that are held. A program takes such a lock through the local socket under a name of
+     * its own choice, such as {@code app_lock:report}, so the configuration cannot list them. The result may include
+     * locks that are no longer held.
      */
     default Future<List<String>> applicationLocks() {
         return Future.succeededFuture(List.of());
     }
 
     /**
-     * Deletes the data of application locks that have been free for {@link #APPLICATION_LEDGER_RETENTION}. A node with
+     * Deletes the data of named socket locks that have been free for {@link #APPLICATION_LEDGER_RETENTION}. A node with
      * a local socket calls this periodically. Only MySQL needs it, because its rows do not expire.
      */
     default Future<Void> deleteExpiredApplicationLocks() {

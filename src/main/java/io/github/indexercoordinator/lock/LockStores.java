@@ -14,8 +14,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * The lock stores of a node, and the rule for how many must agree: every required store, and at least a quorum of all.
- * Immutable.
+ * The lock stores of a node, and the rule for how many must agree: every required store, and at least a quorum of all
+ * stores. Immutable.
  *
  * @param members in the order of the configuration. They are always written in the opposite order.
  * @param quorum one, or a majority for Redlock
@@ -25,7 +25,7 @@ public record LockStores(List<Member> members, int quorum) {
         members = List.copyOf(members);
     }
 
-    /** Stores of which one is enough, unless another is required. */
+    /** Creates a set of stores with a quorum of one. Required stores must still agree. */
     public LockStores(List<Member> members) {
         this(members, 1);
     }
@@ -88,8 +88,8 @@ public record LockStores(List<Member> members, int quorum) {
     }
 
     /**
-     * Whether a quorum of these copies has kept its data. With Redlock, one server may know of a later run that the
-     * others refused, so only a copy without any run counts as lost.
+     * Whether a quorum of these copies has kept its data. With Redlock, one server may have a later run that the others
+     * refused, so only a copy without any run counts as lost.
      *
      * @param fence the largest known fencing token
      */
@@ -101,17 +101,26 @@ public record LockStores(List<Member> members, int quorum) {
                 >= quorum;
     }
 
-    /** Whether a store's grant counts toward the length of a lease. In a majority, a restarted server's does not. */
+    /**
+     * Whether a store's grant counts toward a lease. With Redlock, it does not count for one TTL after that server has
+     * lost its data.
+     */
     boolean votes(LockStore store, Duration ttl) {
         return quorum == 1 || knowsAllLeases(store, ttl);
     }
 
-    /** A server that has restarted may have lost a lease, which can still be in use for one TTL. */
+    /**
+     * Whether the store has had its data for at least one TTL. A lease that it lost in a restart can stay in use for
+     * that long.
+     */
     private static boolean knowsAllLeases(LockStore store, Duration ttl) {
         return store.timeSinceDataLoss().compareTo(ttl) >= 0;
     }
 
-    /** Whether these stores may grant a new lease. Every lease is in a required store, so one of those is enough. */
+    /**
+     * Whether these stores may grant a new lease. A store does not count for one TTL after it has lost its data. One
+     * required store that has kept its data is enough, because such a store holds every lease.
+     */
     boolean mayGrant(Collection<LockStore> stores, Duration ttl) {
         List<LockStore> reliable =
                 stores.stream().filter(store -> knowsAllLeases(store, ttl)).toList();
@@ -135,9 +144,9 @@ public record LockStores(List<Member> members, int quorum) {
     }
 
     /**
-     * Until when enough stores hold the locks, by the boot clock.
+     * The time until which enough stores hold the locks, by the boot clock.
      *
-     * @param ends when the lease ends in each store that holds them
+     * @param ends when the lease ends in each store that holds the locks
      */
     Duration leaseEnd(Map<LockStore, Duration> ends, LockTerms terms) {
         Stream<Duration> required = members.stream()
@@ -151,7 +160,10 @@ public record LockStores(List<Member> members, int quorum) {
         return required.reduce(last, (one, other) -> one.compareTo(other) < 0 ? one : other);
     }
 
-    /** The store that publishes events comes last, so that an event follows the writes that it reports. */
+    /**
+     * The stores in the order of writing. The store that publishes events comes last, so that an event follows the
+     * writes that it reports.
+     */
     List<LockStore> inWriteOrder() {
         List<LockStore> stores = new ArrayList<>();
         members.forEach(member -> stores.add(0, member.store()));

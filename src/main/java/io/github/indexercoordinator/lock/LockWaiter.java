@@ -14,14 +14,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a process that releases a lock and takes it again at once from starving a waiter.
+ * Prevents the starvation of a waiter by a process that releases a lock and immediately takes it again.
  *
  * <p>The oldest waiter keeps a short-lived reservation in the ledger, and younger requests leave the free lock to it.
  * The next grant voids the reservation. A reservation can only delay a grant, so mutual exclusion does not depend on
  * it. One instance serves one request, on one context.
  */
 public final class LockWaiter {
-    /** Also the longest time for which a request leaves a free lock to others. */
+    /** The lifetime of a reservation, and the longest time for which a request leaves a free lock to other waiters. */
     public static final Duration RESERVATION_TTL = Duration.ofSeconds(2);
 
     private static final int MAX_WRITES = 5;

@@ -14,7 +14,7 @@ public record MaintenanceWait(String runId, long session) {
             value -> JsonObject.of("run", value.runId, "session", value.session),
             json -> new MaintenanceWait(json.getString("run", ""), json.getLong("session")));
 
-    /** Empty unless that run is still waiting and holds the lock, which may have been revoked. */
+    /** The recorded wait; empty unless its run is still waiting and holds the lock, which may have been revoked. */
     public static Optional<MaintenanceWait> of(LockStatus status) {
         return status.ledger()
                 .get(FIELD)
@@ -25,7 +25,7 @@ public record MaintenanceWait(String runId, long session) {
                         .isPresent());
     }
 
-    /** Idempotent. */
+    /** Records that the run waits for the statement of this MySQL session. Idempotent. */
     public static Ledger record(Ledger ledger, LastRun run, long session) {
         return ledger.with(FIELD, run.fence(), new MaintenanceWait(run.id(), session));
     }

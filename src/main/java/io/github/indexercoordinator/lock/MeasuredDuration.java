@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The duration of a job's last run, as in its {@code released} event. The ledger's start and end cannot give it: they
- * come from two clocks, and include the time to take the lock.
+ * The duration of a job's last run, as in its {@code released} event. It cannot be computed from the ledger's start and
+ * end times, which come from two clocks and include the time to take the lock.
  */
 public final class MeasuredDuration {
     private static final LedgerField<Duration> FIELD = new LedgerField<>(
@@ -20,7 +20,7 @@ public final class MeasuredDuration {
         return run.info().countsAsResult() ? ledger.with(FIELD, run.fence(), took) : ledger;
     }
 
-    /** Empty until the run has released its lock, and if an older version has run it. */
+    /** The last run's duration; empty until the run has released its lock, or if an older version ran it. */
     public static Optional<Duration> ofLastRun(Ledger ledger) {
         return ledger.get(FIELD).filter(took -> took.fence() == ledger.fence()).map(LedgerField.Tagged::value);
     }

@@ -14,18 +14,21 @@ import java.util.stream.Stream;
 /**
  * The locks that keep a run from starting, in any store.
  *
- * @param holders the other owners, those of the job's own lock first
+ * @param holders the other owners, starting with those of the job's own lock
  * @param indexerTaken whether another owner has the job's own lock
  * @param groupTaken whether another owner has any of the other locks
- * @param heldBack whether one of those is a lock that the run only {@linkplain LockTerms#yieldsTo yields to}
- * @param ours the stores in which an earlier attempt has left a lock
+ * @param heldBack whether another owner has a lock that the run only {@linkplain LockTerms#yieldsTo yields to}
+ * @param ours the stores in which an earlier attempt has left a lock with the caller's token
  */
 record Obstacles(
         List<Holder> holders, boolean indexerTaken, boolean groupTaken, boolean heldBack, Set<LockStore> ours) {
     /** How soon a lock without an expiry is read again. */
     private static final Duration ENDLESS = Duration.ofSeconds(2);
 
-    /** @param views of the {@linkplain LockTerms#observed observed} locks; the reply to a write has only those it takes */
+    /**
+     * @param views each store's view of the {@linkplain LockTerms#observed observed} locks. The reply to a write
+     *     contains only the locks that the write takes.
+     */
     static Obstacles in(Map<LockStore, View> views, Map<LockStore, Copy> copies, LockTerms terms, String token) {
         List<String> names = terms.observed();
         List<Holder> ofJob = new ArrayList<>();
@@ -72,7 +75,7 @@ record Obstacles(
         return indexerTaken && Holder.noneIsRecorded(holders, merged);
     }
 
-    /** The time until all of them have expired, unless they are renewed. */
+    /** The time until all of these locks have expired, unless they are renewed. */
     Duration left() {
         return holders.stream()
                 .map(holder -> holder.remainingTtl().orElse(ENDLESS))

@@ -10,9 +10,10 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The newest known case in which a run had a lock together with another holder. It is stored in the run's ledger.
+ * The newest known case in which a run held a lock at the same time as another holder. It is stored in the run's
+ * ledger.
  *
- * @param at when it was detected, by a store's clock
+ * @param at when the overlap was detected, by a store's clock
  * @param otherNode empty if the other holder was an external program
  * @param otherRunId empty if the other holder was an external program
  */
@@ -42,7 +43,8 @@ public record Overlap(Instant at, String node, String runId, String otherNode, S
     }
 
     /**
-     * Compares the last runs in the stores' copies. Joining the copies keeps only one of those runs.
+     * Records any overlap between the last runs in the stores' copies. The merged ledger cannot show one, because it
+     * keeps only one of those runs.
      *
      * @param owners the current owners of the job's locks
      */
@@ -50,7 +52,8 @@ public record Overlap(Instant at, String node, String runId, String otherNode, S
         Ledger result = merged;
         for (Ledger earlier : copies) {
             for (Ledger later : copies) {
-                // A run that started from the other's result has followed it, however wrong the clocks are.
+                // If the later ledger has the earlier run's result, the two runs were consecutive, however wrong the
+                // clocks are.
                 boolean unrelated = earlier.fence() != later.fence()
                         && RunStats.endingWith(later, earlier.fence()).isEmpty();
                 if (unrelated && hasRun(later.last(), owners)) {
@@ -61,7 +64,10 @@ public record Overlap(Instant at, String node, String runId, String otherNode, S
         return result;
     }
 
-    /** Version 0.3 can leave a lost race in a ledger, as a run that has neither an end nor a lock. */
+    /**
+     * Whether a recorded run really started. Version 0.3 can leave a lost race in a ledger, as a run that has neither
+     * an end nor a lock.
+     */
     static boolean hasRun(LastRun run, List<String> owners) {
         return run.info().endedAtMillis() > 0 || owners.contains(run.ownerToken());
     }
@@ -73,7 +79,10 @@ public record Overlap(Instant at, String node, String runId, String otherNode, S
                 : ledger;
     }
 
-    /** Records an overlap if {@code later} started well before this time, until which {@code run} was alive. */
+    /**
+     * Records an overlap if {@code later} started well before {@code aliveUntilMs}, the time until which {@code run}
+     * was alive.
+     */
     static Ledger recordIfStartedDuring(Ledger ledger, LastRun run, long aliveUntilMs, LastRun later, long clock) {
         RunInfo second = later.info();
         // A revocation or retraction has a new fencing token, but describes the run before it.
@@ -84,7 +93,10 @@ public record Overlap(Instant at, String node, String runId, String otherNode, S
                 : ledger;
     }
 
-    /** A run that was cut short may have been recorded as ended long after its processes had exited. */
+    /**
+     * Whether the run's end time is reliable. The end of a run that was cut short may be recorded long after its
+     * processes have exited.
+     */
     private static boolean isCompleted(RunInfo run) {
         return run.countsAsResult() && run.outcome().completed();
     }

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 
 /**
  * Creates and parses the value of a lock, {@code <node>:<pid>:<run id>}. Ownership depends only on the whole token. Its
- * parts tell an operator who holds the lock.
+ * parts show an operator who holds the lock.
  */
 public final class OwnerToken {
     /** The prefix of a revoked run's token, until that run has stopped or its lease has ended. */
@@ -25,8 +25,8 @@ public final class OwnerToken {
     /**
      * A new, unique token with 80 random bits, at most 64 bytes long.
      *
-     * @param random should be a {@link java.security.SecureRandom}. Unlike other generators, every {@link Random} is
-     *     thread-safe, so two runs cannot get the same token.
+     * @param random should be a {@link java.security.SecureRandom}. The type is {@link Random} because that class is
+     *     thread-safe, unlike other generators, which could give two concurrent runs the same token.
      */
     public static String create(String node, long pid, Random random) {
         byte[] bytes = new byte[RANDOM_BYTES];
@@ -49,7 +49,7 @@ public final class OwnerToken {
         return matcher.matches() ? matcher.group(3) : token;
     }
 
-    /** The node that created a token; empty for an external program's or a revoked one. */
+    /** The node that created a token; empty if the token is revoked or belongs to an external program. */
     public static Optional<String> node(String token) {
         Matcher matcher = FORM.matcher(token);
         return matcher.matches() && !revoked(token) ? Optional.of(matcher.group(1)) : Optional.empty();

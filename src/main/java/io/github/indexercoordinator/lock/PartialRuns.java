@@ -4,8 +4,9 @@ import io.github.indexercoordinator.event.TriggerOrigin;
 import java.util.Optional;
 
 /**
- * Some triggers ask for only a part of a Magento job's work: its views, or its invalid indexes. A run takes its source
- * from one trigger, but settles all that are pending. So if any of them asks for the whole work, it must be that one.
+ * The rules for triggers that request only a part of a Magento job's work: its views, or its invalid indexes. A run
+ * takes its source from one trigger, but settles all pending triggers. If any of them requests the full work, the run
+ * must therefore take its source from that trigger.
  */
 public final class PartialRuns {
     private PartialRuns() {}
@@ -28,7 +29,7 @@ public final class PartialRuns {
         return origin != TriggerOrigin.CHANGELOG && !rebuildsOnlyInvalid(ledger, origin);
     }
 
-    /** The request itself, unless it is partial and a pending one is not. */
+    /** Returns {@code whole} if it is present and {@code request} is partial; otherwise returns {@code request}. */
     static Ledger.Request orWhole(Ledger ledger, Ledger.Request request, Optional<Ledger.Request> whole) {
         return isWhole(ledger, request) ? request : whole.orElse(request);
     }

@@ -7,10 +7,10 @@ import java.time.Instant;
  * A period in which a job starts no run. Every pause has an end, so that it cannot be forgotten. Immutable.
  *
  * @param number orders pauses and resumes. The largest wins.
- * @param untilMicros since 1970, by a store's clock; 0 after a resume
+ * @param untilMicros when the pause ends, since 1970 by a store's clock; 0 after a resume
  * @param by the operator's name
  * @param reason may be empty
- * @param sinceMillis since 1970, by a store's clock
+ * @param sinceMillis when the pause started or, after a resume, when it ended; since 1970 by a store's clock
  */
 public record Pause(long number, long untilMicros, String by, String reason, long sinceMillis) {
     /** The job has never been paused. */
@@ -22,7 +22,7 @@ public record Pause(long number, long untilMicros, String by, String reason, lon
 
     public static final int MAX_REASON_LENGTH = 200;
 
-    /** Numbers count quarter seconds since 2024, because earlier releases read them as 32-bit integers. */
+    /** Pause numbers count quarter seconds since 2024, because earlier releases read them as 32-bit integers. */
     private static final long NUMBER_EPOCH_MICROS =
             Instant.parse("2024-01-01T00:00:00Z").toEpochMilli() * 1000;
 
@@ -58,7 +58,10 @@ public record Pause(long number, long untilMicros, String by, String reason, lon
         return new Pause(nextNumber(clockMicros), until, order.by(), order.reason(), clockMicros / 1000);
     }
 
-    /** Ends this pause. The time is kept, because no earlier slot is caught up. */
+    /**
+     * Ends this pause. The result keeps the end time in {@code sinceMillis}, because slots before that time are not
+     * caught up.
+     */
     Pause ended(long clockMicros) {
         return new Pause(
                 nextNumber(clockMicros),
@@ -68,7 +71,10 @@ public record Pause(long number, long untilMicros, String by, String reason, lon
                 untilMicros == 0 ? sinceMillis : Math.min(untilMicros, clockMicros) / 1000);
     }
 
-    /** Follows the clock, so that a new order also outranks the orders that the store has lost. */
+    /**
+     * The number of the next pause or resume. It follows the clock, so that it also exceeds any number that the store
+     * has lost.
+     */
     public long nextNumber(long clockMicros) {
         return Math.max(number + 1, (clockMicros - NUMBER_EPOCH_MICROS) / NUMBER_STEP_MICROS);
     }

@@ -49,7 +49,7 @@ public final class Race {
         Answer decide(Ledger ledger, List<TriggerRequest> triggers, LockObservation locks, String token);
     }
 
-    /** What all attempts of a race share. */
+    /** The state and services that all attempts of a race share. */
     record Context(
             LockTerms terms,
             LockStores stores,
@@ -120,8 +120,8 @@ public final class Race {
 
     /**
      * Saves a round trip by predicting a single store's state from its last reply. A wrong prediction causes a
-     * conflict, whose reply serves as the read. With several stores, the first could store a run that the second shows
-     * to be unneeded, so they are always read.
+     * conflict, whose reply serves as the read. Several stores are always read, because the first could record a run
+     * that the second then shows to be unnecessary.
      */
     private Future<Optional<RaceOutcome>> attemptWithoutRead(
             Supplier<List<TriggerRequest>> triggers, BooleanSupplier ownRunActive) {
@@ -181,7 +181,10 @@ public final class Race {
         return Future.succeededFuture(new RaceOutcome.Unavailable(terms.heartbeat()));
     }
 
-    /** Who held the lock when an attempt first found this trigger of the last race covered; empty if none did. */
+    /**
+     * The lock's holder at the time when an attempt first found this trigger of the last race covered; empty if no
+     * attempt did.
+     */
     public Optional<Holder> coveredBy(TriggerRequest trigger) {
         return context.covered().holderFor(trigger);
     }
@@ -191,7 +194,10 @@ public final class Race {
         return mayHoldPartialLocks;
     }
 
-    /** Frees the locks of earlier attempts in the stores that respond now. No command may use them. Never fails. */
+    /**
+     * Frees the locks of earlier attempts in the stores that respond now. Call this only if no command uses those
+     * locks. Never fails.
+     */
     public Future<Void> giveUp() {
         context.claim().setInUse(false);
         // An attempt that sees an active run cannot be granted, and every other decision frees the token's locks.

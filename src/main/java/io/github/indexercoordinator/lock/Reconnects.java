@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * job's context.
  */
 public final class Reconnects {
-    /** A store that keeps reconnecting delays a run by about this many recovery times. */
+    /** Limits the delay that a repeatedly reconnecting store can cause to about this many recovery times. */
     private static final int MAX_WAITS = 3;
 
     /**
@@ -27,17 +27,22 @@ public final class Reconnects {
     private final Map<String, Duration> connectedAt = new HashMap<>();
     private Duration startingUntil = Duration.ZERO;
 
-    /** Set from a connection until the next decision. A run that is queued or unblocked after that does not wait. */
+    /**
+     * When the last connection was made; null once a decision has followed. A run that is queued or unblocked after
+     * that decision does not wait.
+     */
     private @Nullable Duration undecidedSince;
 
-    /** Set from a request for a past slot until the next decision. The stores may have lost that slot's run. */
+    /**
+     * True from a request for a past slot until the next decision, because the stores may have lost that slot's run.
+     */
     private boolean awaitsWriteBack;
 
     private @Nullable String deadOwner;
     private int waits;
     private Duration waitEnd = Duration.ZERO;
 
-    /** A new process cannot know for how long the stores have been up. */
+    /** Treats all stores as newly connected, because a new process cannot know how long they have been up. */
     public void started(LockStores stores, Duration recoveryTime, Duration now) {
         stores.members().forEach(member -> connected(member.name(), now));
         startingUntil = now.plus(recoveryTime);
@@ -51,7 +56,9 @@ public final class Reconnects {
         }
     }
 
-    /** Records proof that this owner's run is dead, so that it restores and records nothing. */
+    /**
+     * Records that this owner's run is known to be dead, so no poll waits for it to restore a lock or record a result.
+     */
     public void ownerDied(String ownerToken) {
         deadOwner = ownerToken;
     }
@@ -62,12 +69,15 @@ public final class Reconnects {
         awaitsWriteBack = false;
     }
 
-    /** Makes the next run wait even if an earlier poll has found nothing to do. A node's own start is no reconnect. */
+    /**
+     * Makes the next run wait even if an earlier poll has found nothing to do. Has no effect just after this process
+     * has started, because a start is not a reconnect.
+     */
     void pastSlotRequested(Duration now) {
         awaitsWriteBack |= !isStarting(now.minus(WRITE_BACK_TIME));
     }
 
-    /** A race has reached a decision from a read that was sent at this time. */
+    /** Records that a race has reached a decision from a read that was sent at this time. */
     void decided(Duration readAt) {
         waits = 0;
         awaitsWriteBack = false;
@@ -76,7 +86,7 @@ public final class Reconnects {
         }
     }
 
-    /** The time until every store has been connected for one recovery time; empty if that is so already. */
+    /** The time until every store has been connected for one recovery time; empty if that time has passed. */
     public Optional<Duration> recoveryLeft(Duration recoveryTime, Duration now) {
         return connectedAt.keySet().stream()
                 .flatMap(store -> recoveryLeft(store, recoveryTime, now).stream())
@@ -89,7 +99,7 @@ public final class Reconnects {
                 .filter(left -> left.compareTo(Duration.ZERO) > 0);
     }
 
-    /** When a poll that has found the locks free must read again; empty if it may act on them now. */
+    /** The delay before a poll that has found the locks free must read again; empty if it may act now. */
     Optional<Duration> delay(Race.Context race, LastRun last, List<LockStore> responding, Duration now) {
         Duration recoveryTime = race.recovery().restoreTime().plus(awaitsWriteBack ? WRITE_BACK_TIME : Duration.ZERO);
         List<LockStore> recovered = responding.stream()

@@ -20,7 +20,8 @@ record RefusedRenewal(LastRun run, List<LockStore.Lock> locks, Copy stored, bool
         if (isRevoked()) {
             return Optional.of(Loss.REVOKED);
         }
-        // A later run in a store that held our locks means that they were revoked or lost, and then granted again.
+        // If a store that held this run's locks has a later run, the locks were revoked or lost, and then granted
+        // again.
         boolean replaced = isSuperseded() && held;
         if (secondHolderIsAlive || (isDisplaced() && (replaced || !dispensable))) {
             Loss lossIfFree = stored.ledger().last().ownerToken().isEmpty() ? Loss.REVOKED : Loss.MISSING;
@@ -41,7 +42,7 @@ record RefusedRenewal(LastRun run, List<LockStore.Lock> locks, Copy stored, bool
         return !locksOfOthers().isEmpty() || (owners().contains("") && isSuperseded());
     }
 
-    /** Includes this run's locks if they are marked as revoked. */
+    /** The locks that have a different owner token. This includes the run's own locks if they are marked as revoked. */
     List<LockStore.Lock> locksOfOthers() {
         return locks.stream().filter(lock -> lock.heldByOther(run.ownerToken())).toList();
     }
@@ -52,7 +53,10 @@ record RefusedRenewal(LastRun run, List<LockStore.Lock> locks, Copy stored, bool
                 || owners().equals(Set.of(OwnerToken.REVOKED + run.ownerToken()));
     }
 
-    /** A store that missed the revocation still has our locks, but receives the ledger that records it. */
+    /**
+     * Whether the locks or the ledger show a revocation. A store that missed the revocation still has this run's locks,
+     * but receives the ledger that records it.
+     */
     private boolean isRevoked() {
         return owners().contains(OwnerToken.REVOKED + run.ownerToken())
                 || (stored.ledger().last().ownerToken().isEmpty()

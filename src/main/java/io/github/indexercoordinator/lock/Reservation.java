@@ -13,12 +13,12 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Holds back new job runs while something waits for their locks. A reservation is a lock that jobs read but never
- * take. It expires by itself and can only delay a run, so mutual exclusion does not depend on it. Use an instance from
- * one context.
+ * Holds back new job runs while a deployment or a job waits for their locks. A reservation is a lock that runs read but
+ * never take. It expires by itself and can only delay a run, so mutual exclusion does not depend on it. Use an instance
+ * from one context.
  */
 public final class Reservation {
-    /** Holds back every job. No job or group can have this name. */
+    /** The name of the reservation that holds back every job. No job or group can have this name. */
     public static final String FLEET = "#reserved";
 
     private static final int MAX_WRITES = 3;
@@ -63,7 +63,10 @@ public final class Reservation {
         return names;
     }
 
-    /** A run with {@code group: all} holds only the groups that existed when it started, but always this one. */
+    /**
+     * The group {@code all}, if the job is in other groups but not in that one. A run with {@code group: all} holds
+     * only the groups that existed when it started, so jobs in newer groups must yield to its lock on {@code all}.
+     */
     public static Optional<String> groupYieldedToBy(IndexerSettings job) {
         return Optional.of("all")
                 .filter(all -> !job.groups().isEmpty() && !job.groups().contains(all));
@@ -73,7 +76,7 @@ public final class Reservation {
         return job.groups().stream().map(group -> FLEET + "." + group).toList();
     }
 
-    /** The owner of the reservations that were made for this job, and that do not hold it back. */
+    /** The owner token of this job's own reservations, which do not hold the job back. */
     static String ownerFor(String job) {
         return "waiting:" + TriggerRequest.key(job);
     }
@@ -84,10 +87,10 @@ public final class Reservation {
     }
 
     /**
-     * Takes or renews the reservation. It stops at the first store in which a competitor has it, so that two waiters
-     * cannot hold each other back. Never fails.
+     * Takes or renews the reservation. Stops at the first store in which another waiter holds it, so that two waiters
+     * cannot block each other. Never fails.
      *
-     * @return false if a competitor has it
+     * @return false if another waiter holds the reservation
      */
     public Future<Boolean> hold(Duration ttl) {
         Future<Boolean> held = lastRequest.transform(previous -> Future.succeededFuture(true));

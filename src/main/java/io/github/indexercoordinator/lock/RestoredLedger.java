@@ -4,7 +4,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.Objects;
 import java.util.Optional;
 
-/** What counts of a ledger that was copied from a different database: nothing that could start or pause a job. */
+/** Neutralizes a ledger that was copied from a different database, so that nothing in it can start or pause a job. */
 public final class RestoredLedger {
     private static final LedgerField<String> PENDING_IN = new LedgerField<>(
             "restored",

@@ -1,7 +1,7 @@
 package io.github.indexercoordinator.lock;
 
 /**
- * Why a job's latest failure happened.
+ * The cause of a job's latest failure.
  *
  * @param text one line for the operator, or empty; it may contain secrets that the configuration does not name
  * @param abandoned whether the run was interrupted and not repeated

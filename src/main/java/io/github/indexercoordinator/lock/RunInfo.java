@@ -8,15 +8,15 @@ import io.github.indexercoordinator.event.TriggerOrigin;
  * Describes a run for events, health checks and {@code status}. An absent text is empty, and an absent time is 0.
  * Immutable.
  *
- * @param triggerId of the newest trigger that the run answers
+ * @param triggerId the id of the newest trigger that the run serves
  * @param source that trigger's sender
  * @param attempt starts at 1, and counts retries and repeats after an interruption
  * @param previousRun the id of the interrupted run that this one repeats
  * @param previousNode that run's node
  * @param startedAtMillis since 1970, by a store's clock
- * @param outcome {@link RunOutcome#NONE} while it runs, or if its node died
+ * @param outcome {@link RunOutcome#NONE} while the run is in progress, or if its node died
  * @param detail explains the outcome, for example with an exit code
- * @param endedAtMillis since 1970, by its node's clock
+ * @param endedAtMillis since 1970, by the clock of the run's node
  * @param failures the job's consecutive failures, including this run once it has failed
  */
 public record RunInfo(
@@ -49,7 +49,7 @@ public record RunInfo(
         /** The last run has not failed. */
         public static final Failures NONE = new Failures(0, 0, RunError.NONE, "", "");
 
-        /** Whether the other failures exist, and continue or follow these. */
+        /** Whether {@code other} has failures, and is either a later series or a continuation of this one. */
         boolean precede(Failures other) {
             boolean earlier = times == 0
                     || sinceMillis < other.sinceMillis
@@ -154,7 +154,7 @@ public record RunInfo(
         return startedAtMillis > 0 && kind().countsAsResult() && !neverStarted();
     }
 
-    /** The origin of the trigger after which the run is named. */
+    /** The origin of the trigger whose id and source the run carries. */
     public TriggerOrigin origin() {
         return TriggerOrigin.of(source);
     }
@@ -168,13 +168,13 @@ public record RunInfo(
         return with(atMillis, outcome, detail, endedAtMillis, failures);
     }
 
-    /** The trigger that it answers. */
+    /** The trigger that this run serves. */
     Ledger.Request request() {
         return new Ledger.Request(triggerId, source, startedAtMillis);
     }
 
     RunInfo ended(RunOutcome how, String why, long atMillis, String runId) {
-        // Giving up concerns the job's pending run, even if a socket lock came in between.
+        // Giving up counts as a failure of the job's pending run, even if a socket lock has been recorded since.
         boolean counts = kind().countsAsResult() || how.equals(RunOutcome.GIVEN_UP);
         return with(
                 startedAtMillis, how, why, atMillis, counts ? failures.after(how, atMillis, node, runId) : failures);
@@ -207,7 +207,7 @@ public record RunInfo(
                 failures);
     }
 
-    /** This run with the failures of the run before it. */
+    /** A copy of this run that carries over the failures of the previous run. */
     RunInfo after(RunInfo last) {
         return with(startedAtMillis, outcome, detail, endedAtMillis, last.failures);
     }

@@ -14,11 +14,13 @@ import java.util.stream.Stream;
  * A summary of a job's recent runs. It is kept in the ledger, so health checks need no event history, and it plays no
  * part in locking. Times count from 1970, and are 0 if unknown.
  *
- * @param startedAtMillis when the last run that {@linkplain RunInfo#countsAsResult counts} started
+ * @param startedAtMillis when the last run that {@linkplain RunInfo#countsAsResult counts as a result} started
  * @param endedAtMillis when that run ended
- * @param completedAtMillis when a run that counts last succeeded or failed, unlike one that was cut short
+ * @param completedAtMillis when such a run last succeeded or failed. A run that was cut short does not change this
+ *     time.
  * @param succeededAtMillis when a job run last succeeded
- * @param durations of the last successful job runs, the newest first; those of {@code exec} until there is one
+ * @param durations the durations of the last successful job runs, the newest first. Until a job run has succeeded,
+ *     those of {@code exec} are used.
  * @param failures the nodes whose last run of this job failed, the newest first
  */
 public record RunStats(
@@ -40,7 +42,8 @@ public record RunStats(
      *
      * @param at when the last of them ended
      * @param error a line of job output; it may contain secrets
-     * @param isolated whether it failed both before and after a success elsewhere, which points at the node
+     * @param isolated whether the job failed on this node both before and after a success elsewhere, which suggests a
+     *     fault of the node
      */
     public record NodeFailure(
             String node,

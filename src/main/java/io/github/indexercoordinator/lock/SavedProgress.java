@@ -11,12 +11,12 @@ public final class SavedProgress {
 
     private SavedProgress() {}
 
-    /** Empty if the job's last run has saved none. */
+    /** When the job's last run last saved its progress; empty if it has saved none. */
     public static Optional<Instant> of(Ledger ledger) {
         return ledger.get(FIELD, ledger.fence());
     }
 
-    /** Idempotent. */
+    /** Records that the run saved its progress at this time. Idempotent. */
     public static Ledger record(Ledger ledger, LastRun run, Instant at) {
         return ledger.with(FIELD, run.fence(), at);
     }

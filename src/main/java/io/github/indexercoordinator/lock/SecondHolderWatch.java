@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Tells a second holder from a leftover in one store. A store that missed the end of a run keeps that run's locks until
- * they expire, but only a live holder renews them. Used from the job's context.
+ * Distinguishes a live second holder from a stale lock in one store. A store that missed the end of a run keeps that
+ * run's locks until they expire, but only a live holder renews them. Used from the job's context.
  */
 final class SecondHolderWatch {
     /** An expiry is computed from two readings of the store's clock, so it varies a little. */
@@ -18,19 +18,25 @@ final class SecondHolderWatch {
     private final Duration settlingTime;
     private final Map<String, Sighting> byOwner = new HashMap<>();
 
-    /** @param since by the boot clock */
+    /**
+     * A lock of another owner, with the latest expiry that was seen during the settling time.
+     *
+     * @param since when the lock was first seen, by the boot clock
+     */
     private record Sighting(Duration since, long expiryMicros) {}
 
-    /** @param settlingTime how long a store that has returned may still apply the last heartbeat of an ended run */
+    /**
+     * @param settlingTime how long after an outage a store may still apply the delayed last heartbeat of an ended run
+     */
     SecondHolderWatch(Duration settlingTime) {
         this.settlingTime = settlingTime;
     }
 
     /**
-     * Takes the locks of other owners that a store has returned.
+     * Records the locks of other owners that a store has returned, and checks them for a live holder.
      *
-     * @param clock the store's, in µs since 1970
-     * @param now by the boot clock
+     * @param clock the store's clock, in µs since 1970
+     * @param now the time by the boot clock
      * @return an owner that is known to be alive
      */
     Optional<String> liveOwner(List<Lock> others, long clock, Duration now) {
@@ -41,7 +47,10 @@ final class SecondHolderWatch {
                 .findFirst();
     }
 
-    /** An external program need not renew its lock. */
+    /**
+     * Whether an external program holds the lock. Such a holder always counts as alive, because it need not renew its
+     * lock.
+     */
     private static boolean isExternal(Lock lock) {
         return lock.remainingTtl().isEmpty()
                 || (OwnerToken.node(lock.owner()).isEmpty() && !OwnerToken.revoked(lock.owner()));
@@ -57,7 +66,7 @@ final class SecondHolderWatch {
         return expiry > first.expiryMicros() + TOLERANCE_MICROS;
     }
 
-    /** The store did not reply, so it may again be holding up a heartbeat. */
+    /** Restarts the observation after a failed request, because the store may again apply a delayed heartbeat. */
     void reset() {
         byOwner.clear();
     }

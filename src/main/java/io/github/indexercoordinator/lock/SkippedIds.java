@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Marks the trigger ids that arrived during a run and were skipped. Such an id wants the fencing token of that run, as
- * may the id that caused it, so the token alone does not say whose outcome the run is.
+ * Marks the trigger ids that arrived during a run and were skipped. Such an id wants the fencing token of that run, and
+ * so may the id that started the run. The token alone therefore does not show to which trigger the run's outcome
+ * belongs.
  */
 final class SkippedIds {
     private static final int DIGITS = 8;
@@ -45,7 +46,7 @@ final class SkippedIds {
         return want != null && marksIn(ledger).contains(markOf(key, want));
     }
 
-    /** Includes the fencing token, so that the mark does not apply once the id wants a later run. */
+    /** The mark of an id. It includes the fencing token, so that it no longer applies once the id wants a later run. */
     private static String markOf(String key, long want) {
         return TriggerRequest.key(key + " " + want).substring(0, DIGITS);
     }

@@ -15,17 +15,17 @@ import java.util.function.Function;
  * One call of {@code exec --slot}, and the rule that decides whether it starts its command. The rule is pure, so a
  * waiting caller can repeat its request through any process.
  *
- * <p>As with a trigger, the ledger maps the slot's id to the time of its first call, and any run that starts at or after
- * that time covers it. Unlike a trigger, a call never raises {@code wanted}. No node therefore sees a pending run, and
- * none starts the job's configured command in its place.
+ * <p>As with a trigger, the ledger maps the slot's id to the time of its first call, and any run that starts at or
+ * after that time covers the slot. Unlike a trigger, a call never raises {@code wanted}. Nodes therefore see no pending
+ * run, and do not start the job's configured command in place of the caller's.
  *
  * @param slotId the id that {@code trigger --slot} would have
  * @param calledAt by the boot clock, rounded up
  * @param user the socket client's user, who may resume the run after a node restart; empty without the socket
  * @param canStart false if the caller's server cannot run the command. The call is then never granted and does not take
  *     the slot. It is recorded as waiting, so it is reported as missed unless a different server runs the job.
- * @param storesUpFor present if the call is decided as a {@link LateSlot}: for how long the lock stores have answered
- *     its tries since it last found them down
+ * @param storesUpFor how long the lock stores have been responding since the caller last found them down; present if
+ *     the call is decided as a {@link LateSlot}
  */
 public record SlotCall(
         String slotId, Duration calledAt, String user, boolean canStart, Optional<Duration> storesUpFor) {
@@ -45,7 +45,7 @@ public record SlotCall(
         return new SlotCall("", Duration.ZERO, user);
     }
 
-    /** A later try of this call. */
+    /** A retry of this call, which is decided as a late slot. */
     public SlotCall late(Duration upFor) {
         return new SlotCall(slotId, calledAt, user, canStart, Optional.of(upFor));
     }
@@ -62,18 +62,21 @@ public record SlotCall(
 
     /**
      * The answer while a call {@link #awaitsOtherServers}. It changes the ledger only to test that the stores accept
-     * writes: other servers can restore nothing in a read-only store, so that time must not count.
+     * writes. Other servers can restore nothing in a read-only store, so that time must not count toward the wait.
      */
     public static Answer testWrite(Ledger ledger, LockObservation locks) {
         return refusal(Kind.WAITS, ledger, ledger.withNewest(WRITE_TEST, locks.clockMicros(), JsonObject.of()));
     }
 
-    /** Whether an {@code exec --slot} has run this slot, or waits to. */
+    /** Whether an {@code exec --slot} has run this slot, or is waiting to run it. */
     public static boolean hasTaken(Ledger ledger, String slotId) {
         return ledger.triggerIds().containsKey(key(slotId));
     }
 
-    /** No trigger id has this key, because none contains a line break. */
+    /**
+     * The slot's key in the ledger. It cannot collide with a trigger's key, because no trigger id contains a line
+     * break.
+     */
     private static String key(String slotId) {
         return TriggerRequest.key("exec\n" + slotId);
     }
@@ -110,7 +113,8 @@ public record SlotCall(
         if (paused && !wasWaitingBeforePause(ledger, want)) {
             return refusal(Kind.PAUSED, ledger, DroppedTrigger.record(ledger, locks.clockMicros()));
         }
-        // This is also stored with a grant, which may be retracted after the other callers have exited.
+        // The waiting call is also stored with a grant, because the grant may be retracted after the other callers have
+        // exited.
         Ledger waiting = WaitingCalls.record(
                 informed,
                 Instant.EPOCH.plus(want, ChronoUnit.MICROS),
@@ -140,11 +144,15 @@ public record SlotCall(
         long age = Math.max(0, locks.readAt().minus(calledAt).toNanos() / 1000);
         long received = locks.clockMicros() - age;
         long lastEnding = Math.max(lastStart, Cancellation.lastTime(ledger).toEpochMilli() * 1000);
-        // A time in the future, after the store's clock was set back, must not cover new calls.
+        // If the store's clock was set back, the last start or cancellation is in the future. It must not cover new
+        // calls.
         return lastEnding > locks.clockMicros() || age == 0 ? Math.max(received, lastEnding + 1000) : received;
     }
 
-    /** A ledger keeps only its newest ids. An older waiting call relies on {@link #calledAt} alone. */
+    /**
+     * Stores the slot's id. A ledger keeps only its newest ids, so a call that has waited longer relies on
+     * {@link #calledAt} alone.
+     */
     private Ledger remember(Ledger ledger, long want, long clock) {
         Ledger added = TriggerIds.add(ledger, Map.of(key(slotId), want), clock);
         return added.triggerIds().equals(ledger.triggerIds()) ? ledger : added;
@@ -155,7 +163,9 @@ public record SlotCall(
         return locks.heldByLastRun() && last.countsAsResult() && last.endedAtMillis() == 0;
     }
 
-    /** Like a queued trigger, such a call survives the pause. */
+    /**
+     * Whether the call was already waiting when the pause began. Like a queued trigger, such a call survives the pause.
+     */
     private boolean wasWaitingBeforePause(Ledger ledger, long want) {
         return hasTaken(ledger, slotId)
                 || (WaitingCalls.outstanding(ledger).isPresent()

@@ -5,8 +5,8 @@ import io.vertx.core.json.JsonObject;
 import java.util.Optional;
 
 /**
- * Marks a run of {@code exec --slot}. Nothing can repeat its command, so an interrupted one is reported as an {@link
- * AbandonedRun}. Like any {@code exec} it settles nothing: queued triggers and retries stay pending.
+ * Marks a run of {@code exec --slot}. No node can repeat its command, so an interrupted run is reported as an
+ * {@link AbandonedRun}. Like any {@code exec}, the run settles nothing: queued triggers and retries stay pending.
  */
 public final class SlotRun {
     /** Holds the user of the {@link SlotCall}. */
@@ -30,7 +30,10 @@ public final class SlotRun {
         return ledger.get(MARK).map(LedgerField.Tagged::fence).orElse(0L);
     }
 
-    /** Copies only the mark of a completed last run. Stores that have lost that run then show that it took place. */
+    /**
+     * Copies the mark of a completed last run, without the run itself. Stores that have lost that run then show that it
+     * took place.
+     */
     static Ledger copyMark(Ledger known, Ledger to) {
         return user(known)
                 .filter(marked -> known.last().info().outcome().completed())
@@ -60,9 +63,9 @@ public final class SlotRun {
     }
 
     /**
-     * Abandons a marked run whose lock has expired. Empty if there is none.
+     * Abandons a marked run whose lock has expired. Returns empty if there is no such run.
      *
-     * @param token the caller's; a run with this token has not started yet
+     * @param token the caller's owner token. A run with this token has not started yet, and is not abandoned.
      */
     static Optional<Ledger> abandonExpired(Ledger ledger, LockObservation locks, String token) {
         return locks.heldByLastRun() || ledger.last().ownerToken().equals(token)
@@ -70,13 +73,18 @@ public final class SlotRun {
                 : abandonUnfinished(ledger, locks.clockMicros() / 1000);
     }
 
-    /** The same for a caller that has seen the lock free, at a time in milliseconds since 1970. */
+    /**
+     * Abandons the last run if it is marked and has not ended. The caller must have seen the lock free.
+     *
+     * @param now in milliseconds since 1970
+     */
     static Optional<Ledger> abandonUnfinished(Ledger ledger, long now) {
         LastRun last = ledger.last();
         if (!is(ledger, last.fence()) || last.info().endedAtMillis() > 0) {
             return Optional.empty();
         }
-        // The run may have completed during a store outage. The earliest possible end lets its late release win.
+        // The run may have completed during a store outage. Record the earliest possible end time, so that the run's
+        // own release wins the merge if it arrives later.
         LastRun ended = last.execEnded(RunOutcome.INTERRUPTED, last.info().startedAtMillis());
         return Optional.of(abandon(ledger, ended, now));
     }

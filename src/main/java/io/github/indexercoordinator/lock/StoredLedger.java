@@ -2,7 +2,7 @@ package io.github.indexercoordinator.lock;
 
 import java.util.function.UnaryOperator;
 
-/** Changes a ledger in its stored form, for code that brings in state from outside the ledger. */
+/** Changes a ledger in its stored form, for code that imports state from outside the ledger. */
 public final class StoredLedger {
     private StoredLedger() {}
 

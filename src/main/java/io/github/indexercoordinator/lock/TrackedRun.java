@@ -10,14 +10,15 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * A run that is never repeated, recorded so that no merge drops it. A ledger keeps only its newest run, which after a
- * split may know nothing of the other side's. Each side therefore has its own field, as do the runs on all stores.
+ * A run that is never repeated, recorded so that no merge drops it. A ledger keeps only its newest run, so after a
+ * split the run of one side can replace that of the other. Each side therefore has its own field, and one more field is
+ * for runs that were granted in all stores.
  *
- * @param closed whether it needs no report, because it has completed, was cancelled or never started
- * @param reported whether it has been recorded as an {@link AbandonedRun}
+ * @param closed whether the run needs no report, because it has completed, was cancelled or never started
+ * @param reported whether the run has been recorded as an {@link AbandonedRun}
  */
 record TrackedRun(String node, String runId, boolean byExec, boolean closed, boolean reported) {
-    /** Field 0 is for grants in all stores. The others are chosen by the first store that is missing. */
+    /** Field 0 is for grants in all stores. For any other grant, the first missing store selects the field. */
     private static final List<LedgerField<TrackedRun>> FIELDS = Stream.of(0, 1, 2, 3)
             .map(side -> new LedgerField<>("tracked:" + side, TrackedRun::toJson, TrackedRun::fromJson))
             .toList();
@@ -32,7 +33,7 @@ record TrackedRun(String node, String runId, boolean byExec, boolean closed, boo
         List<String> names =
                 stores.members().stream().map(LockStores.Member::name).toList();
         int side = missingStores.isEmpty() ? 0 : 1 + names.indexOf(missingStores.get(0)) % (FIELDS.size() - 1);
-        // The field's previous run cannot wait any longer for its result.
+        // The field is about to be overwritten, so its previous run is abandoned if it still has no result.
         Ledger before = stores.haveOptionalFallback()
                 ? abandonIfReplaced(
                         granted, FIELDS.get(side), Set.of(run.id()), run.info().startedAtMillis())
@@ -43,7 +44,9 @@ record TrackedRun(String node, String runId, boolean byExec, boolean closed, boo
                 new TrackedRun(run.info().node(), run.id(), byExec, /* closed= */ false, /* reported= */ false));
     }
 
-    /** Takes the end of a run. An abandoned run stays open, because its real result may still arrive. */
+    /**
+     * Closes the record of a run that has ended. An abandoned run stays open, because its real result may still arrive.
+     */
     static Ledger ended(Ledger ledger, LastRun run) {
         RunInfo.Failures failures = run.info().failures();
         return failures.error().abandoned() && failures.runId().equals(run.id())
@@ -68,7 +71,10 @@ record TrackedRun(String node, String runId, boolean byExec, boolean closed, boo
                 run -> new TrackedRun(run.node, run.runId, run.byExec, /* closed= */ true, run.reported));
     }
 
-    /** If two copies differ, the closed one wins the merge, because its JSON sorts later. */
+    /**
+     * Marks a run as reported. If another copy has closed the run meanwhile, that copy wins the merge, because its JSON
+     * sorts later.
+     */
     private static Ledger markReported(Ledger ledger, String runId) {
         return update(
                 ledger,
@@ -95,7 +101,7 @@ record TrackedRun(String node, String runId, boolean byExec, boolean closed, boo
     }
 
     /**
-     * Abandons the runs without an end that a later run has replaced.
+     * Abandons the tracked runs that have not ended and that a later run has replaced.
      *
      * @param alive the ids of the runs that hold a lock
      */

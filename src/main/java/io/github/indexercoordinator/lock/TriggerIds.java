@@ -11,13 +11,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Limits a ledger to its newest trigger ids. The fencing token that an id wants gives its age, except that all ids
- * which one run covers want the same token. Their order of arrival is stored in a field.
+ * Limits a ledger to its newest trigger ids. Ids are ordered by the fencing token that they want. All ids that one run
+ * covers want the same token, so their order of arrival is stored in a field.
  */
 final class TriggerIds {
     static final int MAX = 50;
 
-    /** Enough digits of an id's key to tell it from the others. A collision only changes which id is dropped. */
+    /** Enough digits of an id's key to distinguish it from the others. A collision only changes which id is dropped. */
     private static final int DIGITS = 6;
 
     private static final LedgerField<List<String>> ORDER = new LedgerField<>(
@@ -59,7 +59,7 @@ final class TriggerIds {
         return kept;
     }
 
-    /** Oldest first. */
+    /** The keys of the ids to keep, the oldest first. */
     private static List<String> newestKeys(Map<String, Long> ids, List<String> order) {
         return ids.entrySet().stream()
                 .sorted(oldestFirst(order))

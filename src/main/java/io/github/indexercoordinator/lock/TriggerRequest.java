@@ -8,11 +8,11 @@ import java.util.Optional;
  * A trigger that waits for a {@link Decision}.
  *
  * @param id if present, all triggers with this id lead to one run
- * @param source who sent it, as free text
+ * @param source the sender, as free text
  * @param receivedAt by the boot clock, rounded up
  * @param followUp present if a node derived the trigger from stored state
- * @param slotAt present for a slot of the job's schedule, or a call of {@code trigger --slot}: its time by the boot
- *     clock. The source does not show that, because any sender can choose it.
+ * @param slotAt the slot's time by the boot clock; present for a slot of the job's schedule, or a call of
+ *     {@code trigger --slot}. The source cannot identify a slot, because any sender can choose its source.
  * @param isCall whether that slot is a call, which its caller repeats until it is decided
  */
 public record TriggerRequest(
@@ -45,7 +45,7 @@ public record TriggerRequest(
         return Digest.hex("SHA-256", id).substring(0, KEY_DIGITS);
     }
 
-    /** Whether it is a {@link LateSlot} at this time of the boot clock. */
+    /** Whether this trigger is a {@link LateSlot} at this time of the boot clock. */
     boolean isLateSlot(Duration now) {
         return slotAt.isPresent() && now.minus(receivedAt).compareTo(STORE_WAIT) > 0;
     }

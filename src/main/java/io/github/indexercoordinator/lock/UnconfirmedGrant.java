@@ -36,7 +36,10 @@ final class UnconfirmedGrant {
         pending.put(store, write.expectedLedger());
     }
 
-    /** Whether the {@code lock-won} of this grant still describes that run. A store publishes only one per token. */
+    /**
+     * Whether the {@code lock-won} event of this grant also describes the given run. A store publishes only one such
+     * event per token.
+     */
     boolean describes(LastRun other) {
         return !retracting
                 && run.fence() == other.fence()
@@ -44,11 +47,11 @@ final class UnconfirmedGrant {
     }
 
     /**
-     * The write that frees the locks and publishes the run's end. If the grant's write could still apply, it changes
-     * the ledger so that the store refuses that write. A ledger that has moved on keeps its last run, which may hold
-     * the lock now.
+     * Creates the write that frees the locks and publishes the run's end. If the grant's write could still be applied,
+     * the retraction changes the ledger so that the store refuses that write. If other writes have changed the ledger
+     * since, its last run is kept, because that run may now hold the lock.
      *
-     * @param clock the store's, in microseconds since 1970
+     * @param clock the store's clock, in microseconds since 1970
      */
     Write retraction(LockStore store, Copy copy, Ledger ledger, long clock) {
         retracting = true;
@@ -60,7 +63,10 @@ final class UnconfirmedGrant {
         return Write.release(lockTerms.names(), copy, next, run.ownerToken(), event);
     }
 
-    /** Like the grant, the retraction replaces the last deployment or {@code exec --slot}, whose failure must be recorded first. */
+    /**
+     * Records the retracted run. Like the grant, it replaces the last deployment or {@code exec --slot}, whose failure
+     * must be recorded first.
+     */
     private Ledger withRetractedRun(Ledger ledger, long clock) {
         boolean replacesDeployment = run.info().kind() == RunKind.DEPLOYMENT && ledger.fence() < run.fence();
         Ledger archived = replacesDeployment ? Deployment.archiveLast(ledger) : ledger;

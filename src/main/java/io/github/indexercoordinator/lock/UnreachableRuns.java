@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
  * TTL, so a lasting split is not covered. All times are by the boot clock. Used from the job's context.
  */
 public final class UnreachableRuns {
-    /** No event reports that the run has ended, or has reached the other store. */
+    /** The wait must poll, because no event reports that the run has ended or has reached the other store. */
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-    // Any Redis client can publish events, so their effect is limited.
+    // Any Redis client can publish events, so these limits bound the effect of forged ones.
     private static final int MAX_RUNS = 32;
     private static final Duration MAX_OTHER_TTL = Duration.ofMinutes(10);
 
@@ -37,10 +37,13 @@ public final class UnreachableRuns {
         private Duration ttl = Duration.ZERO;
         private boolean ended;
 
-        /** An earlier read says nothing about this run. */
+        /** When the run's {@code lock-won} arrived. A read that was sent earlier cannot show that the run has ended. */
         private Duration announcedAt = Duration.ZERO;
 
-        /** Renewals are not published, so the run may have renewed its lease until then. */
+        /**
+         * When the run's store became unreachable. Renewals are not published, so the run may have renewed its lease
+         * until then.
+         */
         private @Nullable Duration unreachableSince;
 
         void seenIn(Collection<String> more, Duration leaseLeft) {
@@ -61,7 +64,7 @@ public final class UnreachableRuns {
         }
     }
 
-    /** Takes an event about one of the job's locks, which may be forged, repeated or late. */
+    /** Handles an event about one of the job's locks. The event may be forged, repeated or late. */
     public void onEvent(CoordinatorEvent event, Duration now) {
         if (event instanceof CoordinatorEvent.LockWon won) {
             SeenRun run = run(won.run().ownerToken());
@@ -100,7 +103,7 @@ public final class UnreachableRuns {
         return runs.computeIfAbsent(ownerToken, first -> new SeenRun());
     }
 
-    /** Takes a read that was sent at this time. */
+    /** Updates the known runs from a read that was sent at this time. */
     void observe(Race.Context race, LedgerReader.Reading reading, Duration readAt) {
         race.stores()
                 .namesExcept(reading.copies().keySet())
@@ -120,7 +123,8 @@ public final class UnreachableRuns {
         }
         for (String store : race.stores().names(reading.copies().keySet())) {
             downSince.remove(store);
-            // A store that has just returned may have lost the lock.
+            // A store that has just reconnected may have lost the lock, so a missing lock counts only after the
+            // recovery time.
             if (race.memory()
                     .reconnects()
                     .recoveryLeft(store, race.recovery().restoreTime(), readAt)
@@ -132,13 +136,16 @@ public final class UnreachableRuns {
         }
     }
 
-    /** Excludes reservations and external locks. */
+    /** Whether the holder is a run or a deployment, and not a reservation or an external program. */
     private static boolean isRun(Holder holder, LockTerms terms) {
         return holder.node().isPresent()
                 && (terms.names().contains(holder.name()) || holder.name().equals(Deployment.LOCK));
     }
 
-    /** When to read again, while a run that was seen in only one of two stores may still have its lease there. */
+    /**
+     * The delay before the next read, while a run that was seen in only one of two stores may still have its lease
+     * there.
+     */
     Optional<Duration> waitForLease(Race.Context race, Duration now) {
         return runs.entrySet().stream()
                 .filter(run -> race.stores().haveOptionalFallback()
@@ -149,7 +156,10 @@ public final class UnreachableRuns {
                 .findFirst();
     }
 
-    /** When to read again, before this owner's run is abandoned with an unknown result. */
+    /**
+     * The delay before the next read, while this owner's result may still arrive. Empty after one TTL, when the run is
+     * abandoned with an unknown result.
+     */
     Optional<Duration> waitForResult(String ownerToken, Duration ttl, Duration now) {
         if (!ownerToken.equals(awaitedResult)) {
             awaitedResult = ownerToken;

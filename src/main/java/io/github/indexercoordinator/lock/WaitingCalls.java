@@ -8,20 +8,21 @@ import java.util.Optional;
 
 /**
  * The calls of {@code exec --slot} that no run has covered yet. Only their callers can start the command, so they renew
- * this record while they wait. If it expires, they have given up or were killed, and the run is reported as missed.
+ * this record while they wait. If the record expires, the callers have given up or were killed, and the run is reported
+ * as missed.
  *
  * @param since the time of the oldest call
  * @param newest the time of the newest call
  * @param expiresAt when the callers count as gone
  */
 public record WaitingCalls(Instant since, Instant newest, Instant expiresAt) {
-    /** Renewed after half of it, so all callers together cause two writes a minute. */
+    /** The record is renewed after half of this time, so all callers together cause two writes a minute. */
     public static final Duration LIFETIME = Duration.ofMinutes(1);
 
     private static final LedgerField<WaitingCalls> FIELD =
             new LedgerField<>("slotCalls", WaitingCalls::toJson, WaitingCalls::fromJson);
 
-    /** Empty once a run has started after the newest call, or an operator has cancelled the job. */
+    /** The waiting calls; empty once a run has started after the newest call, or an operator has cancelled the job. */
     public static Optional<WaitingCalls> outstanding(Ledger ledger) {
         return ledger.get(FIELD)
                 .map(LedgerField.Tagged::value)

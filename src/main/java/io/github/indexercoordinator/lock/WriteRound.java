@@ -164,7 +164,8 @@ final class WriteRound {
         upToDate.add(store);
         copies.put(store, copyIn(store).after(write, answer.ledger()));
         if (stores.votes(store, terms.ttl())) {
-            // The store may have set the lock long before its reply was processed.
+            // The lease counts from the time of sending, because the store may have set the lock long before its reply
+            // was processed.
             leaseEnds.put(store, sent.plus(terms.lease()));
         }
         if (write.event().isPresent()) {
@@ -176,7 +177,9 @@ final class WriteRound {
         return copies.getOrDefault(store, Copy.NONE);
     }
 
-    /** Whether the answer would survive this node: enough stores have it, or it needs no storing. */
+    /**
+     * Whether the answer would survive the loss of this node, because enough stores have it or it need not be stored.
+     */
     boolean answerIsSafe() {
         return !answer.mustBeStored() || stores.enough(upToDate);
     }
