@@ -13,14 +13,14 @@ import java.util.Objects;
 /**
  * The timelines of all jobs for one time range. Immutable.
  *
- * @param partial why not all of that time is covered, in words; empty if it is
- * @param timelines by indexer
+ * @param partial messages that explain why the range is not fully covered; empty if it is
+ * @param timelines by job name
  */
 public record Contention(Instant since, Instant until, List<String> partial, Map<String, JobTimeline> timelines) {
     private static final DateTimeFormatter TO_THE_MILLISECOND =
             new DateTimeFormatterBuilder().appendInstant(3).toFormatter();
 
-    // The most skip periods for each reason.
+    // Limits on the skip periods listed per job and reason, for a report on a single job and on several jobs.
     private static final int PERIODS_OF_ONE_JOB = 50;
     private static final int PERIODS_OF_EACH_JOB = 3;
 
@@ -30,10 +30,10 @@ public record Contention(Instant since, Instant until, List<String> partial, Map
     }
 
     /**
-     * What programs get to read.
+     * Returns the report as JSON.
      *
      * @param indexers the jobs to include, in this order
-     * @param mostSkips how many single skips of each at most
+     * @param mostSkips the maximum number of individual skips listed per job
      */
     public JsonObject json(Collection<String> indexers, int mostSkips) {
         JsonArray written = new JsonArray();
@@ -50,7 +50,9 @@ public record Contention(Instant since, Instant until, List<String> partial, Map
                 .put("indexers", written);
     }
 
-    /** The last {@code events} of an indexer's runs, the newest first, its {@code skips} by the hour, and the {@code lastSkip}. */
+    /**
+     * Returns a job's latest run {@code events} (newest first), its {@code skips} per hour, and its {@code lastSkip}.
+     */
     public JsonObject past(String indexer) {
         return new TimelineJson(timeline(indexer)).past();
     }

@@ -19,8 +19,8 @@ public record ContentionReading(Collection<String> indexers, History history, In
     }
 
     /**
-     * Covers the period from this time until now. Without Redis, the report has only one node's recent events and says
-     * so. Fails if there are none either, or if Redis returns the events but not the skip counters.
+     * Reads the period from {@code since} until now. Without Redis, the report has only one node's recent events and
+     * says so. Fails if those are unavailable too, or if Redis returns the events but not the skip counters.
      */
     public Future<Contention> read(Instant since) {
         TimelineCollector timelines = new TimelineCollector(indexers, since);

@@ -10,8 +10,8 @@ import java.util.Optional;
  *
  * @param byHour all skips, by the start of their hour
  * @param byReason all skips, by their reason
- * @param byNode those of the skips whose node is known
- * @param unusual the single counters of {@link TrimmedSkips#REASONS}
+ * @param byNode the skips whose node is known
+ * @param unusual the individual hourly counters for the reasons in {@link TrimmedSkips#REASONS}
  */
 public record CountedSkips(
         Map<Instant, Long> byHour, Map<String, Long> byReason, Map<Pair, Long> byNode, List<HourlyCount> unusual) {

@@ -14,7 +14,7 @@ import java.util.Set;
 
 /** A timeline with derived facts: its trigger bursts, and which skips came early or late. Immutable. */
 final class Evidence {
-    /** Two askings are no rhythm yet. */
+    /** The minimum number of bursts from which a typical interval is derived. */
     private static final int RHYTHM = 3;
 
     private final JobTimeline timeline;
@@ -52,7 +52,7 @@ final class Evidence {
                 : Optional.of(Quantiles.of(gaps).median());
     }
 
-    /** How long runs worked; those that were cut short say nothing of it. Empty without a completed one. */
+    /** The durations of completed runs, ignoring runs that were interrupted. Empty if no run completed. */
     Optional<Quantiles> durations() {
         List<Duration> all = timeline.ends().stream()
                 .filter(End::completed)
@@ -61,14 +61,14 @@ final class Evidence {
         return all.isEmpty() ? Optional.empty() : Optional.of(Quantiles.of(all));
     }
 
-    /** Skips of held locks whose run's age is known. */
+    /** The skips caused by a held lock for which the age of the holder's run is known. */
     List<Skip> placed() {
         return timeline.skips().stream()
                 .filter(skip -> skip.held() && skip.intoRun().isPresent())
                 .toList();
     }
 
-    /** Whether a skip was caused by a run that another node's trigger had started. */
+    /** Whether a skip was caused by an earlier trigger's run that was still in progress, not by a dead node's lease. */
     boolean late(Skip skip) {
         return afterStart(skip) && !byDead(skip);
     }
@@ -82,7 +82,7 @@ final class Evidence {
                 && !own(skip);
     }
 
-    /** Whether only the lease of a node that was gone was in the way. */
+    /** Whether a skip was caused by the unexpired lease of a dead node, whose run was later taken over. */
     boolean byDead(Skip skip) {
         return skip.holdersRun().filter(dead::contains).isPresent();
     }

@@ -13,7 +13,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** A node was gone in mid-run: killed, cut off or frozen, and its run was begun again or given up. */
+/**
+ * Reports nodes that disappeared during a run (killed, disconnected or frozen), so that the run was taken over or given
+ * up.
+ */
 final class HolderVanished {
     private HolderVanished() {}
 

@@ -70,7 +70,7 @@ public record JobTimeline(
             Optional<String> triggerId,
             Optional<String> previousNode,
             Optional<String> previousRun) {
-        /** Whether a trigger started it immediately. */
+        /** Whether a trigger started the run immediately. */
         boolean triggered() {
             return reason.equals("trigger");
         }
@@ -79,7 +79,7 @@ public record JobTimeline(
             return new Begin(at, node, "trigger", runId, triggerId, previousNode, previousRun);
         }
 
-        /** Whether its triggers were queued first. */
+        /** Whether the run's triggers were queued before it started. */
         boolean waited() {
             return reason.equals("queued");
         }
@@ -93,7 +93,7 @@ public record JobTimeline(
     /** A run ended, and its lock was released. */
     public record End(Instant at, String runId, RunOutcome outcome, Duration duration) {
 
-        /** Whether it ran to its end or to its timeout. */
+        /** Whether the run finished on its own or reached its timeout. */
         boolean completed() {
             return outcome.completed();
         }
@@ -143,7 +143,7 @@ public record JobTimeline(
             };
         }
 
-        /** Whether a trigger caused it. A run that is given up is reported without one. */
+        /** Whether a trigger caused this skip. Giving up a run is also reported as a skip, but has no trigger. */
         boolean triggered() {
             return reason != SkipReason.GIVEN_UP;
         }

@@ -10,9 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/**
- * A node has raced so often without ever winning that with equal chances it would happen less than once in a hundred histories.
- */
+/** Reports a node that never wins the lock, if losing all its races by chance has a probability below 1%. */
 final class NeverWins {
     private static final double HARDLY_CHANCE = 0.01;
     private static final Duration SLOW_START = Duration.ofSeconds(1);
@@ -34,7 +32,7 @@ final class NeverWins {
                 .toList();
     }
 
-    /** How likely it would be that a node loses all its races, were each won by any of those who take part. */
+    /** The probability that a node loses all its races if every participant is equally likely to win. */
     private static double chance(String node, List<TriggerBurst> races) {
         return races.stream()
                 .map(TriggerBurst::racers)

@@ -7,18 +7,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** The schedule asks while the run that it asked for before is still at work. */
+/** Reports a job that is triggered again while its previous run is still in progress. */
 final class OutlastsSchedule {
-    /** Fewer than one in so many may be somebody who asked by hand, or one run that took long. */
+    /** If fewer than one in this many bursts arrive during a run, the cause may be a manual trigger or one slow run. */
     private static final int RARE = 20;
 
-    /** The share of runs for which an interval is to be long enough. */
+    /** The share of runs that must fit into the recommended interval. */
     private static final double MOST_RUNS = 0.95;
 
-    /** From fewer completed runs nobody knows how long one takes. */
+    /** The minimum number of completed runs needed to estimate the duration of a run. */
     private static final int ENOUGH_RUNS = 3;
 
-    /** What divides an hour, or a day. */
+    /** The intervals that may be recommended. Each divides an hour or a day evenly. */
     private static final int[] USUAL_MINUTES = {
         1, 2, 3, 4, 5, 6, 10, 12, 15, 20, 30, 60, 120, 180, 240, 360, 480, 720, 1440
     };
@@ -36,7 +36,10 @@ final class OutlastsSchedule {
         return outlasted.isEmpty() ? List.of() : List.of(verdict(outlasted, evidence, runs.get(), interval.get()));
     }
 
-    /** Whether the usual run is over for a good while when the next is asked for: who came late came by another way. */
+    /**
+     * Whether the median run takes less than 80% of the interval. If so, triggers that arrived during a run are assumed
+     * not to come from the schedule.
+     */
     private static boolean fits(Quantiles runs, Duration interval) {
         return runs.median().multipliedBy(5).compareTo(interval.multipliedBy(4)) < 0;
     }
@@ -78,7 +81,7 @@ final class OutlastsSchedule {
         return one.compareTo(other) > 0 ? one : other;
     }
 
-    /** The shortest interval that is longer than this and that cron can keep; beyond a day, whole days. */
+    /** The shortest interval longer than {@code length} that cron can express. Beyond a day, it is whole days. */
     private static Duration usualAbove(Duration length) {
         return IntStream.of(USUAL_MINUTES)
                 .mapToObj(Duration::ofMinutes)

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 
-/** Lengths of time in their order; asked by nearest rank, so that each answer is one of them. Immutable, never empty. */
+/** Sorted durations. Quantiles use the nearest-rank method, so each is one of the durations. Immutable, never empty. */
 record Quantiles(List<Duration> ascending) {
     static Quantiles of(Collection<Duration> lengths) {
         if (lengths.isEmpty()) {
@@ -13,7 +13,7 @@ record Quantiles(List<Duration> ascending) {
         return new Quantiles(lengths.stream().sorted().toList());
     }
 
-    /** The smallest that at least this share of them does not exceed. */
+    /** The smallest duration that at least {@code share} of the durations do not exceed. */
     Duration at(double share) {
         int rank = (int) Math.ceil(share * ascending.size());
         return ascending.get(Math.max(1, rank) - 1);
@@ -23,7 +23,7 @@ record Quantiles(List<Duration> ascending) {
         return at(0.5);
     }
 
-    /** Whether there are so many that the longest twentieth is more than one of them. */
+    /** Whether there are enough durations for the 95th percentile to be meaningful. */
     boolean many() {
         return ascending.size() >= 20;
     }

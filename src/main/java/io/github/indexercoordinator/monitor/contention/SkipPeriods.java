@@ -22,7 +22,7 @@ import java.util.TreeMap;
 
 /** Explains the gaps between a job's runs by grouping the triggers that started no run into periods. */
 final class SkipPeriods {
-    /** A single trigger's shorter wait is routine. */
+    /** A single trigger that waits for less than this is routine and is not listed. */
     private static final Duration LONG_WAIT = Duration.ofSeconds(30);
 
     private final JobTimeline timeline;
@@ -105,7 +105,7 @@ final class SkipPeriods {
         if (next.holdersRun().isPresent() && next.holdersRun().equals(previous.holdersRun())) {
             return true;
         }
-        // A deployment blocks every node, also before it holds the locks.
+        // A deployment blocks every node, even before it holds the locks.
         return next.reason().equals(QueueReason.DEPLOYMENT.label()) && areConsecutive(previous, next);
     }
 
@@ -115,7 +115,10 @@ final class SkipPeriods {
                 .isPresent();
     }
 
-    /** A wait can be cancelled, so the next run ends it only if that run is for one of its triggers. */
+    /**
+     * The end of a series. A wait can be cancelled, so the next run ends it only if that run serves one of its
+     * triggers.
+     */
     private Instant end(List<Unserved> series) {
         Unserved last = series.get(series.size() - 1);
         if (last.kind() != Kind.QUEUED) {
@@ -130,7 +133,7 @@ final class SkipPeriods {
                 .orElse(last.at());
     }
 
-    /** Without ids, the reports of different nodes within one burst are about the same trigger. */
+    /** Counts distinct triggers. Reports without an id from different nodes within one burst count as one trigger. */
     private static long count(List<Unserved> series) {
         Set<String> ids = new HashSet<>();
         Set<String> nodesOfBurst = new HashSet<>();

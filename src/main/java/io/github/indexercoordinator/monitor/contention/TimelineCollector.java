@@ -45,7 +45,10 @@ final class TimelineCollector implements Consumer<JsonObject> {
     /** The limit for all jobs together, because an event takes about 3 kB of memory. */
     private static final int MAX_TOTAL_RUNS = 4_000;
 
-    /** For all jobs together. Further combinations of node, reason and holder count only towards their job's total. */
+    /**
+     * The limit for all jobs together. Further combinations of node, reason and holder count only towards their job's
+     * total.
+     */
     private static final int MAX_TOTAL_PAIRS = 10_000;
 
     private static final int MIN_PAIRS = 20;
@@ -88,7 +91,10 @@ final class TimelineCollector implements Consumer<JsonObject> {
         private final Map<Pair, Long> countedByNode = new HashMap<>();
         private final List<HourlyCount> unusual = new ArrayList<>();
 
-        /** A busy node stores a slot for the others, so its run has the reason "queued" without having waited. */
+        /**
+         * Corrects the reason of a scheduled run. A busy node stores a slot for the other nodes, so the slot's run has
+         * the reason "queued" although it did not wait.
+         */
         private Begin corrected(Begin begin) {
             boolean onlyStored = begin.waited()
                     && scheduledRuns.contains(begin.runId())

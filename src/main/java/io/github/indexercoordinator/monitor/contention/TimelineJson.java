@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes the statistics and verdicts of one job's timeline. */
 final class TimelineJson {
-    /** The ends of the histogram's parts; the last part has none. */
+    /** The upper bounds of the histogram's buckets. One further bucket has no upper bound. */
     private static final List<Duration> ENDS = List.of(
             Duration.ofSeconds(1),
             Duration.ofSeconds(5),
@@ -74,7 +74,7 @@ final class TimelineJson {
         return new SkipPeriods(evidence).json(maxPerReason);
     }
 
-    /** What the dashboard begins with, before events tell it more. */
+    /** The dashboard's initial data for the job, which live events then update. */
     JsonObject past() {
         JsonArray skips = new JsonArray();
         hours().forEach(hour -> skips.add(hour.skipped()));
@@ -128,13 +128,13 @@ final class TimelineJson {
     }
 
     /**
-     * An hour (UTC), or the part of it that was looked at.
+     * The counts of one hour (UTC), or of the part of it that lies within the period.
      *
-     * @param won triggers that led to a run at once, and takeovers
+     * @param won triggers that started a run immediately, and takeovers
      */
     private record Hour(Instant hour, long won, long skipped) {}
 
-    /** Every hour, the oldest first, those without anything too. */
+    /** Every hour of the period, oldest first, including hours without events. */
     private List<Hour> hours() {
         Map<Instant, Long> won = wonByHour();
         Map<Instant, Long> skipped = skippedByHour();
@@ -185,7 +185,7 @@ final class TimelineJson {
                 .put("outcomes", counts(outcomes));
     }
 
-    /** When in the holder's run triggers were skipped; null where nothing is known of any. */
+    /** Statistics on how far into the holder's run triggers were skipped; null if that is unknown for every skip. */
     private @Nullable JsonObject intoRun() {
         List<Skip> placed = evidence.placed();
         if (placed.isEmpty()) {
@@ -206,7 +206,7 @@ final class TimelineJson {
                 .put("histogram", histogram(into));
     }
 
-    /** Every part, the empty ones too; the end belongs to the next part. */
+    /** Lists every bucket, including empty ones. Upper bounds are exclusive. */
     private static JsonArray histogram(List<Duration> into) {
         JsonArray parts = new JsonArray();
         Duration from = Duration.ZERO;
@@ -250,7 +250,7 @@ final class TimelineJson {
         return counts.values().stream().mapToLong(Long::longValue).sum();
     }
 
-    /** To three places; null where there is nothing to have a share of. */
+    /** The ratio rounded to three decimal places; null if {@code whole} is 0. */
     private static @Nullable Double share(long part, long whole) {
         return whole == 0 ? null : Math.round(1000.0 * part / whole) / 1000.0;
     }

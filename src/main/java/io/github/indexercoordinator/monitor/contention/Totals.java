@@ -12,19 +12,19 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Counts the nodes' attempts and their outcomes. Where the hourly counters have more skips than the history,
- * they count.
+ * Counts the nodes' attempts and their outcomes. Where the hourly counters show more skips than the events, the
+ * counters are used.
  *
- * @param won by node: triggers that led to a run at once, and takeovers
+ * @param won by node: triggers that started a run immediately, and takeovers
  * @param queued by node: triggers that waited
- * @param skips by who was skipped, why, and because of whom
+ * @param skips by node, reason and lock holder
  * @param reasons all skips by their reason, including those whose node is unknown
  */
 record Totals(Map<String, Long> won, Map<String, Long> queued, Map<Pair, Long> skips, Map<String, Long> reasons) {
-    /** Stands for the holder of a skip that another program caused. */
+    /** The holder name used when an external program held the lock. */
     static final String FOREIGN = "foreign";
 
-    /** Stands for the holder of a lock that somebody has taken away. */
+    /** The holder name used when the lock had been revoked. */
     static final String REVOKED = "revoked";
 
     static Totals of(JobTimeline timeline) {
@@ -49,7 +49,7 @@ record Totals(Map<String, Long> won, Map<String, Long> queued, Map<Pair, Long> s
         return told;
     }
 
-    /** The counters do not tell a revoked lock from another program's. */
+    /** Subtracts the known skips of revoked locks, which the counters do not distinguish from external locks. */
     private static long unlessRevoked(Pair pair, long count, Map<Pair, Long> told) {
         boolean foreign = pair.holder().filter(FOREIGN::equals).isPresent();
         Pair revoked = new Pair(pair.node(), pair.reason(), Optional.of(REVOKED));
@@ -57,14 +57,14 @@ record Totals(Map<String, Long> won, Map<String, Long> queued, Map<Pair, Long> s
     }
 
     private static Pair pair(Skip skip) {
-        // As the counters do: a duplicate is nobody's fault.
+        // Like the counters, name a holder only if the skip reason is "held". A duplicate is not caused by the holder.
         if (skip.held() && skip.revoked()) {
             return new Pair(skip.node(), skip.reason().label(), Optional.of(REVOKED));
         }
         return pair(skip.node(), skip.reason().label(), skip.holder());
     }
 
-    /** Only of another program's lock is it not known whose it is. */
+    /** A held lock without a known holder is attributed to an external program. */
     static Pair pair(String node, String reason, Optional<String> holder) {
         boolean foreign = reason.equals("held") && holder.isEmpty();
         return new Pair(node, reason, foreign ? Optional.of(FOREIGN) : holder);

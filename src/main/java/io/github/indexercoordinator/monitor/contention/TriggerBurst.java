@@ -60,7 +60,7 @@ record TriggerBurst(Instant at, List<Begin> begins, List<Skip> skips) {
         }
     }
 
-    /** Whether it started a run. */
+    /** Whether the burst started a run. */
     boolean served() {
         return !begins.isEmpty();
     }

@@ -14,7 +14,10 @@ import java.util.TreeMap;
 
 /** Finds the skips that the hourly counters still have, after newer events have displaced them from the stream. */
 final class TrimmedSkips {
-    /** For the other reasons, only the event shows whether a skip was routine. */
+    /**
+     * The skip reasons that are reported from the counters alone. For other reasons, only the event shows whether a
+     * skip was routine.
+     */
     static final Set<String> REASONS = Set.of(
             SkipReason.PAUSED.label(),
             SkipReason.DISABLED.label(),

@@ -21,7 +21,7 @@ import java.util.TreeSet;
 
 /** Separates the triggers that started no run from routine skips, which only mean that another node was faster. */
 final class UnservedTriggers {
-    /** A run that started this shortly before a schedule slot counts as that slot's run. */
+    /** A run that started at most this long before a schedule slot counts as that slot's run. */
     private static final Duration SAME_SLOT = Duration.ofMillis(500);
 
     private final Evidence evidence;
@@ -52,7 +52,7 @@ final class UnservedTriggers {
             if (skip.covered() || skip.reason() == SkipReason.PAUSED) {
                 addDecision(skip.at(), skip.triggerId());
             }
-            // Routine skips prove runs that the history lacks.
+            // A routine skip proves that a run started, even if the history lacks that run.
             if (skip.covered()
                     && !timeline.extent().hasRunsAt(skip.at())
                     && reason(skip).isEmpty()) {
@@ -84,7 +84,7 @@ final class UnservedTriggers {
         return all;
     }
 
-    /** Whether a run started after the first time, up to and including the second. */
+    /** Whether a run started after {@code from} and no later than {@code to}. */
     boolean ranBetween(Instant from, Instant to) {
         return !starts.subSet(from, false, to, true).isEmpty();
     }
@@ -99,7 +99,9 @@ final class UnservedTriggers {
                 .isAfter(wait.at());
     }
 
-    /** A deployment also holds the locks of jobs and groups. */
+    /**
+     * The reason for a wait. A deployment also holds the locks of jobs and groups, so it is recognized by its run id.
+     */
     private String reason(Wait wait) {
         if (wait.holdersRun().filter(timeline.deployments()::contains).isPresent()) {
             return QueueReason.DEPLOYMENT.label();
@@ -107,7 +109,7 @@ final class UnservedTriggers {
         return wait.reason().label();
     }
 
-    /** Empty for a routine skip. */
+    /** The reason to report for a skip; empty for a routine skip. */
     private Optional<String> reason(Skip skip) {
         Optional<String> label = Optional.of(skip.reason().label());
         return switch (skip.reason()) {
@@ -134,7 +136,10 @@ final class UnservedTriggers {
         return Optional.of(evidence.byDead(skip) ? "holder-vanished" : SkipReason.HELD.label());
     }
 
-    /** The slots of a schedule can be closer together than the triggers of one burst. */
+    /**
+     * Whether a schedule slot was skipped because an earlier run held the lock. This needs its own check because slots
+     * can be closer together than the triggers of one burst.
+     */
     private boolean missedSlot(Skip skip) {
         return skip.scheduled()
                 && skip.holdersRun().filter(knownRuns::contains).isPresent()

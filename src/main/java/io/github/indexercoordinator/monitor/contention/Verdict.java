@@ -7,12 +7,12 @@ import java.util.Optional;
 /**
  * A diagnosis derived from a job's timeline.
  *
- * @param node whom it is about, if about one
- * @param interval the schedule that would fit, if another one would
- * @param text says it to a person: what was seen, what it means, what to do
+ * @param node the node concerned, if there is exactly one
+ * @param interval the recommended schedule interval, if it should change
+ * @param text the message for the operator: the observation, its meaning and what to do
  */
 public record Verdict(Kind kind, Level level, Optional<String> node, Optional<Duration> interval, String text) {
-    /** What was found. */
+    /** The type of diagnosis. */
     public enum Kind {
         FAILING,
         QUIET,
@@ -27,22 +27,22 @@ public record Verdict(Kind kind, Level level, Optional<String> node, Optional<Du
         PAUSED,
         UNREMARKABLE;
 
-        /** The name for programs, {@code same-moment}. */
+        /** The name used in JSON, such as {@code same-moment}. */
         public String label() {
             return Verdict.label(this);
         }
     }
 
-    /** How much it matters, the most first. */
+    /** The importance of a verdict, highest first. */
     public enum Level {
-        /** The schedule or the configuration should be another. */
+        /** The schedule or the configuration should be changed. */
         CHANGE,
-        /** Somebody should find out why. */
+        /** An operator should investigate. */
         LOOK,
-        /** All is as it should be. */
+        /** No action is needed. */
         NORMAL;
 
-        /** The name for programs. */
+        /** The name used in JSON. */
         public String label() {
             return Verdict.label(this);
         }

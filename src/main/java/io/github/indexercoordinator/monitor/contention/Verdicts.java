@@ -14,7 +14,7 @@ import java.util.function.Function;
 
 /** Derives the verdicts from a job's timeline. Pure. */
 public final class Verdicts {
-    /** Each finds one kind of verdict; none if it is not earned. */
+    /** Each rule returns the verdicts of one kind, or none if it does not apply. */
     private static final List<Function<Evidence, List<Verdict>>> RULES = List.of(
             Verdicts::failing,
             OutlastsSchedule::judge,
@@ -27,12 +27,12 @@ public final class Verdicts {
             Verdicts::sameMoment,
             Verdicts::paused);
 
-    /** Fewer than one in so many is no habit. */
+    /** Rejections that affect fewer than one in this many bursts are not reported. */
     private static final int RARE = 20;
 
     private Verdicts() {}
 
-    /** The verdicts, what asks for most first; never empty. */
+    /** Returns the verdicts, most important first. The list is never empty. */
     public static List<Verdict> on(JobTimeline timeline) {
         return on(new Evidence(timeline));
     }
@@ -43,7 +43,7 @@ public final class Verdicts {
                 .sorted(Comparator.comparing(Verdict::level))
                 .toList();
         if (earned.stream().anyMatch(verdict -> verdict.kind() == Kind.FAILING)) {
-            // Nobody should read beside it that all is as it should be.
+            // A verdict that all is normal would be misleading next to a failure.
             return earned.stream()
                     .filter(verdict -> verdict.level() != Verdict.Level.NORMAL)
                     .toList();
@@ -62,7 +62,7 @@ public final class Verdicts {
                         "Skipped attempts: %d of %d. No change is needed.".formatted(totals.skipped(), totals.tries()));
     }
 
-    /** The last runs have failed, whatever became of the triggers. */
+    /** Reports that the latest completed runs failed, regardless of how the triggers were handled. */
     private static List<Verdict> failing(Evidence evidence) {
         List<End> failed = new ArrayList<>();
         for (End end : evidence.timeline().ends()) {
@@ -84,7 +84,7 @@ public final class Verdicts {
         return List.of(Verdict.look(Kind.FAILING, Optional.empty(), text + why));
     }
 
-    /** Triggers came under a pause. */
+    /** Reports triggers that were skipped during a pause. */
     private static List<Verdict> paused(Evidence evidence) {
         long paused = evidence.timeline().skips().stream()
                 .filter(skip -> skip.reason() == SkipReason.PAUSED)
@@ -97,7 +97,7 @@ public final class Verdicts {
                                 .formatted(paused)));
     }
 
-    /** The lock was another program's: a wrapper script's. */
+    /** Reports skips because an external program, such as a wrapper script, held the lock. */
     private static List<Verdict> foreignHolder(Evidence evidence) {
         long foreign = evidence.timeline().skips().stream()
                 .filter(Skip::byExternalHolder)
@@ -111,7 +111,7 @@ public final class Verdicts {
         return List.of(Verdict.look(Kind.FOREIGN_HOLDER, Optional.empty(), text));
     }
 
-    /** Somebody has taken the lock away; until the old lease would have ended nothing starts. */
+    /** Reports skips because the lock was revoked. Nothing starts until the revoked lease expires. */
     private static List<Verdict> revoked(Evidence evidence) {
         long skips = evidence.timeline().skips().stream().filter(Skip::revoked).count();
         if (skips == 0) {
@@ -123,7 +123,7 @@ public final class Verdicts {
         return List.of(Verdict.normal(Kind.REVOKED, text));
     }
 
-    /** Several nodes ask at once and one of them runs: what the coordinator is for. */
+    /** Reports the normal case: several nodes are triggered at once, and one of them runs the job. */
     private static List<Verdict> sameMoment(Evidence evidence) {
         long covered =
                 evidence.timeline().skips().stream().filter(Skip::covered).count();
@@ -138,7 +138,7 @@ public final class Verdicts {
         return List.of(Verdict.normal(Kind.SAME_MOMENT, text));
     }
 
-    /** Nodes had no lock store to ask. */
+    /** Reports skips because no lock store was available. */
     private static List<Verdict> noStore(Evidence evidence) {
         List<Skip> skips = evidence.timeline().skips().stream()
                 .filter(skip -> skip.reason() == SkipReason.UNAVAILABLE)
@@ -147,7 +147,7 @@ public final class Verdicts {
             return List.of();
         }
         List<String> nodes = skips.stream().map(Skip::node).distinct().sorted().toList();
-        // To the minute, so that all indexers whom one outage has hit are told the same.
+        // Truncated to the minute, so that all jobs affected by one outage get the same text.
         Instant first = skips.get(0).at().truncatedTo(ChronoUnit.MINUTES);
         Instant last = skips.get(skips.size() - 1).at().truncatedTo(ChronoUnit.MINUTES);
         return List.of(Verdict.look(
@@ -159,7 +159,10 @@ public final class Verdicts {
                                 String.join(", ", nodes))));
     }
 
-    /** Triggers without an id come sooner after a start than the least interval, though the run is over already. */
+    /**
+     * Reports triggers without an id that arrived after a run had finished, but within {@code minInterval} of its
+     * start.
+     */
     private static List<Verdict> tooOften(Evidence evidence) {
         long refused = evidence.bursts().stream().filter(Verdicts::tooSoon).count();
         if (refused == 0 || refused * RARE < evidence.bursts().size()) {

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Describes the {@code restart-required} of a node whose shop has new database settings. It is notified, because the
- * person who edits {@code env.php} may not know of the nodes.
+ * Builds the {@code restart-required} problem of a node whose shop has new database settings. The problem is notified
+ * because the user who edits {@code env.php} may not know about the nodes.
  *
  * @param embedded whether the node runs inside an application
  */
@@ -18,7 +18,7 @@ public record EnvPhpProblem(String node, boolean embedded) {
         return problem.is(ProblemKind.RESTART_REQUIRED) && problem.severity() == Problem.Severity.CRITICAL;
     }
 
-    /** The problem also names the settings of {@code reload} that the same restart applies. */
+    /** Builds the problem. It also names the pending settings in {@code reload} that the same restart would apply. */
     public Problem of(Change change, ReloadStatus reload) {
         String summary =
                 node + " needs a restart because " + change.file() + " has a new " + String.join(", ", change.keys());

@@ -50,7 +50,7 @@ public record FleetSources(
                 stores.mysql());
     }
 
-    /** The events on all Redis servers. Its pages do not tell whether a stream was trimmed. */
+    /** The events on all Redis servers. The returned pages do not indicate whether a stream was trimmed. */
     public History history() {
         Configuration.HistorySettings untrimmed =
                 new Configuration.HistorySettings(names.stream(), Integer.MAX_VALUE, Duration.ofDays(36_500));
@@ -65,7 +65,10 @@ public record FleetSources(
         return redis.values().stream().filter(RedisLink::isUp).findFirst();
     }
 
-    /** Identifies the MySQL database; empty if unknown. Without Redis, nodes that see each other share it anyway. */
+    /**
+     * Identifies the MySQL database; empty if unknown. It is also empty without Redis, because nodes that see each
+     * other then share the database anyway.
+     */
     public Future<String> database() {
         return mysql.filter(store -> !redis.isEmpty())
                 .map(store -> store.identity().otherwise(""))

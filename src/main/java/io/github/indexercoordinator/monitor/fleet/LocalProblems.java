@@ -23,8 +23,8 @@ public final class LocalProblems {
     /**
      * Registers the source of one kind of problem, replacing an earlier one.
      *
-     * @param source polled every few seconds on the monitor's thread, so it must return at once; returns empty while
-     *     it cannot tell, which keeps open problems of this kind from being resolved
+     * @param source polled every few seconds on the monitor's thread, so it must return at once. It returns empty while
+     *     the state is unknown, which keeps open problems of this kind from being resolved.
      */
     public void register(ProblemKind kind, Supplier<Optional<List<Problem>>> source) {
         sources.put(kind.label(), source);

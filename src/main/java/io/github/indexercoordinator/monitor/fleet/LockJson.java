@@ -16,11 +16,13 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Writes how an indexer's lock stands. Absent values are {@code null}; a lock that is free has no {@code holder…}. */
+/**
+ * Writes the status of a job's lock as JSON. Absent values are {@code null}, as are the holder fields of a free lock.
+ */
 public final class LockJson {
     private LockJson() {}
 
-    /** All that is known of one indexer. */
+    /** Writes one job's holder, last run, queued trigger, retry and pause. */
     public static JsonObject write(LockStatus status) {
         LastRun last = status.ledger().last();
         return held(status.holder())
@@ -54,7 +56,7 @@ public final class LockJson {
         return stores;
     }
 
-    /** Locks that programs hold under names of their own. */
+    /** Writes the given named socket locks. */
     public static JsonArray programs(List<LockStatus> locks) {
         return new JsonArray(locks.stream()
                 .map(lock -> new JsonObject()
@@ -64,7 +66,7 @@ public final class LockJson {
                 .toList());
     }
 
-    /** Who has a lock. */
+    /** Writes the holder of a lock. */
     public static JsonObject held(Optional<Holder> holder) {
         return new JsonObject()
                 .put("held", holder.isPresent())
@@ -74,12 +76,14 @@ public final class LockJson {
                 .put("intoRunMs", millis(holder.flatMap(Holder::runningFor)));
     }
 
-    /** That nobody can say: not to be mistaken for a free lock. */
+    /**
+     * Writes the status when no lock store responds. {@code held} is null, so that it is not mistaken for a free lock.
+     */
     public static JsonObject silent(Throwable failure) {
         return new JsonObject().putNull("held").put("error", "no lock store responds: " + failure.getMessage());
     }
 
-    /** Null where nothing is paused. */
+    /** Writes the job's pause; null if the job is not paused. */
     public static @Nullable JsonObject pause(LockStatus status) {
         return status.remainingPause()
                 .map(left -> new JsonObject()

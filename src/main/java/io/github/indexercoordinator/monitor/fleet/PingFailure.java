@@ -9,17 +9,20 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The consecutive calls of a job's {@code ping} URL that have failed, on whichever nodes. It is kept in the job's ledger.
+ * The consecutive failed calls of a job's {@code ping} URL, across all nodes. It is stored in the job's ledger.
  *
  * @param node the node of the last call
- * @param error without secrets
+ * @param error the error message, without secrets
  */
 public record PingFailure(int times, Instant since, String node, String error) {
     private static final PingFailure NONE = new PingFailure(0, Instant.EPOCH, "", "");
     private static final LedgerField<PingFailure> FIELD =
             new LedgerField<>("ping", PingFailure::toJson, PingFailure::fromJson);
 
-    /** The count stops here, so that a broken URL causes no further writes. */
+    /**
+     * The number of failures at which a problem is reported. The count stops here, so that a broken URL causes no
+     * further writes.
+     */
     public static final int REPORTED_FROM = 2;
 
     public static PingFailure in(Ledger ledger) {

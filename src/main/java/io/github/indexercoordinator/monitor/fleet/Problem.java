@@ -31,10 +31,10 @@ public record Problem(
         Notes notes) {
 
     /**
-     * What only some problems have.
+     * Optional details that only some problems have.
      *
-     * @param expiresAt when it stops being listed although nothing has shown that it is over
-     * @param runId the failed run that it is about, or empty
+     * @param expiresAt when the problem stops being listed, even without evidence that it is resolved
+     * @param runId the id of the failed run that the problem concerns, or empty
      */
     public record Notes(Optional<Silence> silence, Optional<Instant> expiresAt, String runId) {
         static final Notes NONE = new Notes(Optional.empty(), Optional.empty(), "");

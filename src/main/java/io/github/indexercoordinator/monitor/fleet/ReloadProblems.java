@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Reports that a node does not run with the contents of its configuration file. */
+/** Reports that a node's active configuration differs from its configuration file. */
 public final class ReloadProblems {
 
     /** The settings that can decide where a node keeps its locks. */
@@ -28,7 +28,7 @@ public final class ReloadProblems {
     private ReloadProblems() {}
 
     /**
-     * Adds both checks to a node's local problems.
+     * Adds the {@code reload-failed} and {@code restart-required} checks to a node's local problems.
      *
      * @param ofEnvPhp supplies the {@link EnvPhpProblem}, which replaces the quiet problem of the same kind
      */
@@ -41,7 +41,10 @@ public final class ReloadProblems {
                         ofEnvPhp.get().map(List::of).orElseGet(() -> restartRequired(node, live.reloadStatus()))));
     }
 
-    /** Quiet, because a server may be set up before the application is deployed to it. */
+    /**
+     * Reports missing include directories. The problem is quiet (only displayed), because a server may be set up before
+     * the application is deployed to it.
+     */
     private static List<Problem> missingIncludes(String node, List<Path> directories) {
         if (directories.isEmpty()) {
             return List.of();
@@ -70,7 +73,10 @@ public final class ReloadProblems {
                 .withSince(status.since()));
     }
 
-    /** Quiet, because it is the expected result of a rolling reload that changes such a key. */
+    /**
+     * Reports changed settings that need a restart. The problem is quiet (only displayed), because it is the expected
+     * result of a rolling reload that changes such a setting.
+     */
     static List<Problem> restartRequired(String node, ReloadStatus status) {
         if (status.restartRequired().isEmpty()) {
             return List.of();

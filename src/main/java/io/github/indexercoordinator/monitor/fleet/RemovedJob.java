@@ -16,7 +16,7 @@ import java.util.Optional;
 /**
  * A job that is no longer in the configuration, but whose last run may still be in progress.
  *
- * @param ttl of that run's lease; zero if it is unknown, and then the heartbeat is too
+ * @param ttl the TTL of that run's lease. If it is unknown, both it and {@code heartbeat} are zero.
  */
 public record RemovedJob(String name, List<String> groups, Duration ttl, Duration heartbeat) {
     public static RemovedJob of(IndexerSettings job) {
@@ -35,7 +35,7 @@ public record RemovedJob(String name, List<String> groups, Duration ttl, Duratio
         return stopping || lock.currentRun().isPresent();
     }
 
-    /** Asks the lock stores whether a name from outside is that of a running job. False if none responds. */
+    /** Asks the lock stores whether an unvalidated name is that of a running job. False if no store responds. */
     public static Future<Boolean> isRunning(String name, LockOperations locks) {
         return LockKeys.isJobName(name)
                 ? locks.status(name).map(RemovedJob::isRunning).otherwise(false)

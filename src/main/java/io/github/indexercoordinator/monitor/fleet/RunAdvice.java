@@ -26,13 +26,16 @@ public final class RunAdvice {
                 : "run its crontab line, or if a Java application runs it: " + trigger;
     }
 
-    /** The same for a job that is paused. */
+    /** The advice for making up a missed run of a job that is still paused. */
     public static String withResume(IndexerSettings job) {
         boolean isCommand = !isCrontabLine(job) && job.policy().after().isEmpty();
         return "indexer-coordinator resume " + job.id() + (isCommand ? " && " : ", then ") + afterPause(job);
     }
 
-    /** The same at the end of a pause. A run that {@code after} has requested meanwhile is not in the job's ledger. */
+    /**
+     * The advice for making up a missed run after a pause. It says to wait first for any run that {@code after}
+     * requested during the pause, because such a run is not in the job's ledger.
+     */
     public static String afterPause(IndexerSettings job) {
         return job.policy().after().isEmpty()
                 ? of(job)
@@ -56,7 +59,10 @@ public final class RunAdvice {
                 || (lock.currentRun().isEmpty() && (awaitsTakeover || retryIsDue));
     }
 
-    /** Prefers {@code cancel}, which cannot stop a deployment that has taken the lock since the advice was given. */
+    /**
+     * The advice for stopping the current run. It prefers {@code cancel}, which cannot accidentally stop a deployment
+     * that has taken the lock in the meantime.
+     */
     public static String toStop(LockStatus lock) {
         return lock.currentRun().isPresent() && lock.ledger().hasQueuedTrigger()
                 ? "To stop this run and start the queued one, check that status still shows it, then run: "

@@ -18,7 +18,9 @@ public record Silences(SharedRecords records) {
         records.declareLongestTtl(KIND, LONGEST);
     }
 
-    /** A request for a silence. The constructor throws {@link IllegalArgumentException} with a message for the operator. */
+    /**
+     * A request for a silence. The constructor throws {@link IllegalArgumentException} with a message for the operator.
+     */
     public record Order(Duration length, String by, String reason) {
         public Order {
             if (length.toSeconds() < 1 || length.compareTo(LONGEST) > 0) {
@@ -41,14 +43,14 @@ public record Silences(SharedRecords records) {
         });
     }
 
-    /** Replaces the subject's silence. The time is that of a lock store. */
+    /** Replaces the subject's silence. {@code now} must come from a lock store's clock. */
     public Future<Silence> set(String subject, Order order, Instant now) {
         Silence silence = new Silence(now.plus(order.length()), order.by(), order.reason());
         return records.put(KIND, subject, Silence.toJson(Optional.of(silence)), order.length())
                 .map(silence);
     }
 
-    /** Returns whether the subject was silenced. */
+    /** Removes the subject's silence, and returns whether it had one. */
     public Future<Boolean> clear(String subject) {
         return records.delete(KIND, subject);
     }

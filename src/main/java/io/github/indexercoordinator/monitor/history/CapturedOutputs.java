@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The last lines of {@code exec --capture}. No node has them, so they are kept in shared records: for each job, those of
- * its last success, of its last failure, and of the last {@code exec} of several jobs that starts with it.
+ * The last output lines of {@code exec --capture}. No node has them, so they are kept in shared records. Each job has
+ * up to three: for its last success, its last failure, and the last {@code exec} of several jobs that names it first.
  */
 public record CapturedOutputs(SharedRecords records) implements History {
     static final String ONLY_LAST_LINES = "exec --capture keeps only the last lines";

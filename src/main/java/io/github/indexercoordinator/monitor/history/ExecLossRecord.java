@@ -6,8 +6,8 @@ import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 
 /**
- * A shared record with which an {@code exec} reports that Redis has missed its events. The command exits without
- * reaching Redis, so a node turns the record into a gap. Thread-safe.
+ * A shared record with which an {@code exec} reports that its events did not reach Redis. The command exits without
+ * reaching Redis, so a node later records the loss as a gap in the history. Thread-safe.
  */
 public record ExecLossRecord(SharedRecords records) {
     private static final String KIND = "unpublished";
@@ -20,8 +20,9 @@ public record ExecLossRecord(SharedRecords records) {
     }
 
     /**
-     * Deletes the record if it exists. The listener runs afterwards, so that it also covers a report in between. If the
-     * node dies before it has passed the loss on, the registration that it leaves in Redis causes the gap.
+     * Deletes the record if it exists, and then calls {@code onLoss}. This order also covers a loss that is reported
+     * between the read and the deletion. If the node dies before it has recorded the loss, the registration that it
+     * leaves in Redis causes the gap.
      */
     public Future<?> collect(Runnable onLoss) {
         return records.read(KIND, NAME)

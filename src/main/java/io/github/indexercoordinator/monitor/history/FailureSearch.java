@@ -16,17 +16,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Pages through a history and drops the successful runs, so that they cannot hide the failures. For one use. */
+/** Pages through a history and drops the successful runs, so that they cannot hide the failures. Single-use. */
 final class FailureSearch {
     private static final int MAX_PAGES = 200;
 
     private final History history;
     private final History.Query query;
     private final List<EventEntry> kept = new ArrayList<>();
-    /** The ends of successful runs whose start is still to come, by run id. */
+    /** The end events of successful runs whose start event has not been read yet, by run id. */
     private final Map<String, EventEntry> successes = new HashMap<>();
 
-    /** The latest time since which one of the pages is complete; empty if one of them has no such time. */
+    /** The time since which all pages read are complete; empty if one of them has no such time. */
     private Optional<Instant> completeSince = Optional.of(Instant.MIN);
 
     FailureSearch(History history, History.Query query) {
@@ -34,7 +34,7 @@ final class FailureSearch {
         this.query = query;
     }
 
-    /** Stops after the page that exceeds the query's limit. */
+    /** Reads pages until the query's limit is reached. The last page is not truncated, so it may exceed the limit. */
     Future<History.Page> run() {
         return read(query, MAX_PAGES);
     }
@@ -59,7 +59,7 @@ final class FailureSearch {
             successes.put(end.run().runId(), entry);
         } else if (event instanceof LockWon start) {
             EventEntry success = successes.remove(start.run().runId());
-            // A takeover is kept even if it succeeded, because it tells what became of the run before it.
+            // A takeover is kept even if it succeeded, because it shows what happened to the previous run.
             if (success == null || start.previous().isPresent()) {
                 Optional.ofNullable(success).ifPresent(kept::add);
                 kept.add(entry);

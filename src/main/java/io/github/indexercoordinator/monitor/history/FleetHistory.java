@@ -33,7 +33,7 @@ import java.util.function.Supplier;
  * keep of a failure.
  */
 public final class FleetHistory implements History {
-    /** Why Redis is not used if there is none. */
+    /** The reason reported when Redis is not configured. */
     public static final String NO_REDIS = "Redis is not configured";
 
     public static final String REDIS_UNAVAILABLE = "Redis is unavailable";
@@ -41,7 +41,10 @@ public final class FleetHistory implements History {
     /** Bounds the search for the last successes, and a replay without Redis. */
     private static final int MAX_EVENTS = 5_000;
 
-    /** Servers record an event at slightly different times, so each page must reach past the merged one's end. */
+    /**
+     * Extra events read from each server. Servers record an event at slightly different times, so each server's page
+     * must extend past the end of the merged page.
+     */
     private static final int REPLICA_OVERLAP = 50;
 
     private final List<History> redis;
@@ -59,7 +62,7 @@ public final class FleetHistory implements History {
      *
      * @param self the name of the node that is reading; empty in a command
      * @param node the reading node's memory, or the node that a command contacts
-     * @param contents what {@code node} has, in words
+     * @param contents a description of the contents of {@code node}, for messages
      * @param disk the runs of this server's node
      */
     public record Local(Optional<String> self, History node, String contents, Optional<History> disk) {
@@ -78,7 +81,7 @@ public final class FleetHistory implements History {
         this(redis, relay, ledgers, local, LedgerHistory.NONE);
     }
 
-    /** Also reads the output of {@code exec --capture} from this source. */
+    /** Combines these sources, and reads the output of {@code exec --capture} from {@code captured}. */
     public FleetHistory(
             List<History> redis, Optional<History> relay, LedgerHistory ledgers, Local local, History captured) {
         this(redis, relay, ledgers, local, captured, /* onlyNode= */ false);
@@ -99,12 +102,12 @@ public final class FleetHistory implements History {
         this.local = local;
     }
 
-    /** The history without any store, from which a node answers the other nodes. */
+    /** The history without any store, which a node uses to respond to other nodes. */
     public static FleetHistory of(Local local) {
         return new FleetHistory(List.of(), Optional.empty(), LedgerHistory.NONE, local);
     }
 
-    /** The history of a node without a shared store. No other node exists, so its own events are all that there are. */
+    /** The history of a node without a shared store. No other node exists, so its own events are complete. */
     public static FleetHistory ofOnlyNode(LedgerHistory ledgers, Local local) {
         return new FleetHistory(List.of(), Optional.empty(), ledgers, local, LedgerHistory.NONE, /* onlyNode= */ true);
     }
@@ -114,7 +117,7 @@ public final class FleetHistory implements History {
         return !onlyNode;
     }
 
-    /** Why Redis is not used after this failure. */
+    /** The reason reported when a request to Redis has failed. */
     public static String redisUnavailable(Throwable cause) {
         return REDIS_UNAVAILABLE + ": " + cause.getMessage();
     }
@@ -129,7 +132,7 @@ public final class FleetHistory implements History {
                         : readWithoutRedis(query, redisOutage(pages.cause())));
     }
 
-    /** The answers of the servers that respond. Fails if none does. */
+    /** Sends a request to every Redis server, and returns the successful responses. Fails if there is none. */
     private <T> Future<List<T>> askRedis(Function<History, Future<T>> request) {
         if (redis.isEmpty()) {
             return Future.failedFuture(NO_REDIS);
@@ -178,8 +181,8 @@ public final class FleetHistory implements History {
     }
 
     /**
-     * Adds older runs, and those that Redis missed during an outage. Only an answer of one page is searched for such a
-     * gap: ids differ between sources, so an event near a page's boundary would seem to be missing.
+     * Adds older runs from the disk, and runs that Redis missed during an outage. Missed runs are added only if the
+     * result fits on one page. Ids differ between sources, so an event near a page boundary would seem to be missing.
      */
     private Future<Page> addFromDisk(Query query, Page page) {
         if (local.disk().isEmpty() || page.next().isPresent() || (query.runId().isPresent() && has(page, "lock-won"))) {
@@ -238,7 +241,7 @@ public final class FleetHistory implements History {
         });
     }
 
-    /** The locks are read first, so that a run that ends in between is not taken for a lost one. */
+    /** Reads the locks before the events, so that a run that ends in between is not mistaken for a lost run. */
     private Future<RunRecords> withLedgers(Collection<String> jobs, Query query, Supplier<Future<Page>> events) {
         return ledgers.reader()
                 .apply(jobs)
@@ -261,8 +264,8 @@ public final class FleetHistory implements History {
     }
 
     /**
-     * Passes recent events, including each job's last success if it is known, to a reader. The history is searched
-     * only if one of the ledgers ends with something else.
+     * Passes recent events, including each job's last success if it is known, to a reader. The history is searched only
+     * if some job's last run was not a success.
      */
     public Future<?> findLastSuccesses(Collection<String> jobs, Consumer<PublishedEvent> reader) {
         return ledgers.reader().apply(jobs).compose(locks -> {
@@ -288,7 +291,7 @@ public final class FleetHistory implements History {
                 .map(servers -> servers.stream().reduce(SkipCounts::merge).orElseThrow());
     }
 
-    /** Replays one server after the other, and leaves out what an earlier one had. */
+    /** Replays the servers in turn, omitting events that an earlier server already returned. */
     @Override
     public Future<Coverage> replay(Instant since, Consumer<EventEntry> reader) {
         Set<Long> replayed = new HashSet<>();
@@ -396,7 +399,7 @@ public final class FleetHistory implements History {
                 .map(text -> OutputChunk.of(run.node().orElse(""), text, Optional.empty(), reasons));
     }
 
-    /** Tries each way to the run's node. If all fail, the best informed source gives the reason. */
+    /** Tries each route to the run's node. If all fail, reports the most informative failure. */
     private <T> Future<T> fromItsNode(RunReference run, Function<History, Future<T>> request) {
         if (run.kind() != RunKind.JOB) {
             return Future.failedFuture(MissingOutput.gone(whyNotKept(run)));
@@ -417,7 +420,7 @@ public final class FleetHistory implements History {
             attempts.add(() -> throughRelay(run, request)
                     .recover(cause ->
                             cause instanceof MissingOutput ? Future.failedFuture(cause) : request.apply(local.node())));
-            // The node's own answer includes what it has not written yet, so a command tries the disk last.
+            // The node's response includes output that is not on disk yet, so a command tries the disk last.
             local.disk().ifPresent(disk -> attempts.add(() -> request.apply(disk)));
         }
         Future<T> result = Future.failedFuture(MissingOutput.notHere());

@@ -23,14 +23,17 @@ import java.util.function.Function;
  */
 @FunctionalInterface
 public interface History {
-    /** What a user can do about runs that an answer may lack. */
+    /** Advice for the user about runs that a result may lack. */
     String OTHER_DISKS = "Missing runs may be on other nodes' disks: use \"indexer-coordinator runs\" on each server,"
             + " as the node's user.";
 
     /** The newest events that match. */
     Future<Page> read(Query query);
 
-    /** The last lines of a run's output, after this many lines. Fails with {@link MissingOutput} if there are none. */
+    /**
+     * The last lines of a run's output, omitting its first {@code afterLine} lines. Fails with {@link MissingOutput} if
+     * the source lacks the output.
+     */
     default Future<OutputPart> tail(RunReference run, long afterLine) {
         return Future.failedFuture(MissingOutput.notHere());
     }
@@ -54,7 +57,8 @@ public interface History {
     }
 
     /**
-     * Passes the events since a time to a reader without holding them all. Runs and skips are each newest first.
+     * Passes the events since a given time to a reader, without holding them all in memory. Run events arrive newest
+     * first, and so do skip events.
      *
      * @param reader called on the caller's context, before the future completes
      */
@@ -73,7 +77,7 @@ public interface History {
      * @param outage present if the events did not come from Redis
      */
     record Coverage(Optional<Instant> completeSince, Optional<Outage> outage) {
-        /** A clause that says which events since this time may be missing. Empty if none is. */
+        /** A clause that says which events after {@code since} may be missing. Empty if none are missing. */
         public Optional<String> warning(Instant since, Function<Instant, String> timeText) {
             if (completeSince.filter(start -> !start.isAfter(since)).isPresent()) {
                 return Optional.empty();
@@ -85,10 +89,10 @@ public interface History {
     }
 
     /**
-     * Explains why an answer does not cover the whole fleet.
+     * Explains why a result does not cover the whole fleet.
      *
      * @param reason why Redis was not used
-     * @param available what the answer contains instead, in words
+     * @param available descriptions of the data that the result contains instead
      */
     record Outage(String reason, List<String> available) {
         /** A warning for the user. */
@@ -117,7 +121,7 @@ public interface History {
             this(indexer, since, before, limit, skips, Optional.empty());
         }
 
-        /** The first page. */
+        /** Creates a query for the first page. */
         public Query(Optional<String> indexer, Instant since, int limit, boolean skips) {
             this(indexer, since, Optional.empty(), limit, skips);
         }
@@ -157,9 +161,9 @@ public interface History {
     }
 
     /**
-     * The answer to a query.
+     * The result of a query.
      *
-     * @param events newest first. They keep the types and fields that this version does not know.
+     * @param events newest first, including types and fields that this version does not know
      * @param next the position from which to read older events; empty if there are none
      * @param since the start of the requested period
      * @param completeSince the time from which no event of any node is missing; empty if there is no such time

@@ -24,7 +24,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Finds the jobs whose runs a node's previous process started and never ended. A job is left out if the evidence is
+ * Finds the jobs whose runs a node's previous process started and never finished. A job is omitted if the evidence is
  * missing or cannot be read. Call it from a Vert.x context.
  *
  * @param restartedAt when the node's current process started
@@ -44,7 +44,7 @@ public record InterruptedJobs(
                 .map(records -> suspects.addAll(records.locks().values().stream()
                         .flatMap(lock -> inLedger(lock, lastHeartbeat))
                         .toList()));
-        // A ledger forgets a takeover with the next run.
+        // The next run overwrites a takeover in the ledger, so the events are searched too.
         return ledgers.transform(read -> fleet.replay(
                         lastHeartbeat,
                         entry -> EventReader.read(entry.json())
@@ -82,7 +82,10 @@ public record InterruptedJobs(
                 : Optional.empty();
     }
 
-    /** The jobs whose last run has no end on the node's disk. A disk that was not writable lacks ends too. */
+    /**
+     * The jobs whose last run has no end event on the node's disk. End events are also missing if the disk was not
+     * writable.
+     */
     public Future<List<String>> onDisk(Instant since) {
         Set<Suspect> suspects = ConcurrentHashMap.newKeySet();
         EventId restart = new EventId(restartedAt.toEpochMilli(), 0);
@@ -106,7 +109,10 @@ public record InterruptedJobs(
                 .map(read -> List.copyOf(confirmed));
     }
 
-    /** Only the node's own {@code released} counts as an end, because other nodes end a dead run in the ledger. */
+    /**
+     * Whether a run died with the previous process. Only the node's own {@code released} event counts as an end,
+     * because other nodes also mark a dead run as ended in the ledger.
+     */
     private boolean diedWithProcess(Suspect run, RunRecords records, Instant since) {
         boolean ended = records.page().published().stream()
                 .anyMatch(published -> published.event() instanceof CoordinatorEvent.Released end

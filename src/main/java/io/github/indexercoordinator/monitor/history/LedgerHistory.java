@@ -54,7 +54,10 @@ public record LedgerHistory(
                 .toList();
     }
 
-    /** A revocation erases the run's id, and a retracted grant carries the unsettled result of the run before it. */
+    /**
+     * Whether the ledger's last entry is a real run. A revocation erases the run's id, and a retracted lock grant
+     * carries the unsettled result of the previous run.
+     */
     private static boolean describesARun(Ledger ledger) {
         RunInfo info = ledger.last().info();
         boolean completed = info.outcome().isRecorded() && !info.outcome().isCutShort();

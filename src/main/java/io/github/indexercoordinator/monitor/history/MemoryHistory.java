@@ -26,7 +26,10 @@ public record MemoryHistory(String node, RecentEvents events, RunOutputs outputs
                 .orElseGet(() -> Future.failedFuture(MissingOutput.notHere()));
     }
 
-    /** Answers only if the tail still has the first line. The state is read first, because lines may still arrive. */
+    /**
+     * Succeeds only if the tail still contains the first line of the output. The reasons for partial output are read
+     * before the tail, because lines may still arrive.
+     */
     @Override
     public Future<OutputChunk> chunk(RunReference run, long offset) {
         List<String> reasons = outputs.whyPartial(run.id());

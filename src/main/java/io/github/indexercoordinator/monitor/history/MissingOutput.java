@@ -7,14 +7,16 @@ import java.util.Optional;
 public final class MissingOutput extends Exception {
     private static final long serialVersionUID = 1L;
 
-    /** A replaced container never returns, but a log collector may have kept what it logged. */
+    /**
+     * Advice for an unreachable node. A replaced container never returns, but a log collector may have kept its log.
+     */
     private static final String SEARCH_LOG = ". If that node does not return, search its log for the run ID";
 
     /** How much the source knows, from least to most. */
     public enum Kind {
         /** The source has no trace of the run. */
         NOT_HERE,
-        /** The run's node cannot be asked. */
+        /** The run's node cannot be reached. */
         UNREACHABLE,
         /** The output does not exist, and the source knows why. */
         GONE
@@ -28,7 +30,7 @@ public final class MissingOutput extends Exception {
         this.kind = kind;
     }
 
-    /** The answer of a source that has no trace of the run. */
+    /** The failure for a source that has no trace of the run. */
     public static MissingOutput notHere() {
         return new MissingOutput(
                 Kind.NOT_HERE,
@@ -36,7 +38,7 @@ public final class MissingOutput extends Exception {
                         + " output.maxSize has deleted it");
     }
 
-    /** The answer of a source that knows why the output does not exist. */
+    /** The failure for a source that knows why the output does not exist. */
     public static MissingOutput gone(String reason) {
         return new MissingOutput(Kind.GONE, reason);
     }
@@ -58,7 +60,7 @@ public final class MissingOutput extends Exception {
         return sentenceStart(runId) + reason() + ".";
     }
 
-    /** Recovers the reason from another node's {@link #sentence}; empty if the text is a different one. */
+    /** Extracts the reason from another node's {@link #sentence}; empty if the text has a different form. */
     static Optional<String> reasonIn(String sentence, String runId) {
         String start = sentenceStart(runId);
         return sentence.startsWith(start) && sentence.endsWith(".")

@@ -39,7 +39,7 @@ public record NodeApiHistory(Function<String, Future<JsonObject>> get) implement
         return get.apply(path).map(answer -> page(query, answer));
     }
 
-    /** The API does not return the position of each event, so their own times stand in. */
+    /** Parses a response. The API does not return the position of each event, so its timestamp is used instead. */
     private static Page page(Query query, JsonObject answer) {
         List<EventEntry> events = answer.getJsonArray("events").stream()
                 .map(JsonObject.class::cast)

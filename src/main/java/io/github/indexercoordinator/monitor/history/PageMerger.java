@@ -28,7 +28,7 @@ final class PageMerger {
     /**
      * The time from which a majority of the servers is complete. An event may have reached only a majority of them.
      *
-     * @param starts since when each server that responded is complete
+     * @param starts for each server that responded, the time since which it is complete
      */
     static Optional<Instant> completeOnMajority(List<Optional<Instant>> starts, int servers) {
         return starts.stream()
@@ -38,7 +38,7 @@ final class PageMerger {
                 .findFirst();
     }
 
-    /** Adds the events that a page lacks. They prove that its source is incomplete up to their time. */
+    /** Adds the events that a page lacks. They prove that the page's source is incomplete up to the newest of them. */
     static History.Page extend(History.Query query, History.Page page, History.Page more) {
         Set<String> known = page.events().stream().map(EventEntry::identity).collect(Collectors.toSet());
         List<EventEntry> added = more.events().stream()
@@ -64,7 +64,10 @@ final class PageMerger {
         return new History.Page(merged.events(), next, query.since(), completeSince, Optional.empty());
     }
 
-    /** Each server gives an event its own id. With the smallest one, the next page excludes every copy. */
+    /**
+     * Removes duplicates across servers. Each server gives an event its own id. The smallest id is kept, so that the
+     * next page excludes every copy.
+     */
     private static Collection<EventEntry> union(List<History.Page> pages) {
         Map<String, EventEntry> union = new LinkedHashMap<>();
         for (History.Page page : pages) {

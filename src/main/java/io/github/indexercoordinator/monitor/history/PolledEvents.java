@@ -21,7 +21,10 @@ import java.util.function.Consumer;
 /** Follows a fleet without Redis by polling one node's events and the ledgers. Used on the command's event loop. */
 public final class PolledEvents {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
-    /** Allows for a node whose clock is behind. Older events would be taken for news if the source changes. */
+    /**
+     * Allows for a node whose clock is behind. Older events are not read, because they would be mistaken for new ones
+     * if the source changes.
+     */
     private static final Duration CLOCK_MARGIN = Duration.ofMinutes(10);
 
     private final RepeatingTimer timer;
@@ -30,7 +33,7 @@ public final class PolledEvents {
     private final int jobs;
     private final Consumer<JsonObject> listener;
     private final Consumer<String> notes;
-    /** Ordered by the poll that last returned them. */
+    /** The identities of the events already seen, ordered by the poll that last returned them. */
     private final Set<String> seen = new LinkedHashSet<>();
 
     private boolean failing;
@@ -48,7 +51,7 @@ public final class PolledEvents {
         this.notes = notes;
     }
 
-    /** Fails if the first poll does. Events up to that poll are not reported. */
+    /** Starts polling. Fails if the first poll fails. The events of that poll are not reported. */
     public Future<Void> start() {
         return poll().onSuccess(past -> timer.start()).mapEmpty();
     }

@@ -19,7 +19,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Combines events into runs. Either end of a run may be missing, because histories are trimmed and nodes die. */
+/**
+ * Combines events into runs. A run's start or end event may be missing, because histories are trimmed and nodes die.
+ */
 public final class RunHistory {
     private final Map<String, PublishedEvent> starts = new LinkedHashMap<>();
     private final Map<String, PublishedEvent> ends = new LinkedHashMap<>();
@@ -54,7 +56,7 @@ public final class RunHistory {
             return latest.node();
         }
 
-        /** Where to ask for its output. */
+        /** The reference with which to request the run's output. */
         public RunReference reference() {
             return new RunReference(job(), id(), Optional.of(node()), Optional.of(startedAt), kind);
         }
@@ -63,7 +65,9 @@ public final class RunHistory {
             return latest.as(Released.class);
         }
 
-        /** {@code cancelled by alice@web1}, if an operator revoked its lock before it could complete. */
+        /**
+         * A phrase such as {@code cancelled by alice@web1}, if an operator revoked the run's lock before it completed.
+         */
         public Optional<String> cancellation() {
             String revoked = RunOutcome.REVOKED.label();
             return lossCause

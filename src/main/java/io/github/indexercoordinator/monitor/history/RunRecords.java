@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Runs from the history and the ledgers. A ledger knows its job's last run on any node, even if the history does not.
+ * Runs from the history and the ledgers. A ledger has its job's last run on any node, even if the history lacks it.
  *
  * @param locks by job, read before the history; a job is missing if no lock store responded
  */
@@ -20,9 +20,9 @@ public record RunRecords(History.Page page, Map<String, LockStatus> locks) {
     public enum State {
         ENDED,
         RUNNING,
-        /** It holds no lock any more, but no end was recorded. */
+        /** The run no longer holds its lock, but no end was recorded. */
         LOST,
-        /** It holds no lock any more, and its node cannot report the result until Redis is back. */
+        /** The run no longer holds its lock, and its node cannot report the result until Redis is back. */
         UNREPORTED,
         /** No end was recorded, and the lock cannot be read. */
         UNKNOWN;
@@ -49,7 +49,10 @@ public record RunRecords(History.Page page, Map<String, LockStatus> locks) {
         return runs().stream().filter(run -> run.id().equals(id)).findFirst();
     }
 
-    /** Where to ask for a run's output. The ledger also names the node of the last failure. */
+    /**
+     * The reference with which to request a run's output. If the run is not listed but is the job's last failure, the
+     * ledger supplies its node.
+     */
     public RunReference reference(String job, String id) {
         RunReference unlisted = RunReference.of(job, id);
         return run(id).map(RecordedRun::reference)
@@ -88,7 +91,7 @@ public record RunRecords(History.Page page, Map<String, LockStatus> locks) {
         boolean holds = status.holders().values().stream()
                 .flatMap(Optional::stream)
                 .anyMatch(holder -> OwnerToken.runId(holder.ownerToken()).equals(run.id()));
-        // The fence is the time of the decision, which is stored a moment later.
+        // The fencing token is the time of the lock decision, which is stored a moment later.
         boolean startedSince =
                 run.identity().fencingToken() > Math.max(status.ledger().fence(), status.clockMicros() - 5_000_000);
         if (holds || startedSince) {
@@ -98,7 +101,10 @@ public record RunRecords(History.Page page, Map<String, LockStatus> locks) {
         return isRedisDown() && !isLastInLedger(run) ? State.UNREPORTED : State.LOST;
     }
 
-    /** A fleet without Redis does not count: there, a node knows the start of a run only if it would also know the end. */
+    /**
+     * Whether Redis is configured but down. In a fleet without Redis, a node that knows the start of a run would also
+     * know its end.
+     */
     private boolean isRedisDown() {
         return page.outage()
                 .filter(outage -> outage.reason().startsWith(FleetHistory.REDIS_UNAVAILABLE))

@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param startedAt its start, if known
  */
 public record RunReference(String job, String id, Optional<String> node, Optional<Instant> startedAt, RunKind kind) {
-    /** A run of which nothing else is known. */
+    /** A reference to a run of which only the job and id are known. */
     public static RunReference of(String job, String id) {
         return new RunReference(job, id, Optional.empty(), Optional.empty(), RunKind.JOB);
     }

@@ -16,11 +16,11 @@ import java.util.function.Consumer;
  *
  * @param hour the start of the hour (UTC)
  * @param totals all skips of each job
- * @param details those of the skips whose node is known
- * @param withoutJob further skips, which were counted when the hour had no room for another counter
+ * @param details the skips whose node is known
+ * @param withoutJob further skips, which were counted after the hour had reached its limit of counters
  */
 public record SkipCounts(Instant hour, Map<Cause, Long> totals, Map<Detail, Long> details, long withoutJob) {
-    /** The most details that an hour stores. {@code publish.lua} has this number too. */
+    /** The maximum number of details stored per hour. {@code publish.lua} has the same limit. */
     public static final int MAX_DETAILS = 1_000;
 
     /** Counters expire a week after their last change, which is at the end of their hour. */
@@ -44,10 +44,10 @@ public record SkipCounts(Instant hour, Map<Cause, Long> totals, Map<Detail, Long
     public record Detail(Cause cause, String node, Optional<String> holder) {}
 
     /**
-     * Passes each hour of a period to a reader, the newest first. Only a few hours are in memory at a time. Fails if
-     * one of them cannot be read.
+     * Passes each hour of a period to a reader, newest first. Only a few hours are in memory at a time. Fails if an
+     * hour cannot be read.
      *
-     * @param maxDetails the most details to read of each hour
+     * @param maxDetails the maximum number of details to read per hour
      * @param reader called on the caller's context
      */
     public static Future<?> read(
@@ -77,7 +77,10 @@ public record SkipCounts(Instant hour, Map<Cause, Long> totals, Map<Detail, Long
         });
     }
 
-    /** Combines the counts of two Redlock servers. Every server counts every skip, so the larger count is the better. */
+    /**
+     * Combines the counts of two Redlock servers. Every server counts every skip, so the larger count is the more
+     * complete.
+     */
     SkipCounts merge(SkipCounts other) {
         Map<Detail, Long> bestDetails = new HashMap<>(details);
         other.details.forEach((detail, count) -> bestDetails.merge(detail, count, Math::max));

@@ -27,7 +27,7 @@ public final class FleetMetrics {
                 .register(registry);
     }
 
-    /** Adds a series for each new kind of problem, and takes over the successes of other nodes. */
+    /** Adds a series for each new kind of problem, and records the successes of other nodes. */
     public void update(HealthReport report) {
         report.problems().forEach(problem -> register(problem.kind()));
         monitor.snapshot().ifPresent(fleet -> {

@@ -6,15 +6,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether an embedded node may use {@link GlobalOpenTelemetry}. Its first use installs a permanent no-op
- * instance, after which the application could not register its own. An application can also exclude the API.
+ * Decides whether an embedded node may use {@link GlobalOpenTelemetry}. The first use of that class installs a
+ * permanent no-op instance, after which the application could not register its own. An application can also exclude the
+ * API.
  */
 public final class GlobalTelemetry {
     private static final Logger LOG = LoggerFactory.getLogger(GlobalTelemetry.class);
     private static final String AUTOCONFIGURE = "otel.java.global-autoconfigure.enabled";
     private static final String AUTOCONFIGURE_VARIABLE = "OTEL_JAVA_GLOBAL_AUTOCONFIGURE_ENABLED";
 
-    /** Both supply the instance at its first use. Older agents do not answer {@code isSet}. */
+    /**
+     * The Java agent and autoconfiguration both supply the instance on first use. Older agents do not support
+     * {@code isSet}.
+     */
     private static final boolean SUPPLIED_ON_DEMAND = hasAgent() || isAutoconfigured();
 
     private static final boolean HAS_API =
@@ -27,7 +31,7 @@ public final class GlobalTelemetry {
         return HAS_API;
     }
 
-    /** The agent does not supply the API, so the spans would be missing without a sign. */
+    /** The agent does not supply the API, so without this warning the spans would be silently missing. */
     public static void warnIfAgentLacksApi() {
         if (!HAS_API && hasAgent()) {
             LOG.warn("the OpenTelemetry agent receives no spans from this node, because opentelemetry-api is not on the"
@@ -47,7 +51,9 @@ public final class GlobalTelemetry {
         }
     }
 
-    /** The application chooses the API's version. Those without {@code isSet} all have this field. */
+    /**
+     * The application chooses the API's version. All versions without {@code isSet} have the field that is read here.
+     */
     private static boolean isSetInOlderApi() {
         try {
             Field instance = GlobalOpenTelemetry.class.getDeclaredField("globalOpenTelemetry");

@@ -15,11 +15,14 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * When each indexer has succeeded last on any node, as far as this one knows: it is shown from the first success that is known. From
- * any thread.
+ * Exports the time of each job's last success on any node, as far as this node knows. A job's gauge appears with its
+ * first known success. Thread-safe.
  */
 public final class LastSuccesses {
-    /** The clocks of nodes differ. What lies further ahead would hide until then that nothing succeeds any more. */
+    /**
+     * The allowance for clock skew between nodes. A success dated further ahead is ignored, because it would hide a
+     * lack of successes until that time.
+     */
     private static final Duration AHEAD = Duration.ofHours(1);
 
     private final MeterRegistry registry;
@@ -27,7 +30,7 @@ public final class LastSuccesses {
     private volatile Set<String> indexers;
     private final Map<String, Instant> last = new ConcurrentHashMap<>();
 
-    /** @param indexers no others are shown */
+    /** @param indexers the jobs to export; successes of other jobs are ignored */
     public LastSuccesses(MeterRegistry registry, Collection<String> indexers, InstantSource clock) {
         this.registry = registry;
         this.clock = clock;
@@ -39,7 +42,7 @@ public final class LastSuccesses {
         last.keySet().retainAll(jobs);
     }
 
-    /** A run has succeeded; an older one than is known changes nothing, nor does one that is dated in the future. */
+    /** Records a successful run. Ignores a success that is older than the known one, or dated too far in the future. */
     public synchronized void succeeded(String indexer, Instant at) {
         if (!indexers.contains(indexer) || at.isAfter(clock.instant().plus(AHEAD))) {
             return;
@@ -55,12 +58,12 @@ public final class LastSuccesses {
         }
     }
 
-    /** Some node has told an event; only that a run succeeded matters. */
+    /** Receives an event from any node, and records it if it reports a successful run. */
     public void heard(JsonObject event) {
         EventReader.read(event, Released.class).ifPresent(this::observe);
     }
 
-    /** The same for an event that is already parsed. */
+    /** Records a parsed event if it reports a successful run. */
     public void observe(CoordinatorEvent event) {
         if (event instanceof Released end
                 && end.succeeded()
@@ -70,7 +73,7 @@ public final class LastSuccesses {
         }
     }
 
-    /** Those of which no success is known. */
+    /** The jobs for which no success is known. */
     public Collection<String> unknown() {
         return indexers.stream().filter(indexer -> !last.containsKey(indexer)).toList();
     }

@@ -37,8 +37,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Counts and times what this node tells of its indexers' runs. Labels are bounded: indexers are the configured ones, reasons, causes and
- * outcomes are enumerated. From any thread.
+ * Derives counters and timers from the events of this node's runs. Label values are bounded: jobs are the configured
+ * ones, and reasons, causes and outcomes are enumerated. Thread-safe.
  */
 public final class NodeMetrics implements EventPublisher, TriggerRouter.Observer {
     private static final String INDEXER = "indexer";
@@ -57,15 +57,15 @@ public final class NodeMetrics implements EventPublisher, TriggerRouter.Observer
     private final Map<String, LastRun> runs = new ConcurrentHashMap<>();
     private volatile Map<String, Duration> heartbeatIntervals = Map.of();
     private volatile Set<String> disabled = Set.of();
-    /** By store. */
+    /** The lease renewal timers, by store name. */
     private final Map<String, Timer> heartbeats = new ConcurrentHashMap<>();
 
     /**
-     * Counts in a registry.
+     * Creates the meters in a registry.
      *
-     * @param heartbeats how often each indexer's lock is to be renewed
-     * @param clock tells which successes can be true
-     * @param nanos time that never steps, from whatever beginning
+     * @param heartbeats each job's heartbeat interval
+     * @param clock used to reject successes that are dated in the future
+     * @param nanos a monotonic clock with an arbitrary origin
      */
     public NodeMetrics(
             MeterRegistry registry, Map<String, Duration> heartbeats, InstantSource clock, LongSupplier nanos) {
@@ -95,8 +95,9 @@ public final class NodeMetrics implements EventPublisher, TriggerRouter.Observer
     }
 
     /**
-     * Prometheus's {@code increase()} misses the first event of a series that appears with the value 1. The remaining
-     * skip reasons are left out, because each series is multiplied by the number of jobs and nodes.
+     * Creates a job's series at zero, because Prometheus's {@code increase()} misses the first event of a series that
+     * appears with the value 1. Only two skip reasons are included, because each series is multiplied by the number of
+     * jobs and nodes.
      */
     private void registerAtZero(String job) {
         for (RunOutcome outcome : PUBLISHED_OUTCOMES) {
@@ -149,15 +150,15 @@ public final class NodeMetrics implements EventPublisher, TriggerRouter.Observer
         }
     }
 
-    /** When each indexer has succeeded last. */
+    /** The time of each job's last success. */
     public LastSuccesses successes() {
         return successes;
     }
 
     /**
-     * Shows how far Magento's view of an indexer is behind.
+     * Exports the backlog of a Magento indexer's view.
      *
-     * @param changes asked at each scrape, on another thread; must return at once
+     * @param changes called at each scrape, on another thread; must return immediately
      */
     public void showBacklog(String indexer, Supplier<Number> changes) {
         Gauge.builder("indexer.backlog", changes)
@@ -167,9 +168,9 @@ public final class NodeMetrics implements EventPublisher, TriggerRouter.Observer
     }
 
     /**
-     * Shows how a lock store fares, from now on.
+     * Exports a lock store's availability and lease renewal time.
      *
-     * @param responds asked at each scrape, on another thread; must return at once
+     * @param responds called at each scrape, on another thread; must return immediately
      */
     public void showStore(String store, BooleanSupplier responds) {
         Gauge.builder("indexer.store.up", () -> responds.getAsBoolean() ? 1 : 0)
@@ -187,7 +188,10 @@ public final class NodeMetrics implements EventPublisher, TriggerRouter.Observer
                         .register(registry));
     }
 
-    /** A store that is shown is asked to renew a lease; the result is to be run when it has answered, or has failed to. */
+    /**
+     * Starts timing a lease renewal in a store that was passed to {@link #showStore}. Run the result when the renewal
+     * has succeeded or failed.
+     */
     public Runnable heartbeat(String store) {
         Timer.Sample asked = Timer.start(registry);
         return () -> asked.stop(Objects.requireNonNull(heartbeats.get(store)));
@@ -265,7 +269,7 @@ public final class NodeMetrics implements EventPublisher, TriggerRouter.Observer
                 .register(registry);
     }
 
-    /** The last run of one indexer on this node: whether it holds its lock, and whether that is renewed in time. */
+    /** Tracks one job's last run on this node: whether it holds its lock, and whether its lease is renewed in time. */
     private final class LastRun {
         private final String indexer;
         private Duration heartbeat;
@@ -329,7 +333,7 @@ public final class NodeMetrics implements EventPublisher, TriggerRouter.Observer
             return startedAt;
         }
 
-        /** A lock that was left to run out is never told to be released. */
+        /** Also checks the TTL, because a lock that is left to expire produces no {@code released} event. */
         synchronized boolean holds() {
             return present && nanos.getAsLong() - renewed < ttl.toNanos();
         }

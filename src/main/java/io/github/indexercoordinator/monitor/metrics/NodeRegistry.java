@@ -22,7 +22,7 @@ import java.io.UncheckedIOException;
 import java.util.EnumSet;
 import java.util.List;
 
-/** Where a process's meters are, and what the JVM and Vert.x put there. */
+/** Creates a process's meter registry, and adds the JVM and Vert.x metrics to it. */
 public final class NodeRegistry {
     private static final List<MeterBinder> OF_THE_JVM = List.of(
             new JvmMemoryMetrics(),
@@ -36,28 +36,28 @@ public final class NodeRegistry {
 
     private NodeRegistry() {}
 
-    /** An empty one. */
+    /** Creates an empty registry. */
     public static PrometheusMeterRegistry empty() {
         return new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     }
 
-    /** One that shows the JVM. */
+    /** Creates a registry with the JVM's metrics. */
     public static PrometheusMeterRegistry ofThisProcess() {
         PrometheusMeterRegistry registry = empty();
         OF_THE_JVM.forEach(binder -> binder.bindTo(registry));
         return registry;
     }
 
-    /** A Vert.x that counts in a registry. */
+    /** Creates a Vert.x instance that records its metrics in the registry. */
     public static Vertx counting(VertxOptions options, PrometheusMeterRegistry registry) {
-        // No label that a stranger's request could fill, such as the method.
+        // Use no label whose values an external client could choose, such as the HTTP method.
         MicrometerMetricsOptions metrics = new MicrometerMetricsOptions()
                 .setEnabled(true)
                 .setLabels(EnumSet.of(Label.HTTP_ROUTE, Label.HTTP_CODE, Label.POOL_TYPE, Label.EB_SIDE));
         return PacedAccepts.vertx(options.setMetricsOptions(metrics), new MicrometerMetricsFactory(registry));
     }
 
-    /** All meters in the text format of Prometheus; takes a while where there are thousands. */
+    /** Returns all meters in the Prometheus text format. This is slow if there are thousands. */
     public static Buffer scrape(PrometheusMeterRegistry registry) {
         ByteArrayOutputStream text = new ByteArrayOutputStream(FIRST_SIZE);
         try {

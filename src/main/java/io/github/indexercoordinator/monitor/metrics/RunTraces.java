@@ -29,16 +29,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes one trace of each trigger on this node: {@code trigger}, and in it {@code race} until the decision, {@code run} while the command
- * works, {@code release} until the lock is free. A run that no trigger of this node led to (takeover, handoff, queued) has a trace of its
- * own without a race. Does nothing without OpenTelemetry's Java agent or an SDK. From any thread.
+ * Creates one trace for each trigger on this node. The {@code trigger} span contains {@code race} (until the lock
+ * decision), {@code run} (while the command runs) and {@code release} (until the lock is free). A run that no trigger
+ * on this node started (takeover, handoff, queued) gets its own trace without a race. Does nothing without
+ * OpenTelemetry's Java agent or an SDK. Thread-safe.
  */
 public final class RunTraces implements EventPublisher, TriggerRouter.Observer {
     private static final List<String> TOLD = List.of("reason", "holder", "remainingMs", "intoRunMs");
 
     private final InstantSource clock;
     private final BooleanSupplier enabled;
-    /** By indexer. Their spans are made when they are over. */
+    /** The runs in progress, by job. A run's spans are created when it ends. */
     private final Map<String, Run> runs = new HashMap<>();
 
     private static final class Run {
@@ -52,7 +53,7 @@ public final class RunTraces implements EventPublisher, TriggerRouter.Observer {
     }
 
     /**
-     * @param clock the times that events carry too
+     * @param clock the clock that also supplies the events' timestamps
      * @param enabled whether {@link GlobalOpenTelemetry} may be used yet
      */
     public RunTraces(InstantSource clock, BooleanSupplier enabled) {
@@ -83,7 +84,7 @@ public final class RunTraces implements EventPublisher, TriggerRouter.Observer {
             race.setAttribute("indexer.decision", event).end(run.won.at());
             return;
         }
-        // Here no run begins, or it is over already, because its trigger was told late: then it has a trace of its own.
+        // Either no run started, or it ended before this decision arrived. In the second case, it has its own trace.
         Instant now = clock.instant();
         race.end(now);
         trigger.setAttribute("indexer.decision", event);
@@ -106,7 +107,7 @@ public final class RunTraces implements EventPublisher, TriggerRouter.Observer {
         }
     }
 
-    /** The event's time is that of the command's end; now the locks are free, too. */
+    /** Ends the run's trace. The event's time is when the command ended; the locks are free only now. */
     private void released(Run run, Released released) {
         Instant now = clock.instant();
         Instant free = now.isBefore(released.at()) ? released.at() : now;
@@ -118,7 +119,7 @@ public final class RunTraces implements EventPublisher, TriggerRouter.Observer {
         root.end(free);
     }
 
-    /** Makes the span of a run; returns the one around it, which goes on. */
+    /** Creates and ends the run's span. Returns its parent span, which is still open. */
     private Span ended(Run run, RunOutcome outcome, Instant at) {
         LockWon won = run.won;
         Span root = run.trigger != null
@@ -143,7 +144,10 @@ public final class RunTraces implements EventPublisher, TriggerRouter.Observer {
         return root;
     }
 
-    /** This class must load without the API. With {@code Context.with}, the verifier would load one of its types. */
+    /**
+     * This class must load without the OpenTelemetry API. With {@code Context.with}, the bytecode verifier would load
+     * one of the API's types.
+     */
     private static Context inside(Span parent) {
         return parent.storeInContext(Context.root());
     }

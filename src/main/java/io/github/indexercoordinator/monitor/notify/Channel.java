@@ -35,10 +35,13 @@ record Channel(
         Optional<MailDelivery> mail) {
     static final Duration TIMEOUT = Duration.ofSeconds(15);
 
-    /** Ends before the delivery times out, so that the error can name DNS. */
+    /** Expires before the delivery times out, so that the error can name DNS as the cause. */
     static final Duration LOOKUP_TIMEOUT = TIMEOUT.minusSeconds(1);
 
-    /** Programs track problems one by one, so they receive a batch only for a real burst. */
+    /**
+     * The smallest batch for webhooks and commands. Programs track problems individually, so they receive a batch only
+     * for a real burst.
+     */
     private static final int PROGRAM_BATCH = 5;
 
     /** A channel to a program. */
@@ -100,7 +103,7 @@ record Channel(
                 : new Channel(idOf(id + earlier), name, readByPeople, smallestBatch, transport, mail);
     }
 
-    /** Never throws. Fails with a {@link DeliveryException}. */
+    /** Sends a message. Never throws; the future fails with a {@link DeliveryException}. */
     Future<Optional<String>> send(Notification message) {
         return Future.succeededFuture(message)
                 .compose(transport)

@@ -21,19 +21,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
 /**
- * Runs a program with the notification's JSON on its standard input. A failure shows the last line of its standard error.
+ * Runs a program with the notification's JSON on its standard input. A failure shows the last line of its standard
+ * error.
  *
  * @param mask hides the known secrets in that line
  */
 record CommandTransport(Vertx vertx, List<String> command, UnaryOperator<String> mask) {
     private static final int MAX_ERROR_LENGTH = 8_192;
 
-    /** A child of the program may keep its standard error open. */
+    /** How long to wait for the program's standard error to close. A child process may keep it open. */
     private static final Duration ERROR_WAIT = Duration.ofMillis(500);
 
     Future<Void> send(JsonObject message) {
         CompletableFuture<Void> result = new CompletableFuture<>();
-        // A thread of its own: a program that does not read its input must not occupy one of the node's workers.
+        // Use a dedicated thread, so that a program that does not read its input cannot block one of the node's
+        // workers.
         DaemonThreads.start("notify-command", () -> {
             try {
                 run(message, result);
@@ -71,7 +73,7 @@ record CommandTransport(Vertx vertx, List<String> command, UnaryOperator<String>
         result.complete(null);
     }
 
-    /** Reads everything, so that the program never blocks on a full pipe, and keeps only the end. */
+    /** Returns the stream's last line. Reads the whole stream, so that the program never blocks on a full pipe. */
     private CompletableFuture<String> lastLineOf(Reader stream) {
         CompletableFuture<String> line = new CompletableFuture<>();
         DaemonThreads.start("notify-command-error", () -> {
@@ -82,9 +84,9 @@ record CommandTransport(Vertx vertx, List<String> command, UnaryOperator<String>
                     end.append(chunk, 0, count).delete(0, Math.max(0, end.length() - MAX_ERROR_LENGTH));
                 }
             } catch (IOException closed) {
-                // The program was killed, and the timeout is its error.
+                // The program was killed, and the timeout is reported as the error.
             }
-            // The start of a longer line is missing, and with it what identifies a secret there.
+            // Drop a truncated first line. Its missing start may be what identifies a secret for masking.
             String text = end.length() < MAX_ERROR_LENGTH
                     ? end.toString()
                     : end.toString().replaceFirst(".*", "");

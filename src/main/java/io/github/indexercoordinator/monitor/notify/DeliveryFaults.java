@@ -12,20 +12,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** What is wrong with the deliveries to one target. Each sender passes it on to the next. Immutable. */
+/** The current delivery faults of one target. Each sending node passes them on to the next. Immutable. */
 record DeliveryFaults(Map<Kind, Fault> byKind) {
     static final DeliveryFaults NONE = new DeliveryFaults(Map.of());
 
-    /** A shorter outage of a target only delays its messages. */
+    /** How long a fault must last to be notified. A shorter outage of a target only delays its messages. */
     private static final Duration NOTIFIED_AFTER = Duration.ofSeconds(45);
 
-    /** A bypassed node sends nothing, so no delivery can show that it works again. */
+    /** How long a bypass stays listed. The bypassed node sends nothing, so no delivery can show that it works again. */
     private static final Duration BYPASS_SHOWN = Duration.ofHours(1);
 
     enum Kind {
-        /** The last attempt of any node has failed. */
+        /** The most recent attempt failed, on whichever node. */
         FAILING,
-        /** A node has delivered at once what a different node could not. */
+        /** One node failed to deliver a message, and a different node then delivered it. */
         BYPASSED,
         /** The last mail did not reach all of its recipients. */
         REJECTED,
@@ -36,8 +36,8 @@ record DeliveryFaults(Map<Kind, Fault> byKind) {
     /**
      * One fault.
      *
-     * @param subject the node that met it first, so that the problem keeps its identity when the sender changes
-     * @param node the node that met it last
+     * @param subject the node that encountered it first, so that the problem keeps its identity when the sender changes
+     * @param node the node that encountered it last
      */
     record Fault(String subject, String node, String error, Instant since) {}
 
@@ -55,7 +55,7 @@ record DeliveryFaults(Map<Kind, Fault> byKind) {
                 .with(Kind.REJECTED, rejected.map(names -> continued(Kind.REJECTED, node, names, now)));
     }
 
-    /** Replaces all faults with those of the recipients whose mails wait, or were rejected at a retry. */
+    /** Replaces all faults with those of the recipients whose mails are deferred, or were rejected on a retry. */
     DeliveryFaults waiting(String node, Optional<String> deferred, Optional<String> rejected, Instant now) {
         return NONE.with(Kind.DEFERRED, deferred.map(names -> continued(Kind.DEFERRED, node, names, now)))
                 .with(Kind.REJECTED, rejected.map(names -> continued(Kind.REJECTED, node, names, now)));
@@ -85,7 +85,10 @@ record DeliveryFaults(Map<Kind, Fault> byKind) {
                 .toList();
     }
 
-    /** One problem for each subject. The newest fault that is not quiet gives it its date and its remedy. */
+    /**
+     * Merges the faults into one problem per subject. The newest fault that is not quiet supplies the date and the
+     * remedy.
+     */
     static List<Problem> merge(List<Problem> faults) {
         Map<String, Problem> bySubject = new TreeMap<>();
         faults.stream()
@@ -147,7 +150,7 @@ record DeliveryFaults(Map<Kind, Fault> byKind) {
         return json;
     }
 
-    /** Leaves out what is malformed. */
+    /** Reads stored faults, omitting malformed ones. */
     static DeliveryFaults fromJson(JsonObject json) {
         DeliveryFaults faults = NONE;
         for (Kind kind : Kind.values()) {

@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a message says about a failed run.
+ * The details of a failed run that a notification includes.
  *
  * @param exitCode empty if the command did not start or did not exit by itself
- * @param lastLines of its masked output
+ * @param lastLines the last lines of its masked output
  */
 record FailedRun(String id, Duration duration, Optional<Integer> exitCode, List<String> lastLines) {
     private static final int MAX_LINES = 20;

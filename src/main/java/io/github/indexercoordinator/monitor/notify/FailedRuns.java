@@ -17,10 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes the details of each job's last run that failed or had unexpected output to the node that sends the message.
- * They are kept in a shared record, so this also works without Redis. Thread-safe.
+ * Passes the details of a job's last failed run, or last run with unexpected output, to the node that sends the
+ * notification. The details are kept in a shared record, so this also works without Redis. Thread-safe.
  *
- * @param outputs the masked output of one of this node's runs, by its id
+ * @param outputs returns the masked output of one of this node's runs, by its id
  */
 public record FailedRuns(
         LiveConfiguration configuration, SharedRecords records, Function<String, Optional<String>> outputs)
@@ -62,7 +62,7 @@ public record FailedRuns(
         return records.put(KIND, end.indexerId(), FailedRun.of(end, output).toJson(), KEPT);
     }
 
-    /** Adds the details that are stored. Never fails: a message without them is better than none. */
+    /** Adds the stored run details to a message. Never fails, because the message should be sent even without them. */
     Future<Notification> addTo(Notification message) {
         List<Future<Notification.Item>> items = IntStream.range(
                         0, message.items().size())

@@ -14,9 +14,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Collects related problems for a target that people read. After a message, further ones with its status, kind and
- * severity wait for a minute. A held message is only an incident that is not sent yet, so it is stored like any other.
- * Not thread-safe.
+ * Groups related problems for a mail or chat target. After a message, further messages with the same status, kind and
+ * severity are held for a minute. A held message is simply an incident that has not been sent yet, so it is stored like
+ * any other. Not thread-safe.
  */
 final class Grouping {
     private static final Duration INTERVAL = Duration.ofMinutes(1);
@@ -29,7 +29,9 @@ final class Grouping {
         }
     }
 
-    /** Outages are not collected, because {@link OutageDelay} has delayed them already. */
+    /**
+     * Records a delivered message. Store outages are not grouped, because {@link OutageDelay} has already delayed them.
+     */
     void delivered(Notification message, Instant now) {
         if (message.status() != Status.REMINDER) {
             message.problems().stream()
@@ -38,20 +40,24 @@ final class Grouping {
         }
     }
 
-    /** Marks the incidents whose "opened" has to wait, so that any sender knows that they were held. */
+    /** Marks the incidents whose "opened" message must wait, so that a later sender also knows that they were held. */
     void markHeld(Incidents incidents, Instant now) {
         for (Incident incident : incidents.all()) {
             collectingUntil(Status.OPENED, incident, now).ifPresent(incident::holdUntil);
         }
     }
 
-    /** The problems for which this message is due, together with those for which it is about to be. */
+    /**
+     * The problems for which a message with this status is due. If there are any, those that are almost due are
+     * included.
+     */
     List<Notification.Item> due(Incidents incidents, Status status, Instant now, Duration remind) {
         Predicate<Incident> ready = incident -> !isHeld(incident, status, incidents, now);
         if (incidents.dueAt(status, now, remind, ready).isEmpty()) {
             return List.of();
         }
-        // Simultaneous recoveries can show in successive reports. The later ones would then wait for a minute.
+        // Simultaneous recoveries can appear in successive reports. Without looking ahead, the later ones would wait a
+        // minute.
         Duration ahead = status == Status.RESOLVED ? Incident.SETTLING_TIME : Incident.BATCH_WINDOW;
         return incidents.dueAt(
                 status,
@@ -70,7 +76,7 @@ final class Grouping {
                 .collect(Collectors.toSet());
     }
 
-    /** Whether this incident's message has to wait, unless it can join that of a different one. */
+    /** Whether this incident's message has to wait. It may still be included in a different incident's message. */
     private boolean isHeld(Incident incident, Status status, Incidents all, Instant now) {
         if (status == Status.RESOLVED && incident.problem().is(ProblemKind.STORE_DOWN)) {
             return waitsForOtherStore(incident, all, now);
@@ -78,7 +84,10 @@ final class Grouping {
         return incident.isHeld(now) || collectingUntil(status, incident, now).isPresent();
     }
 
-    /** A time in the future, after the clock was set back, holds nothing. */
+    /**
+     * When the hold on the incident's group ends, if there is one. A send time in the future, after the clock was set
+     * back, causes no hold.
+     */
     private Optional<Instant> collectingUntil(Status status, Incident incident, Instant now) {
         return Optional.ofNullable(sentAt.get(Group.of(status, incident.problem())))
                 .filter(sent -> !now.isBefore(sent))
@@ -86,7 +95,10 @@ final class Grouping {
                 .filter(now::isBefore);
     }
 
-    /** Stores that have failed together rarely return in the same second. */
+    /**
+     * Whether a store's "resolved" should wait, for up to a minute, for another store. Stores that failed together
+     * rarely recover in the same second.
+     */
     private static boolean waitsForOtherStore(Incident outage, Incidents all, Instant now) {
         if (isResolvedDue(outage, now.minus(INTERVAL))) {
             return false;

@@ -34,7 +34,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Posts JSON to a URL whose path, query and user information are secrets. No error repeats them, or a header's value.
+ * Posts JSON to a URL whose path, query and user information are secrets. Errors contain neither these nor header
+ * values.
  *
  * @param mask hides the other known secrets in a reply
  */
@@ -59,12 +60,13 @@ record HttpPost(Vertx vertx, Proxies proxies, UnaryOperator<String> mask) {
         } catch (RuntimeException quotesTheUrl) {
             return Future.failedFuture("the URL is invalid");
         }
-        // Closing a client of its own also aborts a request that timed out, in whatever state it is.
+        // Each request has its own client, because closing it aborts a timed-out request in any state.
         HttpClient client =
                 vertx.createHttpClient(new HttpClientOptions().setTrustOptions(TrustedCertificates.standard()));
         return Future.succeededFuture(options)
                 .compose(this::route)
-                // Only the client's own future calls back on its thread. Elsewhere, a short reply could end unread.
+                // Only the client's own future calls back on the client's thread. On another thread, a short reply
+                // could end before it is read.
                 .compose(routed -> client.request(routed)
                         .compose(request -> request.send(body.toBuffer())
                                 .compose(response -> startOfBody(response)
@@ -86,7 +88,9 @@ record HttpPost(Vertx vertx, Proxies proxies, UnaryOperator<String> mask) {
                         .orElse(request));
     }
 
-    /** Given a name, the client would look it up again. TLS still uses the host of the URL. */
+    /**
+     * Replaces the host name with its IP address, or the client would resolve it again. TLS still uses the URL's host.
+     */
     private static SocketAddress withoutName(SocketAddress server) {
         String ip = server.hostAddress();
         return SocketAddress.inetSocketAddress(server.port(), ip.contains(":") ? "[" + ip + "]" : ip);
@@ -100,7 +104,10 @@ record HttpPost(Vertx vertx, Proxies proxies, UnaryOperator<String> mask) {
                 .orElse(cause);
     }
 
-    /** The status has decided already, so a body that is slow, broken or endless is cut short. */
+    /**
+     * Reads the start of the body. The status has already decided the result, so a slow, broken or endless body is
+     * truncated.
+     */
     private static Future<Buffer> startOfBody(HttpClientResponse response) {
         Buffer start = Buffer.buffer();
         Promise<Void> read = Promise.promise();
@@ -126,7 +133,7 @@ record HttpPost(Vertx vertx, Proxies proxies, UnaryOperator<String> mask) {
                                 .orElse(Duration.ZERO)));
     }
 
-    /** The header holds a number of seconds or a date. */
+    /** Parses a {@code Retry-After} header, which holds a number of seconds or a date. */
     private static Duration retryAfter(String header) {
         Duration wait = header.strip().matches("[0-9]{1,9}")
                 ? Duration.ofSeconds(Long.parseLong(header.strip()))

@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What one target knows about one problem, and which message about it is due. Not thread-safe. */
+/**
+ * The notification state of one problem for one target: what has been sent, and which message is due. Not thread-safe.
+ */
 final class Incident {
     /** Problems that appear within this time are sent together. */
     static final Duration BATCH_WINDOW = Duration.ofSeconds(2);
@@ -28,7 +30,10 @@ final class Incident {
     /** How long after its end a problem is still sent to a target that has not received it. */
     private static final Duration SENT_AFTER_END = Duration.ofHours(24);
 
-    /** The longest time until a message is due, unless its problem flaps. */
+    /**
+     * How long a problem must be absent to count as resolved, unless it flaps. This is also the longest time until such
+     * a problem's message is due.
+     */
     static final Duration SETTLING_TIME = Duration.ofSeconds(5);
 
     /** How long a problem must be absent to count as resolved, by the number of flaps. */
@@ -46,7 +51,7 @@ final class Incident {
         CLOSED
     }
 
-    /** What a new sender must know. The problem's text is left out, because it changes often. */
+    /** The state that a new sender needs. The problem's text is omitted, because it changes often. */
     record Progress(
             Phase phase,
             Instant phaseAt,
@@ -63,7 +68,10 @@ final class Incident {
     /** How often the problem returned soon after it was reported as resolved. */
     private int flaps;
 
-    /** The severity that the target knows. Empty before "opened", and during a silence, which "opened" follows. */
+    /**
+     * The severity last sent to the target. Empty before "opened", and during a silence, after which "opened" is sent
+     * again.
+     */
     private Optional<Problem.Severity> announced = Optional.empty();
 
     /** Empty while the problem exists. */
@@ -88,17 +96,23 @@ final class Incident {
         return new Incident(problem, now, now.plus(batchWindowOf(problem)));
     }
 
-    /** {@link OutageDelay} has already waited for an outage to last, and for those of the other stores. */
+    /**
+     * A store outage needs no batch window. {@link OutageDelay} has already waited for it to persist, and for outages
+     * of the other stores.
+     */
     private static Duration batchWindowOf(Problem problem) {
         return problem.is(ProblemKind.STORE_DOWN) ? Duration.ZERO : BATCH_WINDOW;
     }
 
-    /** An event that is sent even if its problem clears at once. */
+    /** Creates the incident for an event, which is sent even if its problem clears immediately. */
     static Incident occurred(Problem event, Instant now) {
         return new Incident(event, now.minus(BATCH_WINDOW), now.plus(BATCH_WINDOW));
     }
 
-    /** The incident for a later event. Output can recur with every second run, so it is damped like a failure. */
+    /**
+     * Returns the incident for a later event with the same key. Unexpected output can recur on every other run, so it
+     * gets the same flap damping as a failure.
+     */
     Incident recurred(Problem event, Instant now) {
         Incident next = occurred(event, now);
         if (!event.is(ProblemKind.UNEXPECTED_OUTPUT)) {
@@ -129,7 +143,9 @@ final class Incident {
         return ending;
     }
 
-    /** Whether this copy in memory knows more than the stored one, which a different sender may have written. */
+    /**
+     * Whether this in-memory incident is more current than the stored one, which a different sender may have written.
+     */
     boolean supersedes(Incident stored) {
         String runId = problem.notes().runId();
         boolean sentByOther = phase == Phase.NEW
@@ -139,7 +155,10 @@ final class Incident {
         return !sentByOther && !phaseAt.isBefore(stored.phaseAt);
     }
 
-    /** Whether the messages of this incident make those of a node's own incident about the same problem needless. */
+    /**
+     * Whether this incident's messages make those of {@code own}, a node's local incident for the same problem,
+     * unnecessary.
+     */
     boolean covers(Incident own) {
         return switch (phase) {
             case NEW -> !own.wasSent();
@@ -148,7 +167,7 @@ final class Incident {
         };
     }
 
-    /** Whether this incident has begun, or had a message, since the start of an outage that was not sent. */
+    /** Whether this incident started, or had a message sent, after the start of the given unsent outage. */
     boolean hasChangedDuring(Incident outage) {
         return phaseAt.isAfter(outage.phaseAt.minus(OutageDelay.LASTING));
     }
@@ -167,7 +186,10 @@ final class Incident {
         return wasSent() || (phase == Phase.NEW && !muted);
     }
 
-    /** Has no effect if the target knows of the problem and its severity, or if the message was held before. */
+    /**
+     * Holds the "opened" message until this time. Has no effect if the target already knows the problem and its
+     * severity, or if the message was held before.
+     */
     void holdUntil(Instant time) {
         boolean hasNews = phase == Phase.NEW || (phase == Phase.OPEN && hasRisen());
         if (hasNews && heldUntil.isEmpty()) {
@@ -184,7 +206,11 @@ final class Incident {
         return problem.since().orElse(Instant.MIN).isBefore(event.since().orElse(Instant.MIN));
     }
 
-    /** @param wanted whether the target's settings select the problem in its current state */
+    /**
+     * Updates the incident with a problem that is still present.
+     *
+     * @param wanted whether the target's settings select the problem in its current state
+     */
     void present(Problem current, boolean wanted, Instant now) {
         if (phase == Phase.CLOSED) {
             if (!wanted || current.isSilenced()) {
@@ -197,13 +223,13 @@ final class Incident {
         }
         ending = Optional.empty();
         muted = current.isSilenced() || (!wanted && phase == Phase.OPEN);
-        // Each of these stands for all faults of its kind on a node, and is dated by the newest.
+        // A problem of these kinds represents all such faults on a node, and has the date of the newest.
         boolean hasNewFault = wanted
                 && (current.is(ProblemKind.NOTIFY_FAILED) || current.is(ProblemKind.NODE_CRASHED))
                 && isOlderThan(current);
         if (wanted || muted) {
             if (current.severity() != problem.severity()) {
-                heldUntil = Optional.empty(); // It was held behind problems of its earlier severity.
+                heldUntil = Optional.empty(); // The hold applied to the previous severity.
             }
             problem = current;
         }
@@ -214,7 +240,7 @@ final class Incident {
         }
     }
 
-    /** Mutes it until a report shows the problem without a silence. */
+    /** Mutes the incident until a report shows the problem without a silence. */
     void silence(Silence silence) {
         if (phase != Phase.CLOSED && !muted) {
             problem = problem.withSilence(silence);
@@ -223,9 +249,12 @@ final class Incident {
         }
     }
 
-    /** A problem that clears within the batch window is not sent. A failed run always is. */
+    /**
+     * Records that the problem has ended. A problem that clears within the batch window is not sent, unless it is a
+     * failed run.
+     */
     void cleared(Resolution resolution, Optional<String> cancelledBy, Instant now) {
-        // The cause of the end can show a moment later than the end, for example the failure of a run that hung.
+        // The cause can become known a moment after the end, for example the failure of a run that hung.
         ending = Optional.of(new Ending(
                 ending.map(Ending::at).orElse(now),
                 ending.map(Ending::resolution)
@@ -235,7 +264,8 @@ final class Incident {
                 /* unannounced= */ phase == Phase.NEW));
         if (phase == Phase.NEW
                 && (muted || isTentative(now) || now.isAfter(ending.get().at().plus(SENT_AFTER_END)))) {
-            // It keeps the count of earlier flaps. Without any, it is forgotten, because the target never knew of it.
+            // Keep the count of earlier flaps. Without any, the incident is forgotten, because the target never knew of
+            // it.
             enter(Phase.CLOSED, flaps > 0 ? now : Instant.EPOCH);
         }
     }
@@ -252,7 +282,9 @@ final class Incident {
         return phase == Phase.OPEN && ending.isEmpty();
     }
 
-    /** Sends no "resolved" for a problem that a different one has replaced, unless an operator has cancelled it. */
+    /**
+     * Withholds "resolved" for a problem that a different problem has replaced, unless an operator has cancelled it.
+     */
     void withholdIfReplaced(boolean successorAnnounced, Instant now) {
         if (phase == Phase.OPEN
                 && ending.filter(end -> end.resolution() == Resolution.REPLACED
@@ -286,7 +318,9 @@ final class Incident {
                 : Optional.of(Notification.Status.REMINDER);
     }
 
-    /** A delayed message must not present a problem as open that has ended meanwhile. */
+    /**
+     * The first message to send, if any. A delayed message must not present a problem as open if it has since ended.
+     */
     private Optional<Notification.Status> firstMessage(Instant now) {
         if (muted) {
             return Optional.empty();
@@ -298,7 +332,7 @@ final class Incident {
         return over.filter(end -> !now.isBefore(end.at().plus(SETTLING_TIME))).map(end -> Notification.Status.RESOLVED);
     }
 
-    /** Whether "opened" was held, or is that of an outage which no node could deliver in time. */
+    /** Whether "opened" was held, or concerns a store outage and no node could deliver it in time. */
     private boolean isDelayed(Instant now) {
         if (problem.is(ProblemKind.STORE_DOWN)) {
             return !now.isBefore(phaseAt.plus(SETTLING_TIME));
@@ -373,7 +407,7 @@ final class Incident {
             incident.flaps = Math.max(0, Math.min(count.intValue(), RESOLVE_DELAYS.size() - 1));
             incident.muted = problem.isSilenced();
             incident.heldUntil = new JsonFields(json).instant("heldUntil");
-            // Earlier releases do not store it.
+            // Earlier releases do not store the announced severity.
             Object severity = json.getValue(
                     "announced",
                     incident.phase == Phase.NEW ? "" : problem.severity().label());

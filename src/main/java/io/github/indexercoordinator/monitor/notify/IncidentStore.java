@@ -12,7 +12,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Keeps one target's incidents in the lock stores, so that a different sender can continue. Call one method at a time. */
+/**
+ * Keeps one target's incidents in the lock stores, so that a different sender can continue. Call one method at a time.
+ */
 final class IncidentStore {
     private static final Duration TTL = Duration.ofDays(30);
 
@@ -26,7 +28,10 @@ final class IncidentStore {
     private final Incidents incidents = new Incidents();
     private final Map<String, Revision> saved = new HashMap<>();
 
-    /** Includes the day, so that a long incident never expires. */
+    /**
+     * Identifies what was last saved. It includes the day, so that a long incident is rewritten daily and never
+     * expires.
+     */
     private record Revision(Incident.Progress progress, Instant day) {}
 
     IncidentStore(SharedRecords records, String targetId) {

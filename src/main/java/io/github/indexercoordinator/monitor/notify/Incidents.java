@@ -25,13 +25,15 @@ final class Incidents {
         return List.copyOf(byKey.values());
     }
 
-    /** Adds the stored incidents. One in memory stays if it is newer, because the store may have lost data. */
+    /**
+     * Adds the stored incidents. An in-memory incident is kept if it is newer, because the store may have lost data.
+     */
     void restore(Collection<Incident> stored) {
         stored.forEach(incident -> byKey.merge(
                 incident.problem().key(), incident, (known, read) -> known.supersedes(read) ? known : read));
     }
 
-    /** Adds an incident that a node has kept for itself, unless the known one accounts for it. */
+    /** Adds an incident that a node has kept locally, unless the known incident already covers it. */
     void adopt(Incident own) {
         byKey.merge(own.problem().key(), own, (known, added) -> known.covers(added) ? known : added);
     }
@@ -78,7 +80,10 @@ final class Incidents {
                 Optional.ofNullable(silences.get(key.subject())).ifPresent(incident::silence));
     }
 
-    /** The problems for which this message is due, together with those for which it is about to be. */
+    /**
+     * The problems for which a message with this status is due. If there are any, those that are almost due are
+     * included.
+     */
     List<Notification.Item> due(Notification.Status status, Instant now, Duration remind) {
         if (dueAt(status, now, remind, incident -> true).isEmpty()) {
             return List.of();
@@ -86,7 +91,7 @@ final class Incidents {
         return dueAt(status, now.plus(Incident.BATCH_WINDOW), remind, incident -> true);
     }
 
-    /** The selected problems for which this message is due at that time, the most severe first. */
+    /** The selected problems for which a message with this status is due at the given time, most severe first. */
     List<Notification.Item> dueAt(
             Notification.Status status, Instant time, Duration remind, Predicate<Incident> selected) {
         return byKey.values().stream()
@@ -103,8 +108,9 @@ final class Incidents {
     }
 
     /**
-     * People would take "resolved" for a recovery. A replaced problem is therefore closed without a message once they
-     * know of its successor. Until then it stays open, so that they hear of the recovery if they never do.
+     * Withholds "resolved" for problems that a different problem has replaced, because readers would mistake it for a
+     * recovery. Such a problem is closed without a message once the target knows of its successor. Until then it stays
+     * open, so that the target still receives the recovery if the successor is never sent.
      */
     void withholdReplaced(Instant now) {
         Set<String> announced = byKey.values().stream()

@@ -13,18 +13,24 @@ import java.util.function.Predicate;
 /**
  * The store outages that one node keeps in memory until the fleet's stored incidents account for them.
  *
- * <p>Without a quorum of stores no sender can be elected, so the last sender reports the outage. A follower cannot tell
- * whether that sender is alive. It keeps its own incident, sends it if the outage goes on, and checks afterwards that
- * the fleet has it. Not thread-safe.
+ * <p>Without a quorum of stores no sender can be elected, so the last sender reports the outage. The other nodes
+ * (followers) cannot tell whether that sender is alive. Each keeps its own incident, sends it if the outage continues,
+ * and checks afterwards that the fleet has it. Not thread-safe.
  */
 final class LocalOutages {
-    /** An outage of 90 s has one sender. The rest of two minutes is for detecting a longer one and delivering it. */
+    /**
+     * How long a follower leaves an outage to the last sender. An outage of up to 90 s thus has only one sender, and a
+     * longer one can still be detected and delivered within two minutes.
+     */
     private static final Duration FOLLOWER_WAIT = Duration.ofSeconds(100);
 
-    /** The time that the last sender gets to reconnect and to claim its role, which has expired in the outage. */
+    /** The time allowed for the last sender to reconnect and reclaim its role, which expired during the outage. */
     static final Duration SENDER_RETURN_TIME = Duration.ofSeconds(15);
 
-    /** Leaves time for an election too, in case that the last sender does not return. */
+    /**
+     * How long a follower waits before it considers an outage abandoned. Includes time for an election, in case the
+     * last sender does not return.
+     */
     private static final Duration TAKEOVER_WAIT = SENDER_RETURN_TIME.plusSeconds(10);
 
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(4);
@@ -34,7 +40,7 @@ final class LocalOutages {
     private final OutageDelay delay;
     private final Problem.Key ownAbsence;
 
-    /** When the outage began that this node leaves to the sender. A brief return of the quorum does not reset it. */
+    /** The start of the outage that this node leaves to the sender. A brief return of the quorum does not reset it. */
     private Optional<Instant> waitingSince = Optional.empty();
 
     private Instant quorumLostAt = Instant.EPOCH;
@@ -52,7 +58,7 @@ final class LocalOutages {
 
     void observeAsSender(HealthReport report, Predicate<Problem> wanted, Instant now) {
         if (report.quorumLost()) {
-            // These say what the target already knows, and whether the store flaps.
+            // The fleet's incidents show what the target already knows, and whether the store flaps.
             incidents.restore(fleet.incidents().all().stream()
                     .filter(incident -> concernsOutage(incident.problem()))
                     .toList());
@@ -72,7 +78,10 @@ final class LocalOutages {
         incidents.observe(report, wanted.and(problem -> isKept(problem, report)), now);
     }
 
-    /** After Magento's database has moved, the old store may never return, and only a restart ends the outage. */
+    /**
+     * Includes {@code restart-required}: after Magento's database has moved, the old store may never return, and only a
+     * restart ends the outage.
+     */
     private static boolean concernsOutage(Problem problem) {
         return problem.is(ProblemKind.STORE_DOWN) || problem.is(ProblemKind.RESTART_REQUIRED);
     }
@@ -96,13 +105,15 @@ final class LocalOutages {
                 .isPresent();
     }
 
-    /** Adds to the fleet's incidents what they lack. Only for the sender, after it has loaded them. */
+    /**
+     * Moves the local incidents into the fleet's incidents. Only the sender may call this, after it has loaded them.
+     */
     void moveToFleet() {
         for (Incident own : incidents.all()) {
             if (own.isPending()) {
                 fleet.incidents().adopt(own);
             } else if (own.isClosed()) {
-                // It shows the followers that its "resolved" was sent.
+                // The closed incident shows the followers that its "resolved" was sent.
                 fleet.incidents().restore(List.of(own));
             }
         }
@@ -111,9 +122,9 @@ final class LocalOutages {
     }
 
     /**
-     * Forgets the outages that the stored incidents account for. Only for a follower with a quorum.
+     * Forgets the outages that the stored incidents account for. Only a follower with a quorum may call this.
      *
-     * @return whether one remains about which no sender will inform the target
+     * @return whether an outage remains that no sender will report to the target
      */
     Future<Boolean> checkAgainstFleet(Instant now) {
         if (Duration.between(checkedAt, now).abs().compareTo(CHECK_INTERVAL) < 0) {
@@ -152,7 +163,7 @@ final class LocalOutages {
             if (own.wasSent()) {
                 return Future.succeededFuture(false);
             }
-            // The sender has reported a node that was cut off alone as gone.
+            // If only this node was disconnected, the sender has reported it as gone.
             return fleet.read(ownAbsence)
                     .map(absence ->
                             absence.filter(gone -> gone.hasChangedDuring(own)).isPresent());
@@ -164,7 +175,7 @@ final class LocalOutages {
         if (quorumLostAt.isAfter(limit)) {
             return false;
         }
-        // The sender sees an outage that still lasts for itself.
+        // An unsent outage that is still going on is not abandoned, because the sender detects it too.
         return own.wasSent()
                 || own.ending().filter(end -> end.at().isBefore(limit)).isPresent();
     }

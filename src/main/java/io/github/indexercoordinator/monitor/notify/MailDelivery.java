@@ -61,7 +61,9 @@ final class MailDelivery {
         this.clock = clock;
     }
 
-    /** Succeeds if the server accepts at least one recipient. The result names those that it has rejected for good. */
+    /**
+     * Succeeds if the server accepts at least one recipient. The result names those that it has permanently rejected.
+     */
     Future<Optional<String>> send(Mail mail) {
         List<String> all = transport.target().to();
         // A recipient must not get "resolved" before the "opened" that is still waiting.
@@ -90,7 +92,10 @@ final class MailDelivery {
         return !clock.instant().isBefore(backlog.dueAt);
     }
 
-    /** Tries the oldest mail of each recipient that is due. The result is that of {@link #send}. Never fails. */
+    /**
+     * Retries the oldest mail of each recipient that is due. The result names permanently rejected recipients. Never
+     * fails.
+     */
     Future<Optional<String>> retry() {
         List<Future<Optional<Refusal>>> attempts = List.copyOf(backlogs.values()).stream()
                 .filter(this::isDue)
@@ -130,7 +135,7 @@ final class MailDelivery {
                 backlogs.values().stream().map(backlog -> backlog.refusal).toList());
     }
 
-    /** Logs the mails that are given up, because the node stops or the target has changed. */
+    /** Logs the waiting mails, which are dropped because the node stops or the target has changed. */
     void close() {
         backlogs.values().forEach(backlog -> backlog.mails.forEach(backlog::logDropped));
     }

@@ -29,13 +29,18 @@ import org.slf4j.LoggerFactory;
 record MailTransport(Vertx vertx, NotifySettings.Mail target) {
     private static final Logger LOG = LoggerFactory.getLogger(MailTransport.class);
 
-    /** All of the client's methods except XOAUTH2, which would present the password as an OAuth token. */
+    /**
+     * All of the client's authentication methods except XOAUTH2, which would present the password as an OAuth token.
+     */
     private static final String PASSWORD_METHODS = "NTLM DIGEST-MD5 CRAM-SHA256 CRAM-SHA1 CRAM-MD5 LOGIN PLAIN";
 
-    /** Keeps the follow-up for refused recipients from prolonging a delivery much. */
+    /**
+     * The timeout for retrying a refused recipient individually. It is short, so that it does not prolong a delivery
+     * much.
+     */
     private static final Duration FOLLOW_UP_TIMEOUT = Duration.ofSeconds(5);
 
-    /** Atoms and quoted strings (RFC 5322, 3.2.5), or encoded words (RFC 2047). */
+    /** A valid display name: atoms and quoted strings (RFC 5322, 3.2.5), or encoded words (RFC 2047). */
     private static final Pattern VALID_NAME =
             Pattern.compile("(?:=\\?\\S+\\?=|[^()\\[\\]:;@\\\\,.\"]|\"(?:[^\"\\\\]|\\\\.)*+\")*+");
 
@@ -53,7 +58,7 @@ record MailTransport(Vertx vertx, NotifySettings.Mail target) {
         }
     }
 
-    /** Succeeds if the server accepts at least one recipient. The result has the others. */
+    /** Succeeds if the server accepts at least one recipient. The result lists the refused recipients. */
     Future<List<Refusal>> send(Mail mail, List<String> recipients) {
         Optional<MailUriOption> option = MailUriOption.in(target.uri().value());
         if (option.isPresent()) {
@@ -75,7 +80,7 @@ record MailTransport(Vertx vertx, NotifySettings.Mail target) {
                 });
     }
 
-    /** Empty if the mail was accepted. Never fails. */
+    /** Sends the mail to one recipient. The result is empty if the mail was accepted. Never fails. */
     Future<Optional<Refusal>> sendToOne(Mail mail, String recipient, Duration timeout) {
         return readSettings()
                 .compose(settings -> attempt(message(mail, List.of(recipient)), settings))
@@ -97,8 +102,9 @@ record MailTransport(Vertx vertx, NotifySettings.Mail target) {
     }
 
     /**
-     * The client copies a sender with an ASCII name unchanged, so {@code Shop, Inc. <cron@example.com>} would be two
-     * addresses. It writes all other names, and those of recipients, as comments.
+     * Quotes the sender's name if necessary. The client copies a sender with an ASCII name unchanged, so
+     * {@code Shop, Inc. <cron@example.com>} would become two addresses. It writes all other names, including those of
+     * recipients, as comments.
      */
     private static String withQuotedName(String mailbox) {
         EmailAddress address = new EmailAddress(mailbox);
@@ -120,7 +126,7 @@ record MailTransport(Vertx vertx, NotifySettings.Mail target) {
                                 : Future.failedFuture(cause)));
     }
 
-    /** Off the event loop, because it reads the {@code ca} file. */
+    /** Builds the settings off the event loop, because this reads the {@code ca} file. */
     private Future<MailConfig> readSettings() {
         return Future.fromCompletionStage(FileAccess.inBackground(this::settings), vertx.getOrCreateContext());
     }

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 record MessageText(String node, String dashboard, Map<String, String> jobs, NextStep nextStep) {
     static final int MAX_DESCRIBED = 20;
 
-    /** Discord's limit is 2,000 characters, the lowest among the chat services. */
+    /** Stays below Discord's limit of 2,000 characters, the lowest among the chat services. */
     private static final int MAX_CHAT_LENGTH = 1_900;
 
     private static final int SHORT_DESCRIPTION = 100;
@@ -44,7 +44,7 @@ record MessageText(String node, String dashboard, Map<String, String> jobs, Next
 
     private static final String ZERO_WIDTH_SPACE = "\u200b";
 
-    /** How much is said about each problem, from most to least. */
+    /** The level of detail for each problem, from most to least. */
     private enum Detail {
         LAST_LINES,
         ERROR_LINE,
@@ -66,7 +66,8 @@ record MessageText(String node, String dashboard, Map<String, String> jobs, Next
         List<String> paragraphs = new ArrayList<>(List.of(message.title()));
         paragraphs.add(describe(message.items().stream().limit(MAX_DESCRIBED), Detail.LAST_LINES, "\n\n"));
         int others = message.items().size() - MAX_DESCRIBED;
-        if (others > 0) { // They are named, because status does not list those that have ended.
+        // Name the remaining problems, because the status command does not list those that have ended.
+        if (others > 0) {
             paragraphs.add(
                     others + " more:\n" + describe(message.items().stream().skip(MAX_DESCRIBED), Detail.SUBJECT, "\n"));
             paragraphs.add(statusHint());
@@ -102,7 +103,10 @@ record MessageText(String node, String dashboard, Map<String, String> jobs, Next
                 .put("url", link(item.problem()).orElse(null));
     }
 
-    /** Gives up details before it gives up problems, so that a short message still names as many as possible. */
+    /**
+     * Renders the longest text that fits. Details are dropped before problems are, so that a short message still names
+     * as many problems as possible.
+     */
     private String forChat(Notification message, UnaryOperator<String> escape) {
         int all = message.items().size();
         List<Supplier<String>> longestFirst = new ArrayList<>();
@@ -163,14 +167,16 @@ record MessageText(String node, String dashboard, Map<String, String> jobs, Next
         return lines.stream().map(PrintableText::escaped).collect(Collectors.joining("\n"));
     }
 
-    /** The job's description on one line. A store or a node may share its name with a job. */
+    /**
+     * The job's description on one line. Empty for outages, because a store or a node may share its name with a job.
+     */
     private Optional<String> description(Problem problem) {
         return Optional.ofNullable(jobs.get(problem.subject()))
                 .filter(text -> !text.isBlank() && OUTAGES.stream().noneMatch(problem::is))
                 .map(text -> text.strip().replaceAll("\\s+", " "));
     }
 
-    /** A summary is in the present tense, so it is marked as past or left out. */
+    /** Describes a problem that has ended. Its summary is in the present tense, so it is marked as past or omitted. */
     private static String ended(Problem problem, Notification.Ending end) {
         if (end.resolution() == Resolution.RECOVERED && OUTAGES.stream().anyMatch(problem::is)) {
             String after = problem.since()

@@ -15,10 +15,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Rewrites a problem's remedy so that its commands work when a reader pastes them into a login shell, whose user cannot
- * control the service. A remedy therefore uses the program's name only in commands.
+ * Rewrites a problem's remedy so that its commands work when pasted into a login shell, whose user cannot control the
+ * service. A remedy must therefore use the program's name only in commands.
  *
- * @param user the user who can read the configuration; empty if the reader can, as a member of the operators' group
+ * @param user the user who can read the configuration; empty if the message's reader can do so as a member of the
+ *     operators' group
  * @param file the node's configuration file
  * @param inContainer whether the node runs in a container, which has neither sudo nor systemd
  */
@@ -27,7 +28,7 @@ record NextStep(String user, Path file, boolean inContainer) {
     private static final Pattern COMMAND =
             Pattern.compile("systemctl ([a-z]+) indexer-coordinator|indexer-coordinator(?= [a-z])");
 
-    /** For a node on a server. */
+    /** For a node that does not run in a container. */
     NextStep(String user, Path file) {
         this(user, file, /* inContainer= */ false);
     }

@@ -45,11 +45,11 @@ record Notification(Status status, List<Item> items) {
     /**
      * How a problem has ended.
      *
-     * @param at when the sender first saw that
+     * @param at when the sender first saw that it had ended
      * @param unannounced whether the target has received no "opened" for the problem
      */
     record Ending(Instant at, Resolution resolution, Optional<String> cancelledBy, boolean unannounced) {
-        /** One word for people. Programs receive the resolution. */
+        /** One word for mail and chat messages. Programs receive the resolution. */
         String label() {
             return cancelledBy.isPresent() ? "cancelled" : resolution.label();
         }

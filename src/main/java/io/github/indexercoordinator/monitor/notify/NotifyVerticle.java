@@ -43,7 +43,7 @@ public final class NotifyVerticle extends VerticleBase {
     private final FailedRuns failedRuns;
     private final InstantSource clock;
     private final Map<NotifySettings.Target, TargetNotifier> notifiers = new ConcurrentHashMap<>();
-    /** They outlast a change of other targets, because a mail channel may have waiting mails. */
+    /** The channels by target. A channel is kept when other targets change, because it may have waiting mails. */
     private final Map<NotifySettings.Target, Channel> channels = new HashMap<>();
 
     private List<NotifySettings.Target> targets = List.of();

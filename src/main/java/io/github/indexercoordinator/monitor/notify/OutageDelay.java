@@ -11,14 +11,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides which store outages deserve a message: those that last, recur or split the fleet. Every node follows them,
- * because it can become the sender at any time. Not thread-safe.
+ * Decides which store outages deserve a message: those that persist, recur or split the fleet. Every node tracks the
+ * outages, because it can become the sender at any time. Not thread-safe.
  */
 final class OutageDelay {
-    /** Running jobs and waiting slots survive a shorter outage. */
+    /** How long an outage must last to deserve a message. Running jobs and waiting slots survive a shorter outage. */
     static final Duration LASTING = Duration.ofSeconds(30);
 
-    /** The age up to which an outage waits for that of a different store, so that one message names both. */
+    /**
+     * The maximum age up to which an outage waits for an outage of a different store, so that one message names both.
+     */
     static final Duration LONGEST_DELAY = LASTING.plusSeconds(10);
 
     private static final int REPEATED_COUNT = 3;
@@ -32,7 +34,7 @@ final class OutageDelay {
 
     private Instant quorumLostAt = Instant.EPOCH;
 
-    /** Returns the report with the outages that deserve no message yet marked as quiet. */
+    /** Returns the report, with outages marked as quiet if they do not deserve a message yet. */
     HealthReport apply(HealthReport report, Instant now) {
         if (report.quorumLost()) {
             quorumLostAt = now;
@@ -50,7 +52,7 @@ final class OutageDelay {
         for (Outage outage : outages) {
             outage.ended = !listed.contains(outage);
             if (outage.ended && outage.deservesMessage() && !outage.released) {
-                // It ended while it waited for a different store.
+                // The outage ended while its message was waiting for a different store.
                 problems.add(outage.release().withQuiet(false));
             }
         }
@@ -68,7 +70,7 @@ final class OutageDelay {
     }
 
     private Outage track(Problem problem, HealthReport report, Instant now) {
-        // The report's times are those of a store's clock.
+        // Convert to this node's clock, because the report's times come from a store's clock.
         Instant start = now.minus(Duration.between(problem.since().orElse(report.at()), report.at()));
         List<Outage> earlier = outages.stream()
                 .filter(known -> known.problem.key().equals(problem.key()))
@@ -121,7 +123,10 @@ final class OutageDelay {
                 .isPresent();
     }
 
-    /** A released outage waits too, because the other store's short outage raises its severity for that time. */
+    /**
+     * Whether to hold an outage's message for another store's recent outage. An outage already released for sending
+     * waits too, because the other store's short outage temporarily raises its severity.
+     */
     private boolean waitsForOtherStore(Outage outage) {
         if (!outage.released && outage.hasLasted(LONGEST_DELAY)) {
             return false;
@@ -129,7 +134,7 @@ final class OutageDelay {
         return outages.stream().anyMatch(other -> !other.ended && !other.deservesMessage());
     }
 
-    /** One uninterrupted outage of one store. Its times are those of this node's clock. */
+    /** One uninterrupted outage of one store. Its times come from this node's clock. */
     private static final class Outage {
         final Instant start;
         Problem problem;

@@ -46,7 +46,7 @@ public final class PingVerticle extends VerticleBase implements EventPublisher, 
     private final LockOperations locks;
     private final Map<String, JobPings> pingsByJob = new HashMap<>();
 
-    /** Deploy it before it receives the first event of a run. */
+    /** Creates the verticle. Deploy it before it receives the first event of a run. */
     public PingVerticle(LiveConfiguration configuration, LockOperations locks) {
         this.locks = locks;
         this.configuration = configuration;
@@ -92,7 +92,7 @@ public final class PingVerticle extends VerticleBase implements EventPublisher, 
         return flush(STOP_LIMIT);
     }
 
-    /** Completes when the pings so far have been sent or given up, or after this time. Never fails. */
+    /** Completes when all queued pings have been sent or given up, or after the time limit. Never fails. */
     public Future<?> flush(Duration limit) {
         Promise<Void> queued = Promise.promise();
         context.runOnContext(now -> queued.complete());

@@ -18,7 +18,7 @@ record Proxies(Map<String, String> environment) {
     private static final int DEFAULT_PORT = 1080;
 
     /**
-     * Empty for a direct connection, which loopback addresses always get.
+     * Returns the proxy, or empty for a direct connection. Loopback addresses are always direct.
      *
      * @throws IllegalArgumentException if the variable is invalid; the message does not repeat its value
      */

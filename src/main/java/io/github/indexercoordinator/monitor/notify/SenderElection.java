@@ -20,7 +20,9 @@ import java.util.UUID;
  */
 final class SenderElection {
     private static final String KIND = "notify-sender";
-    /** Releases before 1.2 lack this field, and do not notify a run that an outage has dropped. */
+    /**
+     * A field of the sender's record. Releases before 1.2 lack it, and do not notify runs that an outage has dropped.
+     */
     private static final String NOTIFIES_MISSED_RUNS = "notifiesMissedRuns";
 
     private static final Duration TTL = Duration.ofSeconds(30);
@@ -34,23 +36,28 @@ final class SenderElection {
     private final String node;
     private final String instance = UUID.randomUUID().toString();
 
-    /** When the record of a different sender would expire. If it is missing before then, the store has lost it. */
+    /**
+     * When the record of a different sender would expire. If the record is missing before then, the store has lost it.
+     */
     private Instant otherExpiresAt = Instant.EPOCH;
 
     private boolean followsOlderSender;
 
     enum Role {
         FOLLOWER,
-        /** The sender, but a different node may have been the sender since the last election. */
+        /** This node is the sender, but a different node may have been the sender since the last election. */
         NEW_SENDER,
         SENDER
     }
 
-    /** @param stored what the record said before this election; empty if there was none */
+    /**
+     * @param stored the faults in the sender's record before this election; empty if there was no record or it was this
+     *     node's
+     */
     record Result(Role role, Optional<DeliveryFaults> stored) {}
 
     /**
-     * What this node brings to an election.
+     * This node's input to an election.
      *
      * @param offers whether a different node should take over, if this one is the sender
      * @param accepts whether this node takes an offered role
@@ -69,7 +76,7 @@ final class SenderElection {
         return records.read(KIND, targetId).compose(found -> {
             found.ifPresent(sender -> followsOlderSender = !sender.value().containsKey(NOTIFIES_MISSED_RUNS));
             if (found.isEmpty()) {
-                // The sender remembers the incidents that the store has lost, so it gets the time to come back.
+                // The last sender remembers the incidents that the store has lost, so give it time to return.
                 return now.isBefore(otherExpiresAt)
                         ? Future.succeededFuture(new Result(Role.FOLLOWER, Optional.empty()))
                         : claim(SharedRecords.ABSENT, self.faults, Optional.empty());
@@ -85,7 +92,7 @@ final class SenderElection {
         }
     }
 
-    /** Whether the last sender that this node has read is of a release before 1.2. */
+    /** Whether the most recently read sender runs a release before 1.2. */
     boolean followsOlderSender() {
         return followsOlderSender;
     }
@@ -117,7 +124,10 @@ final class SenderElection {
                 || fields.list("nextSenders", String.class).contains(node);
     }
 
-    /** Takes the role from any node. That node notices it before its next message, and later reloads the incidents. */
+    /**
+     * Takes the role from the current sender. That node notices before its next message, and later reloads the
+     * incidents.
+     */
     Future<Void> preempt(DeliveryFaults faults) {
         otherExpiresAt = Instant.EPOCH;
         return records.put(KIND, targetId, toJson(faults, /* offered= */ false), TTL);

@@ -24,18 +24,26 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/** Keeps one target informed. Each target has its own instance, so a slow target delays no other. Not thread-safe. */
+/**
+ * Sends the notifications for one target. Each target has its own instance, so a slow target delays no other. Not
+ * thread-safe.
+ */
 final class TargetNotifier {
     private static final Logger LOG = LoggerFactory.getLogger(TargetNotifier.class);
     private static final Duration ELECTION_INTERVAL = Duration.ofSeconds(4);
 
-    /** One failure may be a brief outage of the target, which a different node could not help with. */
+    /**
+     * The number of failures after which the sender offers its role. A single failure may be a brief outage of the
+     * target, which a different node could not overcome either.
+     */
     private static final int FAILURES_BEFORE_HANDOFF = 2;
 
-    /** How long an offer of the sender's role stands at least. Every other node holds an election meanwhile. */
+    /**
+     * The minimum time for which the sender's role stays on offer. Every other node holds an election within this time.
+     */
     private static final Duration OFFER_TIME = Duration.ofSeconds(10);
 
-    /** A node that has failed leaves an offered role to the others for this long. */
+    /** After a failed delivery, a node does not accept an offered role for this long. */
     private static final Duration REST_AFTER_FAILURE = Duration.ofMinutes(2);
 
     private final Channel channel;
@@ -48,7 +56,7 @@ final class TargetNotifier {
     private final OutageDelay outageDelay = new OutageDelay();
     private final LocalOutages outages;
 
-    /** Empty for webhooks and commands, whose receivers group for themselves. */
+    /** Empty for webhooks and commands, whose receivers do their own grouping. */
     private final Optional<Grouping> grouping;
 
     private Instant electedAt = Instant.EPOCH;
@@ -70,7 +78,7 @@ final class TargetNotifier {
     private Future<Void> cycle = Future.succeededFuture();
 
     private volatile DeliveryFaults faults = DeliveryFaults.NONE;
-    /** Not passed on to the next sender, because the mails stay on this node. */
+    /** The faults of deferred mails. They are not passed on to the next sender, because the mails stay on this node. */
     private volatile DeliveryFaults waitingMail = DeliveryFaults.NONE;
 
     private record RunProblem(Problem.Key key, String runId) {}
@@ -123,7 +131,10 @@ final class TargetNotifier {
         }
     }
 
-    /** An older sender relies on each node to report its own outage, and with it the runs that it may have dropped. */
+    /**
+     * A sender of an older release relies on each node to report its own outage, and with it the runs that it may have
+     * dropped.
+     */
     private boolean reportsOutageAtOnce() {
         return quorumLost && !sender && election.followsOlderSender();
     }
@@ -154,7 +165,7 @@ final class TargetNotifier {
         grouping.ifPresent(groups -> groups.markHeld(store.incidents(), now));
     }
 
-    /** Also after this node has passed on the sender's role, because no other node has these mails. */
+    /** Retries deferred mails even after this node has passed on the sender's role, because no other node has them. */
     private void retryIfDue(MailDelivery mail) {
         if (mail.isRetryDue()) {
             mail.retry().onSuccess(rejected -> noteWaitingMail(mail, rejected));
@@ -165,7 +176,10 @@ final class TargetNotifier {
         waitingMail = waitingMail.waiting(node, mail.deferred(), rejectedAtRetry, clock.instant());
     }
 
-    /** The other side of a split has had its own sender, whose incidents this one must continue. */
+    /**
+     * Reloads the incidents when a store returns. The other side of a split had its own sender, whose incidents this
+     * node must continue.
+     */
     private void reloadIfStoreReturned(HealthReport report) {
         List<String> down = report.problems().stream()
                 .filter(problem -> problem.is(ProblemKind.STORE_DOWN))
@@ -178,7 +192,7 @@ final class TargetNotifier {
         missingStores = report.quorumLost() ? List.of() : down;
     }
 
-    /** A successor cannot judge a job that it lacks, so the draining node sends the result of its own run. */
+    /** A successor cannot evaluate a job that it lacks, so the draining node sends the result of its own run. */
     private Future<Void> sendForRemovedJobs(HealthReport report, Predicate<Problem> wanted) {
         Predicate<String> jobs = report.succession()::isLastRunOfRemoved;
         Set<RunProblem> current = Stream.concat(report.problems().stream(), report.occurrences().stream())
@@ -240,7 +254,7 @@ final class TargetNotifier {
             if (!sender || !hasObserved) {
                 return Future.succeededFuture();
             }
-            // A failed write must not suppress the message: a duplicate is better than silence.
+            // A failed write must not suppress the message. A duplicate is better than a lost message.
             return store.save(clock.instant())
                     .transform(saved -> isOffered() ? Future.<Void>succeededFuture() : sendUnlessSilenced(remind))
                     .compose(sent -> store.save(clock.instant()));
@@ -264,7 +278,10 @@ final class TargetNotifier {
         });
     }
 
-    /** The report's silences can be a heartbeat old. If they cannot be read again, the message is sent. */
+    /**
+     * Rereads the silences before sending, because those in the report can be a heartbeat old. If the read fails, the
+     * message is sent.
+     */
     private Future<Void> sendUnlessSilenced(Duration remind) {
         Incidents incidents = store.incidents();
         if (next(incidents, remind).isEmpty()) {
@@ -311,7 +328,10 @@ final class TargetNotifier {
                 });
     }
 
-    /** One batch, so that a cycle takes at most one timeout and the election is renewed in time. */
+    /**
+     * The next batch to send. A cycle sends only one, so that it takes at most one timeout and the role is renewed in
+     * time.
+     */
     private Optional<Notification> next(Incidents incidents, Duration remind) {
         Instant now = clock.instant();
         return Stream.of(Notification.Status.values())
@@ -381,8 +401,9 @@ final class TargetNotifier {
     }
 
     /**
-     * A target that asks for a delay would refuse the other nodes too, so the role is not offered then. Failures
-     * without a quorum do not count: no node can take the role, and its later success would put the blame on this one.
+     * Records a failed delivery, and offers the sender's role after repeated failures. The role is not offered if the
+     * target asks for a delay, because it would refuse the other nodes too. Failures without a quorum do not count,
+     * because no node can take the role then, and another node's later success would wrongly blame this one.
      */
     private void onFailed(Throwable cause) {
         failedAt = clock.instant();
@@ -395,7 +416,7 @@ final class TargetNotifier {
         notBefore = failedAt.plus(wait);
     }
 
-    /** What is wrong with the deliveries of any node to this target. Thread-safe. */
+    /** The delivery problems of all nodes for this target. Thread-safe. */
     List<Problem> problems() {
         return Stream.of(faults, waitingMail)
                 .flatMap(some -> some.problems(channel.name(), clock.instant()).stream())
@@ -419,14 +440,14 @@ final class TargetNotifier {
                 });
     }
 
-    /** Sends the collected messages before the node stops, because no other node may be left to send them. */
+    /** Sends the held messages before the node stops, because no other node may be left to send them. */
     Future<Void> sendHeld() {
         Set<Problem.Key> held = grouping.map(groups -> groups.held(store.incidents(), clock.instant()))
                 .orElse(Set.of());
         if (held.isEmpty()) {
             return Future.succeededFuture();
         }
-        // If the election fails, a duplicate is better than silence.
+        // Send even if the election fails. A duplicate is better than a lost message.
         cycle = cycle.transform(finished -> {
                     setOffering(false);
                     return elect();

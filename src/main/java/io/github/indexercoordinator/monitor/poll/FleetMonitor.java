@@ -48,7 +48,7 @@ public final class FleetMonitor extends VerticleBase implements HealthFeed, Even
     private static final Duration MAX_WAIT_FOR_REFRESH = Duration.ofMillis(400);
     private static final Duration MAX_WAIT_FOR_STORES = Duration.ofSeconds(2);
 
-    /** How late a change that publishes no event is noticed, such as a pause or an external lock. */
+    /** The maximum delay in noticing a change that publishes no event, such as a pause or an external lock. */
     private static final Duration MAX_AGE = Duration.ofSeconds(20);
 
     private final FleetSources sources;
@@ -78,7 +78,7 @@ public final class FleetMonitor extends VerticleBase implements HealthFeed, Even
         configuration.onChange(next -> wake());
     }
 
-    /** Completes when the node has joined the membership, or after a moment if the stores are slow. */
+    /** Completes when the node has joined the membership, or after a short timeout if the stores are slow. */
     @Override
     public Future<?> start() {
         running = true;
@@ -144,7 +144,10 @@ public final class FleetMonitor extends VerticleBase implements HealthFeed, Even
                 caller);
     }
 
-    /** Completes on the given context after a new evaluation, or after a moment if the stores are slow. Never fails. */
+    /**
+     * Completes on the given context after a new evaluation, or after a short timeout if the stores are slow. Never
+     * fails.
+     */
     public Future<?> evaluateNow(Context caller) {
         if (!running) {
             return Future.succeededFuture();
@@ -180,7 +183,10 @@ public final class FleetMonitor extends VerticleBase implements HealthFeed, Even
         }
     }
 
-    /** Receives an event of any node. It only brings a round forward, so a lost or forged event cannot falsify the result. */
+    /**
+     * Receives an event of any node. It only brings a round forward, so a lost or forged event cannot falsify the
+     * result.
+     */
     public void observe(CoordinatorEvent event) {
         if (event instanceof CoordinatorEvent.Released end && !end.succeeded()) {
             wake();
@@ -229,7 +235,7 @@ public final class FleetMonitor extends VerticleBase implements HealthFeed, Even
                     client.ifPresent(waiting -> waiting.completeExceptionally(cause));
                 });
         return round.transform(finished -> {
-            // However many events and clients ask for rounds, the monitor rests most of the time.
+            // The pause keeps the monitor idle most of the time, however many events and clients request rounds.
             Duration pause = MIN_PAUSE.plus(clock.now().minus(started).multipliedBy(4));
             earliestRound = clock.now().plus(Collections.min(List.of(pause, INTERVAL)));
             return Future.succeededFuture();

@@ -42,7 +42,9 @@ import org.slf4j.LoggerFactory;
 final class FleetPoller {
     private static final Logger LOG = LoggerFactory.getLogger(FleetPoller.class);
 
-    /** Restores records that a store has lost although it kept the heartbeats. */
+    /**
+     * How often the settings are republished, to restore records that a store has lost although it kept the heartbeats.
+     */
     private static final Duration REPUBLISH_INTERVAL = Duration.ofMinutes(30);
 
     /** Shorter than the time between rounds, so that each round sees the runs of other nodes. */
@@ -93,7 +95,7 @@ final class FleetPoller {
         heartbeatAt = clock.now();
     }
 
-    /** Thread-safe. */
+    /** Notes that a store went down or came back. Thread-safe. */
     void storesChanged() {
         storesChanged.set(true);
     }
@@ -144,7 +146,10 @@ final class FleetPoller {
         return due ? heartbeat(Duration.ZERO) : Future.succeededFuture();
     }
 
-    /** A draining node must notice its successor soon. An outdated heartbeat would make a short outage look long. */
+    /**
+     * Whether to reread the membership in every round. A draining node must notice its successor soon, and another
+     * node's outdated heartbeat would make its short outage look long.
+     */
     private boolean awaitsOtherNode() {
         return isDraining()
                 || nodes.stream().flatMap(all -> all.reports().stream()).anyMatch(report -> !report.reachesAllStores());
@@ -187,7 +192,7 @@ final class FleetPoller {
         stored.flatMap(LastRecord::heartbeat).ifPresentOrElse(self::found, this::onHeartbeatMissing);
     }
 
-    /** Thread-safe. */
+    /** The record that this node's first heartbeat replaces. Thread-safe. */
     CompletionStage<Optional<LastRecord>> predecessor() {
         return predecessor;
     }
@@ -253,7 +258,7 @@ final class FleetPoller {
             return Future.succeededFuture(jobs.markUnread(all));
         }
         Duration jobsMaxAge = receivesEvents() ? maxAge : Collections.min(List.of(maxAge, MAX_AGE_WITHOUT_EVENTS));
-        // A draining node would overwrite what its successor expects.
+        // A draining node would overwrite the expectations that its successor has stored.
         boolean update = expectationsDue && !isDraining();
         Future<?> loaded = update ? expectations.load() : Future.succeededFuture();
         return Future.join(loaded, readHistoryOnce())

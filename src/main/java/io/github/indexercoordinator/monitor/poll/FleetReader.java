@@ -65,7 +65,7 @@ public final class FleetReader {
     /**
      * Adds the running jobs that are no longer configured. Never fails.
      *
-     * @param named further names to try, in case that no node lists them
+     * @param named further job names to try, in case no node lists them
      */
     public Future<FleetSnapshot> addRemovedJobs(FleetSnapshot fleet, List<String> named) {
         if (fleet.isUnreadable()) {
@@ -79,7 +79,7 @@ public final class FleetReader {
                         found.stream().filter(JobStatus::isCurrent).toList()));
     }
 
-    /** The jobs that may be running or start on these nodes, although the configuration does not have them. */
+    /** The jobs that may be running or may start on these nodes, although the configuration does not have them. */
     public List<String> unconfiguredJobs(Membership nodes) {
         return new RemovedJobReader(sources.ledgers(), configuration)
                 .candidatesOf(nodes)

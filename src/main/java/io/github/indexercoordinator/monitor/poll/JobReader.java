@@ -68,7 +68,7 @@ final class JobReader {
         return cached.holder().isEmpty() && last != null && isReusable(last, job) && !turnedLate(last.status(), now);
     }
 
-    /** Forgets who holds the locks, because no store can confirm it. */
+    /** Marks the jobs as unread and forgets their lock holders, because no store can confirm them. */
     List<JobStatus> markUnread(Collection<IndexerSettings> jobs) {
         return jobs.stream()
                 .map(job -> markUnread(job, "no lock store responds"))
@@ -114,8 +114,8 @@ final class JobReader {
     }
 
     /**
-     * A store that has lost data is no evidence that the job has recovered, so what was last read still counts. A lost
-     * pause does not, because it is in force only if a node writes it back.
+     * Supplements the ledger with what was last read, because a store's loss of data is no evidence that the job has
+     * recovered. A lost pause is not restored, because it takes effect only if a node writes it back.
      */
     private LockStatus withRememberedRun(LockStatus lock) {
         Ledger stored = lock.ledger();

@@ -16,7 +16,7 @@ import java.util.function.UnaryOperator;
  *
  * @param connectionName gives the Redis client name for a role, under the current configuration
  * @param startFault checks why a job's command cannot start on this host; yields an empty text if it can
- * @param retiring the removed jobs whose workers still run, or have triggers to decide
+ * @param retiring the removed jobs whose workers are still running or have undecided triggers
  * @param handlers the jobs whose Java handler the node can call now
  */
 public record LocalNode(

@@ -15,11 +15,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The triggers that were refused because the lock stores were unavailable. Not each is a missed run: a node that
- * reached the stores may have accepted the same trigger. Not thread-safe.
+ * The triggers that were refused because the lock stores were unavailable. Not every one is a missed run, because a
+ * node that reached the stores may have accepted the same trigger. Not thread-safe.
  */
 final class RefusedTriggers {
-    /** More than the ids that a ledger remembers. */
+    /** Larger than the number of trigger ids that a ledger remembers. */
     private static final int MAX_PER_JOB = 100;
 
     private final Map<String, List<Refusal>> byJob = new HashMap<>();
@@ -34,7 +34,9 @@ final class RefusedTriggers {
         }
     }
 
-    /** Dates the trigger by its arrival, because another node's run may have ended before the refusal. */
+    /**
+     * Records a refused trigger with its arrival time, because another node's run may have ended before the refusal.
+     */
     void add(Skipped skip, Instant refusedAt, Duration remember) {
         List<Refusal> refusals = byJob.computeIfAbsent(skip.indexerId(), job -> new ArrayList<>());
         refusals.removeIf(earlier -> earlier.id().equals(skip.triggerId()));
@@ -54,7 +56,7 @@ final class RefusedTriggers {
         byJob.remove(job);
     }
 
-    /** When the job's newest refused trigger arrived that no other node has accepted. */
+    /** The arrival time of the job's newest refused trigger that no other node has accepted. */
     Optional<Instant> missedAt(String job, Ledger ledger) {
         return byJob.getOrDefault(job, List.of()).stream()
                 .filter(refusal -> !refusal.isAcceptedIn(ledger))

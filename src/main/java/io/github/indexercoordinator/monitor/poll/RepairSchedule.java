@@ -33,7 +33,7 @@ final class RepairSchedule {
         storesChanged = true;
     }
 
-    /** The repair runs in the background, so that it delays no heartbeat. */
+    /** Starts a repair if one is due. It runs in the background, so that it delays no heartbeat. */
     void startIfDue(Configuration configuration) {
         Duration now = clock.now();
         Duration interval = now.compareTo(frequentUntil) < 0 ? Membership.HEARTBEAT : interval(configuration);
@@ -45,8 +45,8 @@ final class RepairSchedule {
         startedAt = now;
         repair = records.repair().onSuccess(copied -> {
             if (copied) {
-                // A node that lacks a store keeps missing it. Rare copies of its heartbeat would make it come and go
-                // there.
+                // A node that cannot reach a store keeps missing it with its writes. If its heartbeat were copied there
+                // only rarely, the node would alternate between live and gone in that store.
                 frequentUntil = clock.now().plus(Membership.GONE_AFTER);
             }
         });
@@ -56,7 +56,7 @@ final class RepairSchedule {
         }
     }
 
-    /** The shortest lock TTL, within limits. */
+    /** The repair interval: the shortest lock TTL, but at least one node heartbeat and at most one minute. */
     private static Duration interval(Configuration configuration) {
         Duration ttl = configuration.indexers().values().stream()
                 .map(IndexerSettings::ttl)

@@ -28,11 +28,14 @@ import java.util.function.BinaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Collects what this node says about itself. Confined to the monitor's context. */
+/** Collects the status that this node publishes in its heartbeat. Confined to the monitor's context. */
 final class SelfReport {
     private static final Logger LOG = LoggerFactory.getLogger(SelfReport.class);
 
-    /** More outages than this within a missed run's delay are frequent enough to be notified themselves. */
+    /**
+     * The number of earlier recovery times kept. If more outages occur before a missed run is notified, they are
+     * frequent enough to be notified themselves.
+     */
     private static final int MAX_EARLIER_RECOVERIES = 4;
 
     private final String name;
@@ -41,7 +44,7 @@ final class SelfReport {
     private final RemovedJobReader removed;
     private final String instance = UUID.randomUUID().toString();
     private final Map<String, Instant> missed = new TreeMap<>();
-    /** These count as missed only once a read of the job's ledger has shown that no other node has accepted them. */
+    /** Refused triggers. They count as missed only once the job's ledger has shown that no other node accepted them. */
     private final RefusedTriggers refused = new RefusedTriggers();
 
     private final Map<String, String> startFaults = new TreeMap<>();
@@ -86,12 +89,15 @@ final class SelfReport {
         inOutage = !available;
     }
 
-    /** Notes to which nodes this one leaves its runs while it lacks a store. */
+    /** Sets the nodes to which this node leaves its runs while it cannot reach a store. */
     void setNodesWithAllStores(List<String> names) {
         nodesWithAllStores = names;
     }
 
-    /** Compares the stored heartbeat with the last own one. If a different process wrote it, that has our name. */
+    /**
+     * Checks the heartbeat stored under this node's name. If a different process has overwritten this node's heartbeat,
+     * that process uses the same name.
+     */
     void found(Member stored) {
         if (published.isPresent() && !stored.report().orElseThrow().instance().equals(instance)) {
             namesake = Optional.of(stored);
@@ -113,7 +119,10 @@ final class SelfReport {
                 .equals(heartbeat(configuration, database).report());
     }
 
-    /** Drops what later runs have settled, and checks the commands of jobs that failed here. */
+    /**
+     * Updates the missed runs, dropping those that a later run has made up for, and checks the commands of jobs that
+     * failed on this node.
+     */
     void update(List<JobStatus> jobs) {
         Instant now = stores.now();
         if (!inOutage && uncheckedOutage.isPresent()) {
@@ -147,7 +156,10 @@ final class SelfReport {
         }
     }
 
-    /** A crontab line on a server without a node has no way to report that it found the stores down. */
+    /**
+     * Records an {@code expectSchedule} time within the outage as a missed run. A crontab line on a server without a
+     * node cannot report that it found the stores down.
+     */
     private void noteExpectedRun(JobStatus job, Instant outageStart, Instant outageEnd) {
         // The caller's clock may be ahead of the store's, which dates a run shortly before its own slot.
         Instant covered = Instant.ofEpochMilli(job.runs().startedAtMillis()).plusSeconds(30);

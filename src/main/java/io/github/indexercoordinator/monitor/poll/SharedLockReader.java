@@ -32,7 +32,10 @@ final class SharedLockReader {
         locks = sources.locks();
     }
 
-    /** Call it after reading the jobs. A free lock is read again at this age, or if a job may wait for it. Never fails. */
+    /**
+     * Reads the shared locks. Call it after reading the jobs. A free lock is read again at {@code idleMaxAge}, or if a
+     * job may be waiting for it. Never fails.
+     */
     Future<SharedLocks> read(List<JobStatus> jobs, Duration idleMaxAge) {
         List<IndexerSettings> waiting = jobs.stream()
                 .filter(SharedLockReader::mayWait)

@@ -21,9 +21,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Checks which lock stores are usable, and follows their clock. Confined to one context. */
+/** Checks which lock stores are usable, and tracks their clock. Confined to one context. */
 final class StoreProbe {
-    /** No job can have this name, so reading it costs the least. */
+    /** The lock that a probe reads. No job can have this name, so the read is as cheap as possible. */
     private static final String UNUSED_LOCK = "#probe";
 
     private final FleetSources sources;
@@ -37,7 +37,9 @@ final class StoreProbe {
         storeTimeAtBoot = Instant.now().minus(clock.now());
     }
 
-    /** The stores' time, so that a node with a wrong clock judges like all others. */
+    /**
+     * The current time by the stores' clock, so that a node with a wrong clock reaches the same results as the others.
+     */
     Instant now() {
         return storeTimeAtBoot.plus(clock.now()).truncatedTo(ChronoUnit.MILLIS);
     }
@@ -47,7 +49,7 @@ final class StoreProbe {
         return stores;
     }
 
-    /** Never fails. */
+    /** Probes every store, and updates {@link #stores()} and the clock. Never fails. */
     Future<?> probe() {
         Map<String, Future<?>> probes = new HashMap<>();
         List<Instant> bootTimes = new ArrayList<>();
@@ -66,7 +68,10 @@ final class StoreProbe {
         });
     }
 
-    /** A full Redis answers reads but refuses every write, even this one, whose key never exists. */
+    /**
+     * Tests a write, because a full Redis serves reads but refuses every write. This write changes nothing, because its
+     * key never exists.
+     */
     private Future<Void> probeWrite(String store) {
         RedisLink redis = sources.redis().get(store);
         if (redis == null) {

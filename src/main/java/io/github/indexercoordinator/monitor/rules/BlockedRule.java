@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/** An external lock without an expiry keeps a job from starting, or its pending run has waited for an hour. */
+/** Reports a job that is blocked by an external lock without an expiry, or whose pending run has waited for an hour. */
 final class BlockedRule extends JobRule {
     private static final Duration LONGEST_WAIT = Duration.ofHours(1);
 
@@ -63,7 +63,8 @@ final class BlockedRule extends JobRule {
 
     private static Optional<Instant> pendingSince(JobStatus job, FleetSnapshot fleet) {
         Ledger ledger = job.lock().ledger();
-        // The wait of a run that died with its node is counted from its start, so it needs a blocker as evidence.
+        // The wait for a takeover is counted from the start of the dead run, so it is reported only if a blocker is
+        // known.
         boolean awaitsTakeover =
                 ledger.last().tries() > 0 && ledger.last().info().endedAtMillis() == 0;
         if (!ledger.hasPendingRun()

@@ -16,8 +16,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * A node's shared settings differ from those of the majority, or from a file that no node has loaded yet. Critical
- * only if a setting that affects locking differs. A draining node cannot reload, so it is reported only in that case.
+ * Reports a node whose shared settings differ from those of the majority, or from a file that no node has loaded yet.
+ * The problem is critical only if a setting that affects locking differs. A draining node cannot reload, so it is
+ * reported only in that case.
  */
 final class ConfigMismatchRule extends NodeRule {
     /** Configurations are expected to differ during a rolling reload or restart. */
@@ -69,7 +70,10 @@ final class ConfigMismatchRule extends NodeRule {
                         .isPresent();
     }
 
-    /** Independent of the reader, so that every node names the same subjects. In a tie, the older one wins. */
+    /**
+     * A node with the most common configuration. The choice does not depend on the reader, so that every node reports
+     * the same subjects. In a tie, the node that was configured first wins.
+     */
     private static Optional<Member> majority(List<Member> nodes) {
         return nodes.stream()
                 .min(Comparator.<Member>comparingLong(node -> -count(nodes, node.configuration()))

@@ -32,7 +32,7 @@ public final class DatabaseMismatchRule extends NodeRule {
     }
 
     /**
-     * The problem of a node that is connected to a different server than the store's host name leads to.
+     * The problem of a node that is connected to a different server than the store's host name now resolves to.
      *
      * @param previous the address of the node's connection
      */

@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Several nodes share a name. Current nodes overwrite each other's heartbeat and report that themselves; this rule
- * finds version 0.1 nodes, which are listed once per connection.
+ * Reports nodes that share a name. This rule finds version 0.1 nodes, which are listed once per connection. Current
+ * nodes overwrite each other's heartbeat, and report the problem themselves.
  */
 public final class DuplicateNodeRule extends NodeRule {
 

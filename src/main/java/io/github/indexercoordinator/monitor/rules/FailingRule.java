@@ -26,11 +26,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** A job's last run failed for good, or the job keeps failing on one node while it succeeds on others. */
+/**
+ * Reports a job whose last run failed and will not be retried, or that keeps failing on one node while it succeeds on
+ * others.
+ */
 final class FailingRule implements HealthRule {
     private static final Duration NODE_FAILURE_SHOWN = Duration.ofHours(24);
 
-    /** A job that fails now and then on every node rarely fails this many times in a row on one of them. */
+    /**
+     * The consecutive failures on one node that count as a node-specific problem. A job that fails occasionally on
+     * every node rarely reaches this number.
+     */
     private static final int MIN_FAILURES_ON_NODE = 5;
 
     @Override
@@ -71,7 +77,10 @@ final class FailingRule implements HealthRule {
                 && job.lock().currentRun().isEmpty();
     }
 
-    /** Whether only the reader still knows of a retry, although a node has had the time to write it back. */
+    /**
+     * Whether the stores have lost a retry that only the reader remembers, although a node has had time to write it
+     * back.
+     */
     private static boolean isRetryLost(JobStatus job, Instant now) {
         LockStatus lock = job.lock();
         Duration restoreTime = job.settings().ttl().multipliedBy(3);
@@ -86,7 +95,7 @@ final class FailingRule implements HealthRule {
                 && lock.isMissingInStores(stored -> Retry.outstanding(stored).isPresent());
     }
 
-    /** Whether the node can start the command at all is known only from its next heartbeat. */
+    /** Whether the node's next heartbeat is still needed to show if it can start the command at all. */
     private static boolean awaitsStartCheck(RunStats.NodeFailure failure, Instant now) {
         return !failure.detail().isEmpty()
                 && failure.at().plus(Membership.HEARTBEAT.multipliedBy(2)).isAfter(now);
@@ -133,7 +142,10 @@ final class FailingRule implements HealthRule {
                 .orElse("");
     }
 
-    /** The end of a summary. Empty without a reason, which older versions do not record. */
+    /**
+     * The end of a summary, with the reason and the duration. Empty without a reason, which older versions do not
+     * record.
+     */
     static String execResult(String reason, Duration duration) {
         return reason.isEmpty() ? "" : " with " + reason + " after " + TimeText.fine(duration);
     }
@@ -151,7 +163,10 @@ final class FailingRule implements HealthRule {
         return last.outcome().equals(RunOutcome.FAILED) && !last.detail().isEmpty() ? ": " + last.detail() : "";
     }
 
-    /** A node that rarely wins the lock may not run the job again for long, so other evidence ends this too. */
+    /**
+     * Whether a failure on one node should still be reported. A node that rarely wins the lock may not run the job
+     * again for a long time, so evidence other than a success also ends the problem.
+     */
     private static boolean persists(RunStats.NodeFailure failure, JobStatus job, FleetSnapshot fleet) {
         Optional<Member> node = fleet.liveNodes().stream()
                 .filter(member -> member.name().equals(failure.node()))
@@ -192,7 +207,7 @@ final class FailingRule implements HealthRule {
         return CapturedFailure.of(job.lock().ledger(), runId).map(CapturedFailure::errorLine);
     }
 
-    /** @param hint precedes the advice for a run of a node */
+    /** @param hint text to put before the advice, unless the run was an {@code exec} */
     private static String remedy(JobStatus job, String node, String runId, FleetSnapshot fleet, String hint) {
         if (capturedError(job, runId).isPresent()) {
             return OutputAdvice.logs(job, runId);

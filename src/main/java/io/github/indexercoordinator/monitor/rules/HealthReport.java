@@ -15,13 +15,13 @@ import java.util.function.Function;
  *
  * @param problems the most severe first
  * @param unknownKinds kinds that could not be evaluated for any subject
- * @param unknown single problems that could not be evaluated
+ * @param unknown individual problems that could not be evaluated
  * @param quorumLost whether the observer can use no lock store, or only a minority of the Redlock servers
- * @param heartbeatSkipped whether a heartbeat was unreadable, and with it the problems that its node reports
+ * @param heartbeatSkipped whether a heartbeat was unreadable, so that the problems that its node reports are unknown
  * @param occurrences recent events that each deserve a message, whether or not they are still among the problems
  * @param resolutions explains why an earlier problem {@linkplain #isResolved is resolved}
  * @param cancelledBy names the operator who ended an earlier problem by cancelling its run
- * @param succession what the observer leaves to newer nodes
+ * @param succession the responsibilities that the observer hands over to newer nodes
  * @param mayBeSplit whether some nodes may be using only Redis, and some only MySQL
  */
 public record HealthReport(
@@ -36,7 +36,7 @@ public record HealthReport(
         Function<Problem, Optional<String>> cancelledBy,
         Succession succession,
         boolean mayBeSplit) {
-    /** How long an event stays among the occurrences. Notifiers must remember a sent one for longer. */
+    /** How long an event stays among the occurrences. Notifiers must remember a sent event for longer than this. */
     public static final Duration RECENT = Duration.ofMinutes(30);
 
     /** Whether problems of this kind may be missing from the list, whatever their subject. */
@@ -55,12 +55,15 @@ public record HealthReport(
                 && problems.stream().noneMatch(problem -> problem.key().equals(key) && !isExpectedRestart(problem));
     }
 
-    /** It is never notified, and must not keep the notification about a reverted {@code env.php} open. */
+    /**
+     * Whether this is a quiet {@code restart-required}. Such a problem is never notified, and must not keep the
+     * notification about a reverted {@code env.php} open.
+     */
     private static boolean isExpectedRestart(Problem problem) {
         return problem.is(ProblemKind.RESTART_REQUIRED) && problem.quiet();
     }
 
-    /** This report for a reader that presents some problems differently. */
+    /** Returns a copy with different problems, for a reader that presents some of them differently. */
     public HealthReport withProblems(List<Problem> changed) {
         return new HealthReport(
                 at,
@@ -76,7 +79,7 @@ public record HealthReport(
                 mayBeSplit);
     }
 
-    /** This report for a reader that knows more about why some problems have ended. */
+    /** Returns a copy with different resolutions, for a reader that knows more about why some problems have ended. */
     public HealthReport withResolutions(Function<Problem, Resolution> changed) {
         return new HealthReport(
                 at,

@@ -4,7 +4,7 @@ import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
 
-/** A pure function from a snapshot to the problems of one kind. To add one, list it in {@link HealthRules}. */
+/** A pure function from a snapshot to the problems of one kind. To add a rule, list it in {@link HealthRules}. */
 public interface HealthRule {
     /** The kind of the problems that this rule reports. */
     ProblemKind kind();
@@ -19,10 +19,10 @@ public interface HealthRule {
         /** Reports an event that deserves a message even if its problem is over. Its {@code since} identifies it. */
         void occurred(Problem problem);
 
-        /** The rule cannot tell whether this subject has the problem. */
+        /** Reports that the rule cannot determine whether this subject has the problem. */
         void unknown(String subject);
 
-        /** The rule cannot tell for any subject that it does not report. */
+        /** Reports that the result is unknown for every subject for which the rule reports no problem. */
         void unknownForAll();
     }
 }

@@ -50,14 +50,14 @@ public final class HealthRules {
             new PingFailedRule(),
             new LongPauseRule());
 
-    /** The kinds of the rules that nodes also report in their heartbeats. */
+    /** The problem kinds that both the rules and the nodes' heartbeats report. */
     private static final Set<ProblemKind> ALSO_LOCAL = Set.of(
             ProblemKind.STORE_DOWN,
             ProblemKind.DUPLICATE_NODE,
             ProblemKind.DATABASE_MISMATCH,
             ProblemKind.UNREADABLE_STATE);
 
-    /** The kinds that say that a job does not start, which depends on when and where it is meant to run. */
+    /** The problem kinds for a job that does not start. They depend on when and where the job is expected to run. */
     private static final Set<ProblemKind> OF_AN_EXPECTATION = Set.of(
             ProblemKind.OVERDUE,
             ProblemKind.BLOCKED,
@@ -72,7 +72,7 @@ public final class HealthRules {
         return ALL.stream().map(rule -> rule.kind().label()).distinct().toList();
     }
 
-    /** Whether the problem describes a past event, so that there is nothing to remind of. */
+    /** Whether the problem describes a past event, which needs no reminders. */
     public static boolean isPastEvent(Problem problem) {
         return problem.is(ProblemKind.OVERLAP) || problem.is(ProblemKind.NODE_CRASHED);
     }
@@ -144,7 +144,7 @@ public final class HealthRules {
                                 .equals(fleet.configuration().hash()));
     }
 
-    /** While configurations differ, the reader cannot judge the jobs that only other nodes have. */
+    /** The jobs that only other nodes have while configurations differ. The reader cannot evaluate them. */
     private static List<String> jobsOfOtherNodes(FleetSnapshot fleet) {
         return fleet.nodes().stream()
                 .flatMap(nodes -> nodes.settings().values().stream())

@@ -51,7 +51,7 @@ final class HungExecRule implements HealthRule {
                 .withSince(Instant.ofEpochMilli(run.startedAtMillis()));
     }
 
-    /** Revoking one lock of an exec revokes all of them. */
+    /** The argument for the {@code release} command. Revoking one lock of an exec revokes all of them. */
     private static String releaseArgument(String lock, FleetSnapshot fleet) {
         if (lock.equals(Deployment.LOCK)) {
             return fleet.jobs().stream()

@@ -17,8 +17,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A job's run, or an {@code exec} of that job alone, has exceeded its {@code hungAfter} without saving progress. Or table
- * maintenance keeps a run's lock held beyond its {@code timeout}.
+ * Reports a job's run, or an {@code exec} of that job alone, that has exceeded its {@code hungAfter} without saving
+ * progress. Also reports table maintenance that keeps a run's lock held beyond its {@code timeout}.
  */
 final class HungRule extends JobRule {
 

@@ -11,9 +11,14 @@ import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.monitor.fleet.snapshot.JobStatus;
 import java.time.Instant;
 
-/** A run with {@code onInterrupt: fail} was abandoned and may be half done, or a run keeps being interrupted. */
+/**
+ * Reports a run with {@code onInterrupt: fail} that was abandoned and may be half done, or a run that keeps being
+ * interrupted.
+ */
 final class InterruptedRule extends JobRule {
-    /** A rolling restart can interrupt a run on one node and again on the next. */
+    /**
+     * The number of consecutive interruptions that is reported. A rolling restart can cause two, on successive nodes.
+     */
     private static final int TOO_MANY = 3;
 
     @Override

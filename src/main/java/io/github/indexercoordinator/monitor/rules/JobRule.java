@@ -3,7 +3,7 @@ package io.github.indexercoordinator.monitor.rules;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.monitor.fleet.snapshot.JobStatus;
 
-/** A rule that judges each job separately. A job whose lock could not be read is unknown. */
+/** A rule that evaluates each job separately. The result is unknown for a job whose lock could not be read. */
 abstract class JobRule implements HealthRule {
     @Override
     public final void check(FleetSnapshot fleet, Findings findings) {

@@ -20,12 +20,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A pause or a store outage has dropped a trigger, or an {@code exec --slot} never started, and no run has followed. */
+/**
+ * Reports a trigger that a pause or a store outage has dropped, or an {@code exec --slot} that never started, if no run
+ * has followed.
+ */
 public final class MissedRunRule extends JobRule {
     /** How long a trigger that an outage has dropped is shown. */
     public static final Duration SHOWN_FOR = Duration.ofHours(24);
 
-    /** Most jobs are triggered again soon after a pause or an outage, which makes up for the dropped trigger. */
+    /**
+     * The delay before a missed run is notified. Most jobs are triggered again soon after a pause or an outage, which
+     * makes up for the dropped trigger.
+     */
     private static final Duration NOTIFIED_AFTER = Duration.ofMinutes(15);
 
     @Override
@@ -52,7 +58,10 @@ public final class MissedRunRule extends JobRule {
                         () -> checkOutage(job, fleet, findings));
     }
 
-    /** Callers cannot renew their record during an outage, so they get some time after it. */
+    /**
+     * Whether the waiting {@code exec --slot} calls have disappeared. They cannot renew their record during an outage,
+     * so they get extra time after it.
+     */
     private static boolean areGone(WaitingCalls calls, JobStatus job, FleetSnapshot fleet) {
         boolean justRecovered = fleet.nodes()
                 .flatMap(Membership::recoveredAt)
@@ -84,7 +93,7 @@ public final class MissedRunRule extends JobRule {
                 .withQuiet(fleetTime.isBefore(notifyAt(job, at)));
     }
 
-    /** The time during which the job is paused does not count. */
+    /** When to notify a missed run. Time during which the job is paused does not count. */
     private static Instant notifyAt(JobStatus job, Instant from) {
         return Suspensions.pausesIn(job.lock().ledger()).deadline(from, NOTIFIED_AFTER);
     }
@@ -97,7 +106,8 @@ public final class MissedRunRule extends JobRule {
 
     private void checkOutage(JobStatus job, FleetSnapshot fleet, Findings findings) {
         if (!fleet.canStart(job.settings())) {
-            // The outage is reported instead. It does not make up for a run, and it hides the nodes' reports.
+            // The outage is reported instead. The result is unknown, because a missed run may remain and the nodes'
+            // reports are hidden.
             findings.unknown(job.name());
             return;
         }
@@ -129,8 +139,8 @@ public final class MissedRunRule extends JobRule {
     }
 
     /**
-     * When the last node had recovered from the outage that dropped the trigger. A later outage counts only for a node
-     * that did not have this one.
+     * When the last node recovered from the outage that dropped the trigger. A later outage counts only for a node that
+     * was not affected by this one.
      */
     private static Instant endOfOutage(Instant missed, FleetSnapshot fleet) {
         return knownNodes(fleet).stream()
@@ -141,8 +151,8 @@ public final class MissedRunRule extends JobRule {
     }
 
     /**
-     * Whether an outage has dropped a trigger that is still outstanding, even if the job is listed as overdue instead, or
-     * may be holding back a slot.
+     * Whether an outage has dropped a trigger that is still outstanding, or may be holding back a slot. This also
+     * applies if the job is listed as overdue instead.
      */
     public static boolean hasMissedRunInOutage(String job, FleetSnapshot fleet) {
         return fleet.jobs().stream()
@@ -151,7 +161,10 @@ public final class MissedRunRule extends JobRule {
                         || isOutstanding(status, lastMissedInOutage(status, fleet), fleet.at()));
     }
 
-    /** No store shows such a slot. It waits in the memory of a node that is cut off, or has only just reconnected. */
+    /**
+     * Whether a slot is due but not yet overdue, and so may be waiting. No store shows such a slot, because it waits in
+     * the memory of a node that is disconnected or has only just reconnected.
+     */
     private static boolean mayHaveWaitingSlot(JobStatus job) {
         boolean isDueAtSlots = Timetable.slotsOf(job.settings()).isPresent()
                 && job.settings().policy().expectEvery().isEmpty();
@@ -172,7 +185,10 @@ public final class MissedRunRule extends JobRule {
         return missed;
     }
 
-    /** A late heartbeat is no evidence that the job has run, so its report still counts. */
+    /**
+     * All nodes, including gone and uncertain ones. A late heartbeat is no evidence that the job has run, so these
+     * nodes' reports still count.
+     */
     private static List<Member> knownNodes(FleetSnapshot fleet) {
         return fleet.nodes().stream()
                 .flatMap(nodes -> Stream.of(nodes.live(), nodes.uncertain(), nodes.gone()))
@@ -181,9 +197,9 @@ public final class MissedRunRule extends JobRule {
     }
 
     /**
-     * Whether no start, end or cancellation has made up for the trigger. A run that was in progress during the outage does
-     * so only with its end, because the store may still show a run that had ended before. It never does so if the
-     * trigger would have been queued.
+     * Whether a dropped trigger has not been made up for by a later start, end or cancellation. A run that was in
+     * progress during the outage counts only once it has ended, because the store may still show a run that had ended
+     * earlier. Such a run never counts if the trigger would have been queued.
      */
     public static boolean isOutstanding(JobStatus job, Instant missed, Instant now) {
         boolean queues = job.settings().whenBusy() == WhenBusy.QUEUE;

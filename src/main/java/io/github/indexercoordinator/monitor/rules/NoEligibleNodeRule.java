@@ -13,7 +13,9 @@ import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.monitor.fleet.snapshot.JobStatus;
 import java.util.List;
 
-/** Nodes are running, but none that a job's {@code nodes} setting allows, or none with its handler. */
+/**
+ * Reports a job that no running node can run, because its {@code nodes} setting allows none or none has its handler.
+ */
 final class NoEligibleNodeRule extends NodeRule {
     @Override
     public ProblemKind kind() {
@@ -40,7 +42,10 @@ final class NoEligibleNodeRule extends NodeRule {
         }
     }
 
-    /** False for a disabled job, and for one without a command that may be only a lock for {@code exec}. */
+    /**
+     * Whether the job needs a node. False for a disabled job, and for a job without a command that may serve only as a
+     * lock for {@code exec}.
+     */
     static boolean needsNode(JobStatus job) {
         IndexerSettings settings = job.settings();
         Ledger ledger = job.lock().ledger();

@@ -7,7 +7,10 @@ import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.fleet.members.Membership;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
 
-/** No node is running. An unreadable heartbeat does not count: a running node would replace it within seconds. */
+/**
+ * Reports that no node is running. An unreadable heartbeat does not count as a running node, because such a node would
+ * replace it within seconds.
+ */
 final class NoNodesRule extends NodeRule {
     @Override
     public ProblemKind kind() {

@@ -7,7 +7,10 @@ import io.github.indexercoordinator.monitor.fleet.members.Member;
 import io.github.indexercoordinator.monitor.fleet.members.Membership;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
 
-/** A node's heartbeats stopped without a clean shutdown. With {@code minNodes}, only the number of nodes counts. */
+/**
+ * Reports a node whose heartbeats stopped without a clean shutdown. If {@code minNodes} is set, this rule reports
+ * nothing, because only the number of nodes matters.
+ */
 final class NodeGoneRule extends NodeRule {
     @Override
     public ProblemKind kind() {

@@ -6,7 +6,10 @@ import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A rule about the fleet's nodes. Its result is unknown as far as the membership is. */
+/**
+ * A rule about the fleet's nodes. Its result is unknown for uncertain nodes, and for all unreported subjects if the
+ * membership is incomplete.
+ */
 abstract class NodeRule implements HealthRule {
     @Override
     public final void check(FleetSnapshot fleet, Findings findings) {

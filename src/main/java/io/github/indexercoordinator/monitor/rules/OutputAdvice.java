@@ -25,7 +25,10 @@ public final class OutputAdvice {
                 + logs(job, runId);
     }
 
-    /** The remedy for a terminal on this node's server. Notifications and JSON keep the node, as they are read anywhere. */
+    /**
+     * Rewrites a remedy for a terminal on the given node's server, omitting the referral to that node. Notifications
+     * and JSON keep the referral, because they can be read anywhere.
+     */
     public static String forReaderOn(String node, String remedy) {
         String referral = referralTo(node);
         if (remedy.startsWith(referral)) {

@@ -85,13 +85,19 @@ final class OverdueRule extends JobRule {
         return isLate(job) && !hasOtherCause(job, fleet);
     }
 
-    /** Any holder other than the job's own run does not do the job's work. */
+    /**
+     * Whether the job is past its deadline and not running. Only its own run counts, because no other holder of the
+     * lock does the job's work.
+     */
     private static boolean isLate(JobStatus job) {
         return job.due().filter(due -> job.readAt().isAfter(due.overdueAt())).isPresent()
                 && job.lock().currentRun().isEmpty();
     }
 
-    /** One incident yields one problem: an outage, a dead node or an endless lock is reported as such. */
+    /**
+     * Whether a different cause, such as an outage, a dead node or a lock without an expiry, explains the delay. Only
+     * that cause is reported, so that one incident yields one problem.
+     */
     private static boolean hasOtherCause(JobStatus job, FleetSnapshot fleet) {
         DueTime due = job.due().orElseThrow();
         if (!fleet.canStart(job.settings())
@@ -110,7 +116,9 @@ final class OverdueRule extends JobRule {
         return awaitsTakeover && new Blockers(fleet).of(job).isEmpty();
     }
 
-    /** A deployment stops the count as a pause does. A job that it holds back for an hour is reported as blocked. */
+    /**
+     * A deployment extends the deadline as a pause does. A job that it holds back for an hour is reported as blocked.
+     */
     private static boolean isDelayedByDeployment(JobStatus job, DueTime due, FleetSnapshot fleet) {
         return !job.readAt()
                 .isAfter(due.excusing(fleet.sharedLocks().deploymentPeriods()).overdueAt());

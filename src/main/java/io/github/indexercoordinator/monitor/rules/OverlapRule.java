@@ -11,8 +11,9 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * A run or an {@code exec} had a lock together with another holder. Both may record that, at different times, so it is
- * not reported as an {@linkplain Findings#occurred occurrence}, which would be notified for each record.
+ * Reports that a run or an {@code exec} held a lock at the same time as another holder. Both may record the overlap, at
+ * different times. It is therefore not reported as an {@linkplain Findings#occurred occurrence}, which would be
+ * notified once for each record.
  */
 final class OverlapRule implements HealthRule {
 

@@ -4,15 +4,15 @@ import java.util.Locale;
 
 /** Why a problem is no longer listed. */
 public enum Resolution {
-    /** There is evidence that its subject works again. */
+    /** There is evidence that the problem's subject works again. */
     RECOVERED,
-    /** Its job, node, run or expectation no longer exists. */
+    /** The problem's job, node, run or expectation no longer exists. */
     REMOVED,
-    /** It has turned into a different problem. */
+    /** The problem has turned into a different problem. */
     REPLACED,
-    /** It is listed only for a limited time, and may still exist. */
+    /** The problem is listed only for a limited time, and may still exist. */
     EXPIRED,
-    /** It may still be recorded in a store that the node cannot read, so it stays open. Never published. */
+    /** The problem may still be recorded in a store that the node cannot read, so it stays open. Never published. */
     UNKNOWN;
 
     /** The name in JSON. */

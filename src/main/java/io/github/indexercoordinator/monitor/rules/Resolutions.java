@@ -23,7 +23,7 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Decides why a problem has ended. It is called recovered only if the snapshot has evidence for that.
+ * Decides why a problem has ended. A problem counts as recovered only if the snapshot has evidence of recovery.
  *
  * @param current the problems found in the snapshot
  */
@@ -52,7 +52,7 @@ record Resolutions(FleetSnapshot fleet, List<Problem> current) {
         return ProblemKind.ofLabel(ended.kind()).map(kind -> of(kind, ended)).orElse(Resolution.EXPIRED);
     }
 
-    /** Has no default, so that each new kind must name its evidence. */
+    /** The switch has no default, so that the evidence of recovery must be specified for each new kind. */
     private Resolution of(ProblemKind kind, Problem ended) {
         String subject = ended.subject();
         return switch (kind) {
@@ -95,7 +95,7 @@ record Resolutions(FleetSnapshot fleet, List<Problem> current) {
             case MAGENTO_CRON -> ofMagentoCron(ended);
             // Only the node remembers its crash, so the problem also ends when it restarts.
             case NODE_CRASHED -> Resolution.EXPIRED;
-            // A past event cannot recover, so its subject or its record is gone.
+            // A past event cannot recover, so it ends early only if its subject or its record is gone.
             case OVERLAP, TEST -> Resolution.REMOVED;
         };
     }
@@ -147,7 +147,7 @@ record Resolutions(FleetSnapshot fleet, List<Problem> current) {
         return evidence ? Resolution.RECOVERED : Resolution.EXPIRED;
     }
 
-    /** Nodes list such a problem until they see a success, except in the cases below. */
+    /** Resolves a {@code magento-cron} problem. Nodes list it until they see a success, except in the cases below. */
     private Resolution ofMagentoCron(Problem ended) {
         Optional<MagentoSettings> settings = fleet.configuration().magento().filter(MagentoSettings::monitorCron);
         if (settings.isEmpty()) {
@@ -171,7 +171,9 @@ record Resolutions(FleetSnapshot fleet, List<Problem> current) {
                 : Resolution.RECOVERED;
     }
 
-    /** The problems of Magento's cron as a whole do not expire. */
+    /**
+     * Whether the problem concerns individual Magento cron jobs. Only the problems of cron as a whole have no expiry.
+     */
     private static boolean isOfCronJob(Problem problem) {
         return problem.is(ProblemKind.MAGENTO_CRON)
                 && problem.notes().expiresAt().isPresent();
@@ -221,7 +223,10 @@ record Resolutions(FleetSnapshot fleet, List<Problem> current) {
         return recoveredOrRemoved(hasStarted);
     }
 
-    /** A job that was removed, or a hung {@code exec} of a group or of all jobs. */
+    /**
+     * Resolves a problem whose subject is not a configured job: a removed job, or a hung {@code exec} of a group or of
+     * all jobs.
+     */
     private Resolution ofOtherLock(Problem ended) {
         if (has(ended.subject(), Set.of(ProblemKind.EXEC_FAILED))) {
             return Resolution.REPLACED;

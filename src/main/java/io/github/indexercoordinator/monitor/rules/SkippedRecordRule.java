@@ -21,7 +21,10 @@ public final class SkippedRecordRule implements HealthRule {
         problems(fleet.skipped()).forEach(findings::report);
     }
 
-    /** Nodes also publish these, because some records are read by one node only. */
+    /**
+     * One problem for each kind of skipped record. Nodes also publish these, because some records are read by only one
+     * node.
+     */
     public static List<Problem> problems(List<SkippedRecord> skipped) {
         return skipped.stream()
                 .collect(Collectors.groupingBy(SkippedRecord::kind, TreeMap::new, Collectors.toList()))

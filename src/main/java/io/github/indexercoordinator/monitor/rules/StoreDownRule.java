@@ -17,7 +17,10 @@ import java.util.stream.Stream;
 /** A lock store is unreachable or refuses writes. Critical if that keeps jobs from starting, or lets them run twice. */
 public final class StoreDownRule implements HealthRule {
 
-    /** One slow reply or a reconnect is not an outage, so a second probe must fail too. */
+    /**
+     * How long an outage must last to be confirmed. One slow reply or a reconnect is not an outage, so a second probe
+     * must fail too.
+     */
     private static final Duration CONFIRMATION = Duration.ofSeconds(2);
 
     /** A node that reaches any store sends its heartbeat within this time, even if a request has to time out first. */
@@ -66,7 +69,7 @@ public final class StoreDownRule implements HealthRule {
                 .orElseGet(() -> problem(store, Problem.Severity.WARNING, harmlessEffect(store, fleet)));
     }
 
-    /** The reader cannot tell an outage of the store from a fault of its own network, so it speaks only for itself. */
+    /** Names the reader, because it cannot distinguish an outage of the store from a fault in its own network. */
     private static String unavailable(FleetSnapshot fleet) {
         return " is unavailable to " + reader(fleet);
     }
@@ -75,7 +78,10 @@ public final class StoreDownRule implements HealthRule {
         return fleet.observer().isPresent() ? fleet.configuration().node() : "this host";
     }
 
-    /** While other nodes reach every store, the affected node's own report says what that means for its runs. */
+    /**
+     * If other nodes still reach every store, returns the affected node's own report, which describes the effect on its
+     * runs.
+     */
     private static Optional<Problem> ofSomeNodes(StoreStatus store, FleetSnapshot fleet) {
         String reader = fleet.observer().isPresent() ? fleet.configuration().node() : "";
         if (fleet.nodesWithAllStores().stream().allMatch(reader::equals) || !allowsHeadStart(store, fleet.stores())) {
@@ -89,7 +95,7 @@ public final class StoreDownRule implements HealthRule {
     }
 
     private static String harmlessEffect(StoreStatus store, FleetSnapshot fleet) {
-        // Magento's jobs never run without MySQL. As they do not wait, some node still reaches it.
+        // Magento's jobs never run without MySQL. They are not waiting, so some node must still reach it.
         return store.isMysql() && fleet.configuration().hasJobsThatRequireMysql()
                 ? " is unreachable from " + reader(fleet)
                 : unavailable(fleet) + ", and jobs run without it";
@@ -100,7 +106,7 @@ public final class StoreDownRule implements HealthRule {
                 && fleet.configuration().indexers().values().stream().anyMatch(fleet::waitsForMysql);
     }
 
-    /** The reader reaches MySQL, but the nodes that may run Magento's jobs do not. */
+    /** The problem if the reader reaches MySQL, but the nodes that may run Magento's jobs do not. */
     private static Optional<Problem> waitSeenFromOutside(StoreStatus store, FleetSnapshot fleet) {
         return stopsMagentoJobs(store, fleet)
                 ? fleet.liveNodes().stream()
@@ -122,7 +128,7 @@ public final class StoreDownRule implements HealthRule {
                 Optional.of(reported.remedy().replace(DETAILS, "")));
     }
 
-    /** A reader that reaches both stores receives the heartbeats of both sides. */
+    /** Detects a split from a reader that reaches both stores, and so receives the heartbeats of both sides. */
     private static Optional<Problem> splitSeenFromOutside(StoreStatus store, FleetSnapshot fleet) {
         List<Member> cutOff = canSplit(fleet) ? withOnly(store, fleet) : List.of();
         return fleet.liveNodes().stream()
@@ -133,16 +139,22 @@ public final class StoreDownRule implements HealthRule {
                 .findFirst();
     }
 
-    /** With two optional stores, each is enough for a lease. Redlock has at least three. */
+    /**
+     * Whether the fleet can split, which takes two optional stores that each suffice for a lease. Redlock has at least
+     * three.
+     */
     private static boolean canSplit(FleetSnapshot fleet) {
         return fleet.stores().size() == 2
                 && fleet.stores().stream().noneMatch(StoreStatus::required)
                 && !fleet.stores().stream().allMatch(StoreStatus::isRedis);
     }
 
-    /** A node that now writes its heartbeats only to the unreachable store looks like a dead one. */
+    /**
+     * The nodes that have been gone since the outage began. They may be alive and writing their heartbeats only to the
+     * unreachable store.
+     */
     private static List<Member> goneSinceOutage(StoreStatus store, FleetSnapshot fleet) {
-        // A command, or a node that started during the outage, learns its start from the other nodes.
+        // A command, or a node that started during the outage, learns when the outage began from the other nodes.
         Stream<Instant> reportedStarts =
                 fleet.liveNodes().stream().flatMap(node -> reported(node, store).flatMap(Problem::since).stream());
         Instant start = Stream.concat(store.since().stream(), reportedStarts)
@@ -228,7 +240,10 @@ public final class StoreDownRule implements HealthRule {
                 .orElse(true);
     }
 
-    /** The store comes first, because scripts match {@code [store-down] STORE} in {@code status --check}. */
+    /**
+     * The summary starts with the store's name, because scripts match {@code [store-down] STORE} in
+     * {@code status --check}.
+     */
     private static Problem problem(StoreStatus store, Problem.Severity severity, String effect) {
         String warning = severity == Problem.Severity.CRITICAL ? AVOID_RESTART : "";
         Problem problem = new Problem(

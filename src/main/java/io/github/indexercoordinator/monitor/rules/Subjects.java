@@ -21,7 +21,7 @@ public final class Subjects {
 
     static final String FLEET = "fleet";
 
-    /** Followed by a kind of shared record. */
+    /** The prefix of a subject that names a kind of shared record. */
     static final String RECORDS_PREFIX = "records:";
 
     private Subjects() {}
@@ -31,7 +31,7 @@ public final class Subjects {
         return lock.equals(Deployment.LOCK) ? ExecFailedRule.SUBJECT : lock;
     }
 
-    /** What else a silence of this job mutes; empty if its name is no other subject's. */
+    /** Describes what else a silence of this job would mute; empty if no other subject has the job's name. */
     public static Optional<String> sharedWithJob(String name, FleetSnapshot fleet) {
         if (!fleet.configuration().indexers().containsKey(name)) {
             return Optional.empty();

@@ -13,7 +13,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Fewer nodes than {@code minNodes} have been live for two minutes, however the others have stopped. */
+/**
+ * Reports that fewer than {@code minNodes} nodes have been live for two minutes, whether or not the others stopped
+ * cleanly.
+ */
 final class TooFewNodesRule extends NodeRule {
     private static final Duration TOLERATED = Duration.ofMinutes(2);
 
@@ -63,7 +66,7 @@ final class TooFewNodesRule extends NodeRule {
         return " of " + fleet.configuration().minNodes() + " nodes (minNodes) ";
     }
 
-    /** The newest first. The shortage started with the last of them. */
+    /** The most recent departures, newest first. The shortage started with the last one in the list. */
     private static List<Map.Entry<String, Instant>> lastDepartures(Membership nodes, int count) {
         Map<String, Instant> departures = new HashMap<>(nodes.stopped());
         nodes.gone().forEach(node -> departures.put(node.name(), node.seenAt()));

@@ -42,7 +42,7 @@ public final class ActionText {
         return paused.before().name() + ": " + result + running;
     }
 
-    /** Mentions a missed trigger, unless a reload has just removed the job from {@code jobs}. */
+    /** Describes a resume. Mentions a missed trigger, unless a reload has just removed the job from {@code jobs}. */
     public static String resumed(Changed change, Map<String, IndexerSettings> jobs) {
         String job = change.before().name();
         if (change.after().remainingPause().isPresent()) {

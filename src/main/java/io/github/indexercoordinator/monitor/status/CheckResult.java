@@ -51,7 +51,9 @@ public record CheckResult(State state, String headline, List<String> details) {
                 details);
     }
 
-    /** Nagios would read everything after a vertical bar as performance data. */
+    /**
+     * The lines to print. Vertical bars are replaced, because Nagios would read the text after one as performance data.
+     */
     public List<String> lines() {
         return Stream.concat(Stream.of(state + ": " + headline), details.stream())
                 .map(line -> Terminal.text(line).replace('|', '/'))

@@ -12,11 +12,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Writes whether and when jobs are meant to run, as of one moment. Not thread-safe. */
+/** Writes as JSON whether jobs are enabled and when they are next due, as of one moment. Not thread-safe. */
 public final class JobJson {
     private final Instant now;
 
-    /** Many jobs share a schedule, and evaluating one is slow. */
+    /** Caches each schedule's next slot, because many jobs share a schedule and evaluating one is slow. */
     private final Map<Timetable, Instant> nextSlots = new HashMap<>();
 
     public JobJson(Instant now) {
@@ -32,7 +32,7 @@ public final class JobJson {
                 .put("nextExpectedAt", policy.enabled() ? next(Timetable.expectedOf(job)) : null);
     }
 
-    /** The first time after the moment by which the job's settings call for a run; null if they never do. */
+    /** The first time after {@code now} at which the job's settings call for a run; null if they never do. */
     public @Nullable String firstDue(IndexerSettings job) {
         if (!job.policy().enabled()) {
             return null;

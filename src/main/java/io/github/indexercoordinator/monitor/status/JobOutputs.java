@@ -24,7 +24,7 @@ public record JobOutputs(History history) {
         Map<String, OutputPart> outputs = new HashMap<>();
         Future<?> done = Future.succeededFuture();
         if (!named.isEmpty() && (jobs.size() == 1 || jobs.size() < whole.jobs().size())) {
-            for (JobReport job : jobs) { // a node answers one request at a time
+            for (JobReport job : jobs) { // A node serves one request at a time.
                 done = done.transform(previous -> of(job))
                         .onSuccess(output -> output.ifPresent(known -> outputs.put(job.name(), known)));
             }

@@ -13,12 +13,12 @@ record JobReport(JsonFields fields) {
         return fields.text("indexer");
     }
 
-    /** Whether a store answered when the job was last read. */
+    /** Whether a store responded when the job was last read. */
     boolean isCurrent() {
         return fields.millis("ageMs").isPresent();
     }
 
-    /** An older node omits the field. */
+    /** Whether the job is disabled. False if the field is missing, as in an older node's report. */
     boolean isDisabled() {
         return Boolean.FALSE.equals(fields.json().getValue("enabled"));
     }

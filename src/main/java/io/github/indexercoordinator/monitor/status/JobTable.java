@@ -141,7 +141,7 @@ final class JobTable {
         String exec = kind == RunKind.EXEC ? "exec " : "";
         if (outcome.isRecorded()) {
             Instant end = run.instant("endedAt").orElse(Instant.EPOCH);
-            if (outcome.equals(RunOutcome.INTERRUPTED) && !end.isAfter(start)) { // Its real end is unknown.
+            if (outcome.equals(RunOutcome.INTERRUPTED) && !end.isAfter(start)) { // The run's real end time is unknown.
                 return exec + result(job, outcome) + where + ", started " + ago(start);
             }
             return exec + result(job, outcome) + (outcome.succeeded() ? "" : where) + " " + ago(end) + ", took "
@@ -158,11 +158,11 @@ final class JobTable {
         if (outcome.equals(RunOutcome.REVOKED) && !detail.isEmpty()) {
             return outcome.text() + " (by " + detail + ")";
         }
-        // A failure's reason is among the problems.
+        // The reason for a failure is already shown in the list of problems.
         return outcome.text() + (detail.isEmpty() || job.isFailing() ? "" : " (" + detail + ")");
     }
 
-    /** The run that is to follow, and what keeps it from starting. */
+    /** Describes the queued run and what blocks it, if there is one. */
     private Optional<String> queued(JobReport job) {
         String blocker = outlook.isDeploying(job) ? "" : job.fields().text("blockedBy");
         return job.fields().object("waiting").map(waiting -> {
@@ -189,7 +189,10 @@ final class JobTable {
                 + (pause.text("reason").isEmpty() ? "" : ": " + pause.text("reason"));
     }
 
-    /** Missed heartbeats are always shown, because the job may not be running any more. */
+    /**
+     * Describes the lease. Missed heartbeats are shown even if leases are not, because the job may no longer be
+     * running.
+     */
     private Optional<String> lease(JobReport job) {
         if (job.isLeftToExpire()) {
             return remaining(job.fields()).map(left -> "its lock expires in " + left);

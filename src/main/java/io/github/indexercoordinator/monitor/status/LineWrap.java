@@ -17,8 +17,8 @@ final class LineWrap {
     private LineWrap() {}
 
     /**
-     * The lines of a text that starts in this column. The first has no indentation, and is empty if the first word does
-     * not fit. The others are indented to the column, or less if a long word needs the room.
+     * Wraps a text that starts in this column. The first line has no indentation, and is empty if the first word does
+     * not fit. The other lines are indented to the column, or less if a long word needs the room.
      */
     static List<String> lines(String text, int column) {
         int room = Math.max(1, WIDTH - column);

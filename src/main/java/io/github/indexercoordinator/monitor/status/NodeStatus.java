@@ -18,11 +18,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Builds a node's report from its {@link FleetMonitor}. For jobs that no store answers for, it adds what the node's own
- * workers know, so its running jobs show during an outage. Thread-safe.
+ * Builds a node's report from its {@link FleetMonitor}. If no store responds for a job, the state known to the node's
+ * own worker is used, so that its running jobs are shown during an outage. Thread-safe.
  */
 public final class NodeStatus {
-    /** How long a report waits for a part that it can do without. */
+    /** How long a report waits for an optional part. */
     private static final long MAX_WAIT_MS = 1000;
 
     private final FleetMonitor monitor;
@@ -38,7 +38,7 @@ public final class NodeStatus {
 
     private record Built(Instant evaluatedAt, CompletionStage<Answer> answer) {}
 
-    /** @param lastKnownLocks asks a job's worker */
+    /** @param lastKnownLocks asks a job's worker for the last lock status that it knows */
     public NodeStatus(
             FleetMonitor monitor,
             StatusDetails details,
@@ -54,7 +54,7 @@ public final class NodeStatus {
         this.redactor = redactor;
     }
 
-    /** Completes on the given context. */
+    /** Returns the current report. Completes on the given context. */
     public Future<Answer> current(Context caller) {
         return monitor.refresh(caller)
                 .compose(evaluation -> Future.fromCompletionStage(shared(evaluation, caller), caller));

@@ -20,7 +20,7 @@ record ProblemsText(StatusReport report, Map<String, OutputPart> outputs, boolea
     private static final Comparator<Problem> ORDER =
             Comparator.comparing(Problem::isSilenced).thenComparing(Problem::severity, Comparator.reverseOrder());
 
-    /** Ends with an empty line, unless there is nothing to print. */
+    /** The lines to print. They end with an empty line, unless there is nothing to print. */
     List<String> lines() {
         TextTable table = new TextTable(coloured);
         report.problems().stream().sorted(ORDER).forEach(problem -> {
@@ -37,7 +37,10 @@ record ProblemsText(StatusReport report, Map<String, OutputPart> outputs, boolea
         return lines;
     }
 
-    /** Missing data does not count as healthy. A partial report has said so already. */
+    /**
+     * The text for an empty list of problems. Missing data does not count as healthy. A partial report gets no text,
+     * because it already has a warning.
+     */
     private List<String> noProblems() {
         if (report.limitation().isPresent()) {
             return List.of();

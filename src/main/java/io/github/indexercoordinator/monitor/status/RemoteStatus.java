@@ -26,13 +26,13 @@ import java.util.stream.Stream;
  * @param get requests a path from the node. It fails with {@link MissingOutput} if the status is 404.
  */
 public record RemoteStatus(Configuration configuration, Function<String, Future<JsonObject>> get) {
-    /** Why a node is asked if no lock store is configured. */
+    /** The reason given for asking a node when no lock store is configured. */
     public static final String NO_STORES = "the locks are in the node's own memory";
 
     /**
-     * Fails if the node does not respond.
+     * Fetches the node's report. Fails if the node does not respond.
      *
-     * @param own the command's own report, for which no store responded; empty if none is configured
+     * @param own the command's own report, for which no store responded; empty if no store is configured
      */
     public Future<StatusReport> report(Optional<StatusReport> own) {
         return get.apply("/api/indexers")
@@ -52,7 +52,10 @@ public record RemoteStatus(Configuration configuration, Function<String, Future<
         return get.apply("/api/locks").map(locks -> new LegacyStatus(configuration, new JsonFields(locks)).toJson());
     }
 
-    /** Before version 0.3, a node's report does not show its own runs during a store outage. */
+    /**
+     * Adds the node's running jobs to its report. Before version 0.3, a report does not show them during a store
+     * outage.
+     */
     private static JsonObject addRuns(JsonObject json, JsonFields local) {
         StatusReport report = new StatusReport(json);
         Map<String, JsonFields> workers = new HashMap<>();

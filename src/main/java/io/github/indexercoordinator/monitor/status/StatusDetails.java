@@ -13,9 +13,9 @@ public interface StatusDetails {
     /** By job, the skipped triggers of the last 24 hours on all nodes. Empty if they are unknown. Never fails. */
     Future<Optional<Map<String, Long>>> skips(Instant now);
 
-    /** The locks that programs hold under their own names. Never fails. */
+    /** The named socket locks that are held. Never fails. */
     Future<List<LockStatus>> programs();
 
-    /** The Magento backlogs of those of these jobs that have one. Never fails. */
+    /** The Magento backlog of each given job that has one. Never fails. */
     Future<Map<String, ViewBacklog>> backlogs(Set<String> jobs);
 }

@@ -31,7 +31,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Writes a snapshot as a {@link StatusReport}. For one use. */
+/** Writes a snapshot as a {@link StatusReport}. Single-use. */
 final class StatusJson {
     private final FleetSnapshot fleet;
     private final Extras extras;
@@ -55,7 +55,7 @@ final class StatusJson {
         }
     }
 
-    /** @param lastKnownLocks what this node's workers know of the jobs that no store answered for */
+    /** @param lastKnownLocks the lock status known to this node's workers, for jobs for which no store responded */
     StatusJson(
             FleetSnapshot fleet,
             Extras extras,
@@ -153,7 +153,7 @@ final class StatusJson {
         return Optional.of("could not read the state of " + count + ": " + errors.get(0));
     }
 
-    /** What the list of live nodes leaves out. */
+    /** Notes on what the list of live nodes omits. */
     private List<String> nodeNotes() {
         if (fleet.nodes().isEmpty()) {
             return List.of("The list of nodes is unavailable.");
@@ -234,7 +234,7 @@ final class StatusJson {
         return fleet.configuration().indexers().containsKey(job.name()) ? json : json.put("removed", true);
     }
 
-    /** The newer of the monitor's and the worker's ledger. It has a holder only if the job runs on this node. */
+    /** Merges the monitor's and the worker's ledger. The result has a holder only if the job runs on this node. */
     private LockStatus lastKnown(JobStatus job) {
         LockStatus local = lastKnownLocks.getOrDefault(job.name(), job.lock());
         Ledger ledger = job.lock().ledger().merge(local.ledger());

@@ -20,9 +20,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * The fleet's problems, jobs, nodes and stores. The report is its public JSON document, and the text is formatted from
- * that and an optional {@link Outlook}, so a report can also come over HTTP. Fields that an older node does not send
- * count as unknown. Immutable.
+ * The fleet's problems, jobs, nodes and stores. The report consists of its public JSON document, so it can also be
+ * fetched over HTTP. The text form is rendered from that document and an optional {@link Outlook}. Fields that an older
+ * node does not send count as unknown. Immutable.
  */
 public final class StatusReport {
     static final String FROM_STORES = "stores";
@@ -32,9 +32,9 @@ public final class StatusReport {
     private final Outlook outlook;
 
     /**
-     * What the text shows in addition to the document. A report that came over HTTP has none.
+     * Data that the text form shows in addition to the JSON document. A report fetched over HTTP has none.
      *
-     * @param expectedRuns by job, when a run is next expected that no node schedules
+     * @param expectedRuns by job, when the next run is expected, even if no node schedules it
      * @param deployment the holder of a running {@code exec --all}
      */
     record Outlook(Map<String, Instant> expectedRuns, Optional<Holder> deployment) {
@@ -95,7 +95,7 @@ public final class StatusReport {
     }
 
     /**
-     * Adds the problems of a node that uses a different server. They replace {@code no-nodes}, whose
+     * Adds the problems of nodes that are connected to a different store server. They replace {@code no-nodes}, whose
      * remedy would start a second copy of each job.
      */
     public StatusReport withMovedStores(List<Problem> moved) {
@@ -131,7 +131,7 @@ public final class StatusReport {
                 .map(this::withoutRepeatedLogin);
     }
 
-    /** Removes a refused login that one of the problems quotes too. */
+    /** Removes the text of a refused MySQL login from the reason if one of the problems also quotes it. */
     private String withoutRepeatedLogin(String reason) {
         return fields.objects("stores").stream()
                 .map(store -> store.text("error"))
@@ -148,7 +148,7 @@ public final class StatusReport {
         return partial().filter(reason -> !isFromNode() && !isUnreadable());
     }
 
-    /** Whether the lock stores were asked, and none has answered. */
+    /** Whether the lock stores were queried, and none responded. */
     public boolean isUnreadable() {
         return !isFromNode()
                 && fields.objects("stores").stream().noneMatch(store -> store.flag("up"))
@@ -189,7 +189,7 @@ public final class StatusReport {
         return copy;
     }
 
-    /** Words the remedies for a terminal on this node's server. */
+    /** Rewrites the remedies for a terminal on the given node's server. */
     public StatusReport forReaderOn(String node) {
         StatusReport copy = new StatusReport(toJson(), outlook);
         for (JsonFields problem : copy.fields.objects("problems")) {

@@ -19,11 +19,11 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Help.Ansi.Style;
 
 /**
- * Formats a report for a terminal: the problems, then the jobs, the application locks and the nodes. No line is longer
+ * Formats a report for a terminal: the problems, then the jobs, the named socket locks and the nodes. No line is longer
  * than {@link LineWrap#WIDTH}.
  *
  * @param outputs see {@link JobOutputs#of}
- * @param verbose whether leases and descriptions are shown for a list of jobs too
+ * @param verbose whether leases and descriptions are shown even if there are several jobs
  */
 public record StatusText(StatusReport report, Map<String, OutputPart> outputs, boolean coloured, boolean verbose) {
     public StatusText(StatusReport report, Map<String, OutputPart> outputs, boolean coloured) {
@@ -112,7 +112,7 @@ public record StatusText(StatusReport report, Map<String, OutputPart> outputs, b
         return String.join("; ", parts);
     }
 
-    /** {@code held by web2 in redis, free in mysql}; empty if the stores agree. */
+    /** A phrase such as {@code held by web2 in redis, free in mysql}; empty if the stores agree. */
     private static String storeDifference(JobReport job) {
         Map<String, List<String>> storesByView = new LinkedHashMap<>();
         JsonFields stores = job.fields().object("stores").orElseGet(() -> new JsonFields(new JsonObject()));
@@ -148,7 +148,7 @@ public record StatusText(StatusReport report, Map<String, OutputPart> outputs, b
         table.head("LOCK", "HOLDER", "FOR");
         for (JsonFields lock : locks) {
             Optional<Duration> heldFor = lock.millis("intoRunMs");
-            // Otherwise the ledger names an earlier holder's program.
+            // If the duration is unknown, the program in the ledger is that of an earlier holder.
             String program = heldFor.isPresent() ? lock.text("program") : "";
             table.row(
                     Cell.plain(lock.text("lock")),

@@ -14,10 +14,10 @@ import java.util.stream.Collectors;
 /** Reads a report directly from the lock stores, which needs no running node. */
 public record StoreStatusReader(Configuration configuration, FleetSources sources, StatusDetails details) {
     /**
-     * Reports on all jobs, since any of them may be what a named one waits for. Never fails: stores that are down appear
+     * Reports on all jobs, because a named job may be waiting for any of them. Never fails: stores that are down appear
      * as problems.
      *
-     * @param named the jobs whose backlogs are counted; none: all
+     * @param named the jobs whose backlogs are counted; empty for all jobs
      */
     public Future<StatusReport> read(List<String> named) {
         FleetReader reader = new FleetReader(configuration, sources);

@@ -5,11 +5,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Text for a person at a terminal. */
+/** Makes text safe to print on a terminal. */
 public final class Terminal {
     private Terminal() {}
 
-    /** A job's output without anything that could move a cursor. Tabs remain, and every line ends with a newline. */
+    /**
+     * Removes colors from a job's output, and escapes control characters. Tabs remain, and every line ends with a
+     * newline.
+     */
     public static String output(String text) {
         if (text.endsWith("\n") && isPlain(text)) {
             return text;
@@ -35,7 +38,9 @@ public final class Terminal {
         return true;
     }
 
-    /** The text without anything that could move a cursor or forge a line; its own lines stay lines. */
+    /**
+     * Removes colors, and escapes characters that could move the cursor or forge a line. Existing line breaks are kept.
+     */
     public static String text(@Nullable String text) {
         return text == null
                 ? ""

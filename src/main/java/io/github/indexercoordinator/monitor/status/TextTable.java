@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Help.Ansi.Style;
 
-/** A table for a person: columns as wide as they must be, two blanks between them. */
+/** A plain-text table. Each column is as wide as its content, and columns are separated by two spaces. */
 public final class TextTable {
     /** In {@link #wrappedLines}, a longer cell does not widen its column. */
     private static final int MAX_COLUMN_WIDTH = 32;
@@ -18,7 +18,7 @@ public final class TextTable {
         this.coloured = coloured;
     }
 
-    /** What stands in a column; anything in it that could move a cursor is escaped. */
+    /** One table cell. Characters that could move the cursor are escaped. */
     public record Cell(String text, Style style) {
         public Cell {
             text = PrintableText.escaped(text);
@@ -28,7 +28,7 @@ public final class TextTable {
             return new Cell(text, Style.reset);
         }
 
-        /** As it is printed. */
+        /** The text as printed, with its style if {@code coloured} is set. */
         public String styled(boolean coloured) {
             return !coloured || style == Style.reset ? text : style.on() + text + style.off();
         }
@@ -44,13 +44,16 @@ public final class TextTable {
         rows.add(List.of(cells));
     }
 
-    /** The lines, none of which ends with blanks. */
+    /** The table's lines, without trailing spaces. */
     public List<String> lines() {
         int[] starts = columnStarts(Integer.MAX_VALUE);
         return rows.stream().map(row -> line(row, starts)).toList();
     }
 
-    /** Like {@link #lines}, within {@link LineWrap#WIDTH}. Nothing is cut: a long row continues on further lines. */
+    /**
+     * Like {@link #lines}, but within {@link LineWrap#WIDTH}. Nothing is truncated: a long row continues on further
+     * lines.
+     */
     List<String> wrappedLines() {
         int[] starts = columnStarts(MAX_COLUMN_WIDTH);
         return rows.stream()
@@ -95,7 +98,7 @@ public final class TextTable {
         return cell.styled(coloured) + " ".repeat(width - cell.text().length());
     }
 
-    /** Where each column starts, and where one more would. */
+    /** The start position of each column, followed by the position at which a further column would start. */
     private int[] columnStarts(int maxWidth) {
         int columns = rows.stream().mapToInt(List::size).max().orElse(0);
         int[] starts = new int[columns + 1];

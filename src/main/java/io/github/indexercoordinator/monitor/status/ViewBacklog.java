@@ -10,12 +10,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What an indexer on schedule has yet to do, as its changelog says.
+ * The pending work of a Magento indexer in "Update by Schedule" mode, according to its changelog.
  *
- * @param changes things that have changed since its view was brought up to date
- * @param more whether there are more than were counted
- * @param faults what keeps it from ever doing them
- * @param estimate the time that they will take; known only while slices complete
+ * @param changes the number of changes since its view was last updated
+ * @param more whether there are more changes than were counted
+ * @param faults the conditions that keep the view from catching up
+ * @param estimate the time needed to process the changes; known only while slices are completing
  * @param lock the application lock that another process holds, if that is why the changes wait
  */
 public record ViewBacklog(
@@ -48,7 +48,10 @@ public record ViewBacklog(
                 changes, more, faults.stream().filter(other -> other != fault).toList(), estimate, lock);
     }
 
-    /** The lock accounts for the mark that would otherwise be a fault. */
+    /**
+     * Records that another process holds an application lock. This explains the busy mark, so
+     * {@link Fault#WORKING_ALONE} is removed.
+     */
     public ViewBacklog explainedBy(ForeignLock held) {
         return new ViewBacklog(changes, more, faults, estimate, Optional.of(held)).without(Fault.WORKING_ALONE);
     }
@@ -70,14 +73,17 @@ public record ViewBacklog(
         }
     }
 
-    /** A view that will not be brought up to date by itself. */
+    /** A condition that keeps a view from catching up by itself. */
     public enum Fault {
-        /** The view's version is ahead of the changelog, so what changes now is passed over. */
+        /** The view's version is ahead of the changelog, so new changes are skipped. */
         VERSION_AHEAD(
                 1,
                 "mview_state.version_id is ahead of the changelog, so changes are skipped",
                 "To reset the version: indexer-coordinator reindex INDEXER"),
-        /** There are more changes than are counted. Once, that is a large import. */
+        /**
+         * The number of changes exceeds the counting limit. This is reported only if it persists, because a large
+         * import also causes it briefly.
+         */
         FAR_BEHIND(
                 10,
                 "changes arrive faster than the view is updated",
@@ -87,7 +93,10 @@ public record ViewBacklog(
                 1,
                 "changes are pending, but none has been indexed for 10 minutes",
                 "Check what index_cron is doing: indexer-coordinator logs index_cron"),
-        /** The view is marked as being worked on, and nobody who takes our locks works on it. What our runs leave they mend within two looks. */
+        /**
+         * The view is marked as busy, but no run holds its lock. A mark left behind by one of the coordinator's own
+         * runs is repaired within two of the checks that run once a minute.
+         */
         WORKING_ALONE(
                 3,
                 "the indexer or its view is marked as busy, but no run holds its lock, so Magento skips it",
@@ -112,17 +121,17 @@ public record ViewBacklog(
             return remedy.replace("INDEXER", indexer);
         }
 
-        /** At how many looks in a row, a minute apart, it is worth telling. */
+        /** The number of consecutive checks, a minute apart, that must find the fault before it is reported. */
         public int looks() {
             return looks;
         }
 
-        /** What it means and what to do. */
+        /** The meaning of the fault, followed by its remedy. */
         public String advice(String indexer) {
             return meaning + ". " + remedy(indexer);
         }
 
-        /** The name in JSON, {@code version-ahead}. */
+        /** The name in JSON, such as {@code version-ahead}. */
         public String label() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
@@ -140,7 +149,9 @@ public record ViewBacklog(
         return json;
     }
 
-    /** {@code 42 changes behind}, {@code more than 100000 changes behind}. */
+    /**
+     * A phrase such as {@code 42 changes behind} or {@code more than 100000 changes behind}, followed by any faults.
+     */
     public String text(String indexer) {
         String count = (more ? "more than " : "") + changes + (changes == 1 ? " change" : " changes") + " behind"
                 + estimate.map(time -> ", about " + TimeText.of(time) + " left").orElse("")

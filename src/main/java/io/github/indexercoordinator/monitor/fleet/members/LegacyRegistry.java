@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * nodes take part in it so that both versions see each other during an upgrade.
  */
 record LegacyRegistry(FleetSources sources) {
-    /** These nodes write their timestamp once a minute. */
+    /** Version 0.1 nodes write their timestamp once a minute. */
     private static final Duration GONE_AFTER = Duration.ofMinutes(3);
 
     private static final Pattern CONNECTION = Pattern.compile("(?:^| )addr=(?<host>\\S*?)(?::\\d+)? .*?"
@@ -40,7 +40,7 @@ record LegacyRegistry(FleetSources sources) {
                         () -> Request.cmd(Command.HELLO).arg("3").arg("SETNAME").arg(connectionName)));
     }
 
-    /** Never fails. */
+    /** Removes a node's timestamp. Never fails. */
     Future<?> remove(String node) {
         return everywhere(() -> Request.cmd(Command.HDEL).arg(key()).arg(node));
     }
@@ -71,7 +71,9 @@ record LegacyRegistry(FleetSources sources) {
         });
     }
 
-    /** The version 0.1 nodes. Where CLIENT LIST is unavailable, their timestamps alone decide. Never fails. */
+    /**
+     * Finds the version 0.1 nodes. If CLIENT LIST is unavailable, liveness depends only on the timestamps. Never fails.
+     */
     Future<List<Membership.Sighting>> nodes(Map<String, Instant> timestamps, String names, Instant now) {
         return send(Request.cmd(Command.CLIENT).arg("LIST")).transform(list -> {
             List<Membership.Sighting> nodes = new ArrayList<>();

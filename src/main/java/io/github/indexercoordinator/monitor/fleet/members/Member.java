@@ -26,12 +26,14 @@ public record Member(
         return report.isEmpty();
     }
 
-    /** Whether it has Java handlers, and so is part of an application instead of the packaged service. */
+    /**
+     * Whether the node has Java handlers, which means that it is part of an application and not the packaged service.
+     */
     public boolean isEmbedded() {
         return !profile().handlers().isEmpty();
     }
 
-    /** False for a node whose release does not report it. */
+    /** Whether the node is draining. False if its version does not report its state. */
     public boolean isDraining() {
         return state() == NodeState.DRAINING;
     }

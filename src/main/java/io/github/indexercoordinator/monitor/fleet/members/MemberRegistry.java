@@ -25,10 +25,10 @@ public final class MemberRegistry {
     private final SharedRecords records;
     private final LegacyRegistry legacy;
 
-    /** The last heartbeat read of each node that has not left. It outlasts a store's loss of data. */
+    /** The last heartbeat read for each node that has not left. It is still available if a store loses its data. */
     private final Map<String, Member> remembered = new HashMap<>();
 
-    /** The newest record read of each node, in case that only a store which missed it responds later. */
+    /** The newest record read for each node, in case a later read reaches only a store that missed that record. */
     private final Map<String, Reading> newest = new HashMap<>();
 
     private record Reading(SharedRecord record, Instant writtenAt) {
@@ -83,7 +83,7 @@ public final class MemberRegistry {
         IF_LEGACY_NODES_REGISTERED
     }
 
-    /** Fails if no store responds. */
+    /** Reads the fleet's membership. Fails if no store responds. */
     public Future<Membership> read(Configuration configuration, ClientList clientList, Instant now) {
         return legacy.timestamps()
                 .transform(timestamps -> records.contents(KIND).compose(contents -> {
@@ -106,7 +106,10 @@ public final class MemberRegistry {
                 }));
     }
 
-    /** A recent record is always believed, because versions can fall if a store's clock is set back. */
+    /**
+     * Replaces each stale record with the newest version read so far. A recent record is always used, because versions
+     * can decrease if a store's clock is set back.
+     */
     private List<SharedRecord> newestOf(List<SharedRecord> stored, Instant now) {
         newest.values()
                 .removeIf(known -> known.writtenAt().plus(Membership.REMEMBERED).isBefore(now));
@@ -121,7 +124,10 @@ public final class MemberRegistry {
         return current;
     }
 
-    /** The nodes with a heartbeat record. They are removed from the legacy timestamps, unless they were downgraded. */
+    /**
+     * The nodes with a heartbeat record. Also removes them from {@code legacyOnly}, unless they were downgraded to
+     * version 0.1.
+     */
     private List<Membership.Sighting> sightings(List<SharedRecord> heartbeats, Map<String, Instant> legacyOnly) {
         List<Membership.Sighting> found = new ArrayList<>();
         for (SharedRecord heartbeat : heartbeats) {
@@ -141,7 +147,10 @@ public final class MemberRegistry {
         return found;
     }
 
-    /** A node that stops cleanly leaves a mark, so a missing record is no evidence that the node is back or retired. */
+    /**
+     * The remembered nodes whose record has disappeared. A node that stops cleanly leaves a mark, so a missing record
+     * does not show that the node has recovered or was retired.
+     */
     private List<Membership.Sighting> lostHeartbeats(
             SharedRecords.Contents stored, Set<String> legacyNodes, Instant now) {
         Set<String> listed = new HashSet<>(legacyNodes);

@@ -11,14 +11,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The fleet's nodes, each list sorted by name. A node that stopped cleanly or was forgotten is in none.
+ * The fleet's nodes. Each list is sorted by name. A node that stopped cleanly or was forgotten is in none of the lists.
  *
  * @param gone nodes whose heartbeats have stopped
- * @param uncertain nodes that have not had the time to send a heartbeat since a store outage, or whose heartbeat is
+ * @param uncertain nodes that have not had time to send a heartbeat since a store outage, or whose heartbeat is
  *     unreadable
  * @param complete false if nodes may be missing because Redis, where version 0.1 nodes register, is down
  * @param settings the shared settings by configuration hash; only read when the hashes differ
- * @param stopped when each node that stopped cleanly or was forgotten has left
+ * @param stopped by node name, when the node stopped cleanly or was forgotten
  */
 public record Membership(
         List<Member> live,
@@ -108,7 +108,11 @@ public record Membership(
                 .anyMatch(node -> node.state() == NodeState.READY && mayRun(node, job, self.get()));
     }
 
-    /** @param reader the node from whose configuration the job is */
+    /**
+     * Whether a node may run a job. False if that node's configuration lacks the job or differs in {@code enabled}.
+     *
+     * @param reader the node whose configuration {@code job} comes from
+     */
     private boolean mayRun(Member node, IndexerSettings job, Member reader) {
         SettingDigests own = settings.get(reader.configuration());
         SettingDigests other = settings.get(node.configuration());

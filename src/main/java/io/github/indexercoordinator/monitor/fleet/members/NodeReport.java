@@ -17,17 +17,17 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * What a node says about itself in its heartbeat. Times are by a store's clock.
+ * The status that a node publishes in its heartbeat. Times come from a store's clock.
  *
- * @param instance differs for each start, so that two processes with one name can be told apart
- * @param configuredAt when its shared settings last changed, or when it started
+ * @param instance differs for each start, so that two processes with the same name can be distinguished
+ * @param configuredAt when the node's shared settings last changed, or when it started
  * @param recoveredAt when it could take locks again after its last outage
- * @param earlierRecoveries the same for a few outages before that, the oldest first
+ * @param earlierRecoveries the recovery times of a few earlier outages, oldest first
  * @param kinds the kinds of problems that it checks itself
- * @param unknownKinds those that it cannot evaluate now, or that did not fit into the heartbeat
+ * @param unknownKinds the kinds that it cannot evaluate now, or whose problems did not fit into the heartbeat
  * @param missed by job, when it last dropped a trigger during a store outage
- * @param startFaults by job, why its command cannot start here; an empty text means that the fault was repaired
- * @param removedJobs the jobs that a reload has removed here, and that may still be running on any node
+ * @param startFaults by job, why the command cannot start on this node; an empty text means that the fault was fixed
+ * @param removedJobs the jobs that a reload has removed from this node, and that may still be running on any node
  * @param handlers the jobs whose Java handler it can call
  */
 public record NodeReport(
@@ -49,7 +49,7 @@ public record NodeReport(
     private static final int MAX_PROBLEM_BYTES = 7_000;
     private static final int MAX_LIST_BYTES = 2_000;
 
-    /** Taken from the space for problems. */
+    /** The space that the handlers use is deducted from the space for problems. */
     private static final int MAX_HANDLER_BYTES = 4_000;
 
     /** Whether the node reports every lock store as up. An outage counts even before it is confirmed. */
@@ -98,7 +98,10 @@ public record NodeReport(
                 .put("removedJobs", fitting(removedJobs.stream().map(RemovedJob::toJson), MAX_LIST_BYTES));
     }
 
-    /** A shortened list would make other nodes skip the triggers of the omitted jobs. */
+    /**
+     * The handlers, or a wildcard if they do not fit. A truncated list would make other nodes skip the triggers of the
+     * omitted jobs.
+     */
     private JsonArray handlersJson() {
         JsonArray all = new JsonArray(handlers.stream().sorted().toList());
         return all.toBuffer().length() <= MAX_HANDLER_BYTES ? all : new JsonArray(List.copyOf(NodeProfile.ANY_HANDLER));

@@ -5,14 +5,14 @@ import java.util.stream.Stream;
 
 /** Whether a node can take work, as its heartbeat reports it. */
 public enum NodeState {
-    /** The node's release does not report its state. */
+    /** The node's version does not report its state. */
     UNKNOWN,
-    /** It lacks a required lock store or its trigger subscription, or it is not live. */
+    /** The node lacks a required lock store or its trigger subscription, or it is not live. */
     UNREADY,
     READY,
-    /** It is ready, but has reached {@code maxRuns}. */
+    /** The node is ready, but has reached {@code maxRuns}. */
     FULL,
-    /** It is shutting down, and starts no more runs. */
+    /** The node is shutting down and starts no more runs. */
     DRAINING;
 
     boolean isReady() {

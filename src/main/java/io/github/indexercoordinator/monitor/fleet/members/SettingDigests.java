@@ -48,8 +48,9 @@ public record SettingDigests(Map<String, String> byKey) {
     /**
      * How two configurations differ.
      *
-     * @param keys the settings that affect locking first; a job that only one side has is named once
-     * @param renamesJob whether each side has a job that the other lacks, and both have the same command
+     * @param keys the differing settings, starting with those that affect locking; a job that only one side has is
+     *     named once
+     * @param renamesJob whether each side has a job that the other lacks, and both jobs have the same command
      */
     public record Difference(List<String> keys, boolean affectsLocking, boolean renamesJob) {}
 
@@ -137,7 +138,7 @@ public record SettingDigests(Map<String, String> byKey) {
         return key.substring(0, key.lastIndexOf('.'));
     }
 
-    /** Compressed JSON in Base64: thousands of jobs repeat the same few keys and digests. */
+    /** Encodes the digests as compressed JSON in Base64. Thousands of jobs repeat the same few keys and digests. */
     public String encode() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (GZIPOutputStream zip = new GZIPOutputStream(bytes)) {

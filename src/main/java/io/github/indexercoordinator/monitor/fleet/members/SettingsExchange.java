@@ -26,7 +26,9 @@ public final class SettingsExchange {
                 KIND, part -> part.getValue("hash") instanceof String && part.getValue("text") instanceof String);
     }
 
-    /** Stores the digests in as many records as they need. Naming them after the node bounds their number. */
+    /**
+     * Stores the digests in as many records as needed. The records are named after the node, which limits their number.
+     */
     public Future<?> publish(Configuration configuration) {
         String text = SettingDigests.of(configuration).encode();
         Future<?> written = Future.succeededFuture();
@@ -42,7 +44,7 @@ public final class SettingsExchange {
         return written;
     }
 
-    /** Adds the digests that can be found, if the configurations differ at all. Never fails. */
+    /** Adds the available digests to the membership if the nodes' configurations differ. Never fails. */
     public Future<Membership> addTo(Membership nodes, Configuration own) {
         Set<String> hashes = new HashSet<>(Set.of(own.hash()));
         nodes.live().forEach(node -> hashes.add(node.configuration()));

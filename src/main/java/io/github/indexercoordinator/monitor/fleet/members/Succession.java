@@ -7,14 +7,15 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * What a draining node leaves to the nodes that replace it. A successor is ready, is not draining, and has a newer,
- * different configuration. The jobs are compared with those of the newest successor.
+ * The responsibilities that a draining node hands over to its successors. A successor is ready, is not draining, and
+ * has a newer, different configuration. The jobs are compared with those of the newest successor.
  *
- * @param nextSenders the nodes that should take over those notification targets that they have
+ * @param nextSenders the nodes that should take over this node's notification targets, if they have them too
  * @param removed the jobs that the successor lacks
  * @param rescheduled the removed jobs, and those whose schedule the successor has changed or disabled
- * @param expectedDifferently the rescheduled jobs, and those that the successor expects at other times or places
- * @param ranHere the jobs whose last run is that of the draining node
+ * @param expectedDifferently the rescheduled jobs, and those that the successor expects at other times or on other
+ *     nodes
+ * @param ranHere the jobs that last ran on the draining node
  */
 public record Succession(
         List<String> nextSenders,
@@ -22,7 +23,7 @@ public record Succession(
         Set<String> rescheduled,
         Set<String> expectedDifferently,
         Set<String> ranHere) {
-    /** For a node that leaves nothing to other nodes. */
+    /** The succession of a node that hands nothing over. */
     public static final Succession NONE = new Succession(List.of(), Set.of(), Set.of(), Set.of(), Set.of());
 
     private static final List<String> SCHEDULE = List.of("schedule", "scheduleZone", "enabled");
@@ -36,7 +37,7 @@ public record Succession(
     /**
      * Finds the successors of a draining node.
      *
-     * @param hash of that node's configuration
+     * @param hash the hash of that node's configuration
      * @param configuredAt when it loaded that configuration
      */
     public static Succession of(Membership nodes, String hash, Instant configuredAt, Set<String> ranHere) {
@@ -65,8 +66,9 @@ public record Succession(
     }
 
     /**
-     * For a node that is not draining. It cannot notify the problems of a job that it lacks, and a rollout may reach it
-     * late or stall. It therefore leaves its targets to the newer nodes that have all of its jobs and further ones.
+     * The succession of a node that is not draining. The node cannot notify the problems of a job that it lacks, and a
+     * rollout may reach it late or stall. It therefore leaves its notification targets to newer nodes that have all of
+     * its jobs and at least one more.
      */
     public static Succession beforeDrain(Membership nodes, String hash, Instant configuredAt) {
         SettingDigests own = nodes.settings().get(hash);
@@ -82,7 +84,7 @@ public record Succession(
         return ofTargetsOnly(withMoreJobs, Set.of());
     }
 
-    /** The newest comes first. */
+    /** The ready nodes that were configured after {@code configuredAt}, newest first. */
     private static List<Member> readyAndNewer(Membership nodes, Instant configuredAt) {
         return Stream.concat(nodes.live().stream(), nodes.uncertain().stream())
                 .filter(node -> node.state().isReady() && node.configuredAt().isAfter(configuredAt))

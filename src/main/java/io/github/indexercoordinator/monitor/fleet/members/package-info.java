@@ -1,6 +1,4 @@
-/**
- * Which nodes exist, from the heartbeats that they store. Start with {@code MemberRegistry}.
- */
+/** Tracks which nodes exist, based on their stored heartbeats. Start with {@code MemberRegistry}. */
 @NullMarked
 package io.github.indexercoordinator.monitor.fleet.members;
 

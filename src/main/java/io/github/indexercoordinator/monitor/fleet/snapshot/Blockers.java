@@ -65,7 +65,7 @@ public record Blockers(FleetSnapshot fleet) {
                 .collect(Collectors.joining(", ", "", more + " (maxRuns: " + limit + ")")));
     }
 
-    /** Who holds a lock. The run is recorded in only one of its locks, which may be a different one. */
+    /** Describes the holder of a lock. A run is recorded in only one of its locks, so all locks are searched for it. */
     public String describe(Holder holder) {
         if (holder.revoked()) {
             return "a cancelled run that is stopping";

@@ -31,14 +31,15 @@ public record DueTime(Instant at, Duration interval, Duration grace) {
         return at.plus(grace);
     }
 
-    /** This due time for a job that could not start in these periods. */
+    /** Returns this due time with the grace period extended by the given periods, in which the job could not start. */
     public DueTime excusing(Suspensions periods) {
         return new DueTime(at, interval, Duration.between(at, periods.deadline(at, grace)));
     }
 
     /**
-     * Empty if no setting makes the job expect runs, or there is no time to count from. A pause
-     * stops the count without resetting it. A disabled job expects no runs, and enabling it restarts the count.
+     * Computes when a job's next run is due. Empty if no setting makes the job expect runs, or there is no time to
+     * count from. A pause stops the count without resetting it. A disabled job expects no runs, and enabling it
+     * restarts the count.
      */
     public static Optional<DueTime> of(
             IndexerSettings job, RunStats runs, Ledger ledger, Optional<Expectation> expectation) {

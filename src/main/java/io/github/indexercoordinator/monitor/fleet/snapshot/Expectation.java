@@ -13,7 +13,7 @@ import java.time.Instant;
  * @param changed whether earlier runs took place under a different setting
  */
 public record Expectation(String cadence, Instant since, boolean changed) {
-    /** Empty if no runs are expected. */
+    /** The job's {@code expectEvery} or schedule as text; empty if no runs are expected. */
     static String cadenceOf(IndexerSettings job) {
         return job.policy()
                 .expectEvery()

@@ -28,7 +28,7 @@ public final class Expectations {
     private final Map<String, Expectation> byJob = new HashMap<>();
     private List<String> unreadable = List.of();
 
-    /** What the previous load had, for the case that a store has lost its records since. */
+    /** The expectations from before the last load, in case a store has lost its records since. */
     private Map<String, Expectation> remembered = Map.of();
 
     private Future<?> writes = Future.succeededFuture();
@@ -75,7 +75,7 @@ public final class Expectations {
             obsolete.remove(job.name());
             Optional<Expectation> stored = of(job.name());
             if (stored.filter(known -> known.describes(job.settings())).isEmpty()) {
-                // Only runs under version 0.1, which kept no such record, can have had the same cadence.
+                // Version 0.1 kept no such record, so only its runs may have taken place under the same cadence.
                 boolean changed = reloaded
                         || stored.isPresent()
                         || RunStats.stored(job.lock().ledger()).isPresent();

@@ -122,8 +122,8 @@ public record FleetSnapshot(
     }
 
     /**
-     * The jobs with a queued run that no event may have announced, because a node lacks Redis. Only those that the
-     * reading node could start now, and none unless it reaches every store.
+     * The jobs with a queued run whose event may have been lost because a node cannot reach Redis. Includes only jobs
+     * that the reading node could start now, and is empty unless that node reaches every store.
      */
     public List<String> queuedWithoutEvent() {
         if (!stores.stream().allMatch(StoreStatus::isUp)
@@ -146,7 +146,7 @@ public record FleetSnapshot(
         return stores.stream().filter(StoreStatus::isUp).count() >= quorum;
     }
 
-    /** Whether no store answered at all. */
+    /** Whether no store responded at all. */
     public boolean isUnreadable() {
         return stores.stream().noneMatch(StoreStatus::isUp) && jobs.stream().noneMatch(JobStatus::isCurrent);
     }
@@ -168,7 +168,7 @@ public record FleetSnapshot(
                 && skippedNames(MemberRegistry.KIND).isEmpty();
     }
 
-    /** What the reading node leaves to newer nodes. */
+    /** The responsibilities that the reading node hands over to newer nodes. */
     public Succession succession() {
         if (nodes.isEmpty() || observer.isEmpty()) {
             return Succession.NONE;
@@ -215,7 +215,10 @@ public record FleetSnapshot(
         return Stream.concat(jobs.stream().map(JobStatus::lock), sharedLocks.byName().values().stream());
     }
 
-    /** The node that has a run's output, if no Redis makes it available on every server. */
+    /**
+     * Returns {@code node} if a run's output is available only there; empty if Redis makes it available on every
+     * server.
+     */
     public Optional<String> outputOnlyOn(String node) {
         boolean shared = stores.stream().anyMatch(store -> store.isRedis() && store.isUp());
         return shared ? Optional.empty() : Optional.of(node);

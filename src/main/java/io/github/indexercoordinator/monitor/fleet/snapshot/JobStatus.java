@@ -13,10 +13,10 @@ import java.util.Optional;
 /**
  * One job in a snapshot.
  *
- * @param lock its lock and ledger; without holders if no store answered, and then the last known ledger
+ * @param lock its lock and ledger. If no store responded, this has no holders and contains the last known ledger.
  * @param runs statistics of its recent runs
  * @param due when its next run is expected; empty without {@code schedule} and {@code expectEvery}
- * @param missedAt when the history last shows a trigger that was dropped during a store outage
+ * @param missedAt the time of the latest trigger in the history that was dropped during a store outage
  * @param readError why the last read failed
  */
 public record JobStatus(
@@ -32,7 +32,7 @@ public record JobStatus(
                 settings, lock, RunStats.of(lock.ledger()), Optional.empty(), Optional.empty(), Optional.empty());
     }
 
-    /** The status of a job that no store answered for. */
+    /** The status of a job for which no store responded. */
     public static JobStatus unread(IndexerSettings settings, Ledger lastKnown) {
         return of(settings, new LockStatus(settings.id(), lastKnown, 0, Map.of(), Map.of(), Map.of()));
     }
@@ -45,7 +45,7 @@ public record JobStatus(
         return settings.id();
     }
 
-    /** Whether a store answered when the job was last read. */
+    /** Whether a store responded when the job was last read. */
     public boolean isCurrent() {
         return !lock.holders().isEmpty();
     }

@@ -32,7 +32,7 @@ public record SignOfLife(Duration renewedAgo, boolean alive) {
         return new SignOfLife(ago, ago.compareTo(limit) <= 0);
     }
 
-    /** {@code renewed 4 s ago}, {@code no heartbeat for 46 s}. */
+    /** A phrase such as {@code renewed 4 s ago} or {@code no heartbeat for 46 s}. */
     public String text() {
         return (alive ? "renewed " : "no heartbeat for ") + TimeText.of(renewedAgo) + (alive ? " ago" : "");
     }

@@ -41,7 +41,7 @@ import java.util.stream.Stream;
  * reads on a thread of its own, and fails if the disk does not respond in time. Thread-safe.
  */
 public final class DiskHistory implements History {
-    /** Shorter than the time that another node waits for the answer. */
+    /** Shorter than the time that another node waits for the response. */
     private static final Duration TIMEOUT = Duration.ofSeconds(4);
 
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(2);
@@ -70,7 +70,10 @@ public final class DiskHistory implements History {
         this.recorder = recorder;
     }
 
-    /** Where a node keeps its runs. Several nodes, also of different fleets, may share a state directory. */
+    /**
+     * The directory in which a node keeps its runs. Several nodes, even of different fleets, may share a state
+     * directory.
+     */
     public static Path directory(Path stateDirectory, Configuration configuration) {
         return stateDirectory
                 .resolve("runs")
@@ -93,7 +96,7 @@ public final class DiskHistory implements History {
         });
     }
 
-    /** Like Redis, it has frequent runs only for a query that names their job. */
+    /** The directories to search. As in Redis, frequent runs are included only if the query names their job. */
     private List<RunDirectory> directories(Optional<String> job) throws IOException {
         return job.isPresent()
                 ? List.of(RunDirectory.of(root, job.get(), false), RunDirectory.of(root, job.get(), true))
@@ -151,7 +154,8 @@ public final class DiskHistory implements History {
                     .filter(line -> line.type().equals(RecordLine.EVENT))
                     .filter(line -> line.millis() >= since && line.millis() <= until)
                     .forEach(lines::add);
-            // Lines of the last millisecond may belong to the previous page. One more shows that a next page exists.
+            // Lines in the millisecond {@code until} may belong to the previous page, so they do not count. One extra
+            // line shows that a next page exists.
             long[] times = lines.stream()
                     .mapToLong(RecordLine::millis)
                     .filter(millis -> millis < until)
@@ -207,7 +211,7 @@ public final class DiskHistory implements History {
     /** Looks for output files first, because short output requires a search of the segments. */
     private StoredOutput find(RunReference run, long position, List<Omission> known) throws IOException, MissingOutput {
         for (RunDirectory directory : directoriesOf(run.job(), run.id())) {
-            // In this order, a summary proves that the parts are final.
+            // The summary is read first: if it exists, the parts read afterwards are final.
             Optional<OutputSummary> summary = OutputSummary.parse(RunDirectory.text(directory.summary(run.id())));
             List<RunDirectory.Part> parts = directory.parts(run.id());
             if (!parts.isEmpty()) {
@@ -215,7 +219,8 @@ public final class DiskHistory implements History {
             }
         }
         if (position > 0 && run.node().isEmpty()) {
-            // Every node receives the polls of a client that follows a run, and must not search for each of them.
+            // Every node receives the polls of a client that follows a run, and must not search its segments on each
+            // poll.
             throw MissingOutput.notHere();
         }
         List<RecordLine> lines = linesOfRun(run.job(), run.id());

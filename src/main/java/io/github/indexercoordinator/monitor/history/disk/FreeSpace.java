@@ -4,7 +4,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Keeps a node from filling its disk. Tests replace it to simulate a slow or full one. */
+/** Keeps a node from filling its disk. Tests replace it to simulate a slow or full disk. */
 @FunctionalInterface
 public interface FreeSpace {
     /** Leaves 5% of the file system free, but at least 16 MB and at most 1 GB. */

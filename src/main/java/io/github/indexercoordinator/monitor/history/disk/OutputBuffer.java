@@ -37,7 +37,7 @@ final class OutputBuffer {
         this.bufferedByAll = bufferedByAll;
     }
 
-    /** Returns whether a block has become full, and should be written at once. */
+    /** Appends a line. Returns whether a block has become full and should be written immediately. */
     synchronized boolean add(String line) {
         if (closed) {
             return false;
@@ -84,7 +84,7 @@ final class OutputBuffer {
         return oldest;
     }
 
-    /** Ignores further lines. */
+    /** Makes the buffer ignore further lines. */
     synchronized void close() {
         closed = true;
     }

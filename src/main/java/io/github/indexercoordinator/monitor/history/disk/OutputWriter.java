@@ -20,9 +20,12 @@ final class OutputWriter {
 
     /** Output up to this size is stored in the run's record. */
     private static final int MAX_INLINE_BYTES = 16 << 10;
-    /** Every gap starts a new file. */
+    /** Limits the number of files per run, because every gap in the output starts a new file. */
     private static final int MAX_PARTS = 16;
-    /** A job's running run, newest run and newest failure must leave room for other jobs. */
+    /**
+     * Limits one run to this fraction of {@code output.maxSize}, so that a job's current run, newest run and newest
+     * failure leave room for other jobs.
+     */
     private static final int RUNS_IN_MAX_SIZE = 4;
 
     private final RunFiles files;
@@ -75,7 +78,10 @@ final class OutputWriter {
         return size <= Math.min(MAX_INLINE_BYTES, limit);
     }
 
-    /** Writes the lines that fit the current file, or else starts a new one. Returns the number of bytes. */
+    /**
+     * Writes the lines that fit into the current file, or starts a new file if none fit. Returns the number of bytes
+     * written.
+     */
     private int writeSome(OutputBuffer.Block block, int from) throws IOException {
         long start = block.start() + from;
         int index = parts.size() - 1;
@@ -136,7 +142,10 @@ final class OutputWriter {
         return inline.map(text -> text.toString(UTF_8));
     }
 
-    /** Call this after the summary is in the record. Short output no longer needs its files. */
+    /**
+     * Writes the summary file, or deletes the files of short output. Call this after the summary is in the run's
+     * record.
+     */
     void finish(OutputSummary summary) throws IOException {
         if (summary.text().isEmpty()) {
             files.append(directory, directory.summary(runId), summary.json().getBytes(UTF_8));

@@ -20,7 +20,7 @@ record RecordLine(long millis, String runId, String type, String json) {
     /** The JSON is an {@link OutputSummary}. */
     static final String OUTPUT = "output";
 
-    /** Leaves out malformed lines, and a last one that a crash or a full disk has cut off. */
+    /** Parses the text, omitting malformed lines and a last line that a crash or a full disk has truncated. */
     static List<RecordLine> parse(String text) {
         List<RecordLine> lines = new ArrayList<>();
         int start = 0;

@@ -18,13 +18,15 @@ import java.util.function.ToLongFunction;
 /**
  * Tracks the files of all jobs, and chooses which to delete. Pure logic; not thread-safe.
  *
- * <p>A job's newest run, its newest failure and its running run are <em>pinned</em>, and do not expire. When space or
- * files run out, the job that has the most unpinned data loses its oldest. If pinned data takes more than half of the
- * limit, the job with the most pinned data pays instead.
+ * <p>A job's newest run, its newest failure and its current run are <em>pinned</em>, and do not expire. When the limit
+ * on space or files is reached, the job with the most unpinned data loses its oldest data. If pinned data takes more
+ * than half of the limit, data is deleted from the job with the most pinned data instead.
  */
 final class Retention {
     private static final long BLOCK_BYTES = 4096;
-    /** The share of the space that one job's frequent runs may use. It also bounds the search for one of them. */
+    /**
+     * One job's frequent runs may use one part in this many of the space. This also bounds the search for such a run.
+     */
     private static final int FREQUENT_SHARE = 10;
 
     private final Duration keep;
@@ -43,7 +45,7 @@ final class Retention {
         }
     }
 
-    /** Files that are deleted together: a segment, a copy, or the files of one output. */
+    /** Files that are deleted together: a segment, a copy of the newest run or failure, or the files of one output. */
     private static final class Item {
         final Map<Path, Long> files = new HashMap<>();
         final Usage usage = new Usage();
@@ -53,7 +55,7 @@ final class Retention {
     private static final class Job {
         /** By the file name up to its first dot, least recently written first. */
         final Map<String, Item> items = new LinkedHashMap<>();
-        /** The run in each copy. */
+        /** The run id in each copy ({@code newest-run}, {@code newest-failure}), by the copy's name. */
         final Map<String, String> newest = new HashMap<>();
 
         final Set<String> running = new HashSet<>();
@@ -98,7 +100,7 @@ final class Retention {
         return (bytes + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES;
     }
 
-    /** Records a file's size. Calls for one job must be in the order of their times. */
+    /** Records a file's size. Calls for one job must be in chronological order. */
     void written(RunDirectory directory, Path file, long size, Instant at) {
         Job job = job(directory);
         Item item = Objects.requireNonNullElseGet(job.items.remove(key(file)), Item::new);
@@ -124,7 +126,10 @@ final class Retention {
         List.of(total, job.usage, item.usage).forEach(usage -> usage.add(bytes, files));
     }
 
-    /** Pins a copy and its run's output, in place of the run that the copy had before. */
+    /**
+     * Pins a copy ({@code newest-run} or {@code newest-failure}) and its run's output, in place of the copy's previous
+     * run.
+     */
     void pin(RunDirectory directory, String copy, String runId) {
         job(directory).newest.put(copy, runId);
     }

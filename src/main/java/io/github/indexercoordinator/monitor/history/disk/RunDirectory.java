@@ -42,7 +42,7 @@ record RunDirectory(Path path) {
     private static final Pattern SEGMENT = Pattern.compile("([0-9]{1,15})\\.runs");
     private static final Pattern PART = Pattern.compile("[0-9a-z]{16}\\.([0-9]{1,18})\\.out");
     private static final int MAX_NAME_LENGTH = 120;
-    /** Far more than a segment that this release writes. */
+    /** A read limit that is far larger than any segment that this release writes. */
     private static final int MAX_RECORD_FILE_BYTES = 4 << 20;
 
     /** A stored part of an output. */
@@ -52,7 +52,12 @@ record RunDirectory(Path path) {
         }
     }
 
-    /** @param frequent whether it is for the job's {@link FrequentRuns}, which must not displace its other runs */
+    /**
+     * Returns the directory of a job's runs.
+     *
+     * @param frequent whether to return the separate directory for the job's {@link FrequentRuns}, which must not
+     *     displace its other runs
+     */
     static RunDirectory of(Path root, String job, boolean frequent) {
         return new RunDirectory(root.resolve(fileName(job) + (frequent ? FREQUENT : "")));
     }
@@ -90,7 +95,7 @@ record RunDirectory(Path path) {
         return path.toString().endsWith(FREQUENT);
     }
 
-    /** Empty if the directory does not exist. */
+    /** The file names in the directory; empty if it does not exist. */
     List<String> names() throws IOException {
         return names(path);
     }
@@ -192,7 +197,10 @@ record RunDirectory(Path path) {
         }
     }
 
-    /** Empty unless it is a regular file. Root may run a command on these files, so links are never followed. */
+    /**
+     * The file's attributes; empty unless it is a regular file. Root may run a command that reads these files, so
+     * symbolic links are never followed.
+     */
     static Optional<BasicFileAttributes> attributes(Path file) throws IOException {
         try {
             return Optional.of(Files.readAttributes(file, BasicFileAttributes.class, NOFOLLOW_LINKS))

@@ -72,7 +72,7 @@ final class RunFiles {
         }
     }
 
-    /** Takes stock from the files' attributes. It reads no segment and no output. */
+    /** Builds the inventory from the files' attributes, without reading any segment or output. */
     private void load() throws IOException {
         if (loaded) {
             return;
@@ -114,7 +114,10 @@ final class RunFiles {
         }
     }
 
-    /** Appends to the job's current segment. A restart or a failed write starts a new one, after a torn last line. */
+    /**
+     * Appends to the job's current segment. A restart or a failed write starts a new segment, because the last line of
+     * the old one may be incomplete.
+     */
     void record(RunDirectory directory, List<RecordLine> lines) throws IOException {
         long millis = lines.get(0).millis();
         Segment segment = segments.remove(directory);
@@ -125,7 +128,10 @@ final class RunFiles {
         segments.put(directory, new Segment(segment.startMillis(), size));
     }
 
-    /** A segment is deleted as a whole, so it covers only a small share of the space and of the time. */
+    /**
+     * Whether to start a new segment. A segment is deleted as a whole, so it may cover only a small share of the size
+     * limit and of the retention time.
+     */
     private boolean isFull(Segment segment, long millis) {
         long age = millis - segment.startMillis();
         return segment.size() >= Math.min(MAX_SEGMENT_BYTES, settings.maxSize() / 100)
@@ -145,7 +151,7 @@ final class RunFiles {
         retention.pin(directory, copy, lines.get(0).runId());
     }
 
-    /** Returns the file's new size. A write that fails is undone as far as possible. */
+    /** Appends to a file and returns its new size. A write that fails is undone as far as possible. */
     @CanIgnoreReturnValue
     long append(RunDirectory directory, Path file, byte[] bytes) throws IOException {
         load();

@@ -51,15 +51,21 @@ import org.slf4j.LoggerFactory;
  */
 public final class RunRecorder implements EventPublisher, RunOutputs.Archive {
     private static final Logger LOG = LoggerFactory.getLogger(RunRecorder.class);
-    /** A short run ends within this time, and then needs no output file. A killed node loses this much output. */
+    /**
+     * The delay before output is written. A run that finishes within it needs no output file, but a killed node loses
+     * the output of this period.
+     */
     private static final Duration WRITE_DELAY = Duration.ofMillis(100);
 
-    /** Replacing a file costs more than all appends of a run, so a job that runs more often skips some copies. */
+    /**
+     * The minimum interval between copies to a job's {@code newest-run} file. Replacing a file costs more than all
+     * appends of a run, so a job that runs more often skips some copies.
+     */
     private static final Duration COPY_INTERVAL = Duration.ofSeconds(1);
 
     private static final Duration SWEEP_INTERVAL = Duration.ofMinutes(1);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
-    /** The most runs that wait for the disk after their end, and the most whose fault is remembered. */
+    /** The maximum number of finished runs waiting to be written, and of runs whose write fault is remembered. */
     private static final int MAX_BACKLOG = 200;
 
     private final Path root;
@@ -72,7 +78,10 @@ public final class RunRecorder implements EventPublisher, RunOutputs.Archive {
     private final AtomicInteger backlog = new AtomicInteger();
     private final AtomicLong sequence = new AtomicLong();
     private final Map<String, Recording> recordings = new ConcurrentHashMap<>();
-    /** The jobs whose newest run was copied within the interval. Only the writer uses this and the next. */
+    /**
+     * The jobs whose newest run was copied within the interval. Only the writer thread uses this and
+     * {@code awaitingCopy}.
+     */
     private final Set<RunDirectory> copied = new HashSet<>();
 
     private final Map<RunDirectory, Recording> awaitingCopy = new HashMap<>();
@@ -239,7 +248,10 @@ public final class RunRecorder implements EventPublisher, RunOutputs.Archive {
                 .forEach(Recording::write);
     }
 
-    /** Why the files lack some of a run's output although they do not say so; empty if this process knows no reason. */
+    /**
+     * The reasons for missing output that this process knows, but that the files may not record. Empty if there are
+     * none.
+     */
     List<Omission> omissions(String runId) {
         Recording recording = recordings.get(runId);
         if (recording == null) {
@@ -277,12 +289,14 @@ public final class RunRecorder implements EventPublisher, RunOutputs.Archive {
         void run() throws IOException;
     }
 
-    /** One run on its way to the disk. Only the writer thread calls its methods. */
+    /** A run that is being written to disk. Only the writer thread calls its methods. */
     private final class Recording {
         final long number = sequence.incrementAndGet();
         final OutputBuffer buffer = new OutputBuffer(buffered);
         final Queue<RecordLine> events = new ConcurrentLinkedQueue<>();
-        /** Why the files lack output that is in the buffer. Short output is stored whole despite these. */
+        /**
+         * Why the files lack output that reached the buffer. Short output is stored completely despite these omissions.
+         */
         final Set<Omission> omissions = new CopyOnWriteArraySet<>();
         /** Why output never reached the buffer. */
         final Set<String> notReceived = new CopyOnWriteArraySet<>();
@@ -305,7 +319,7 @@ public final class RunRecorder implements EventPublisher, RunOutputs.Archive {
         }
 
         void write() {
-            // Read in this order, so that nothing can arrive after the pass that is taken for the last one.
+            // The end flag is read first, so that nothing can arrive after the pass that is treated as the last one.
             boolean over = ended.get();
             Optional<Long> finalSize = buffer.closed() ? Optional.of(buffer.bytes()) : Optional.empty();
             int recorded = lines.size();
@@ -326,7 +340,10 @@ public final class RunRecorder implements EventPublisher, RunOutputs.Archive {
             }
         }
 
-        /** Stops at what was buffered at first, so that a job that prints without a pause cannot hold up the others. */
+        /**
+         * Writes only the output that was buffered at the start, so that a job that prints continuously cannot delay
+         * others.
+         */
         private void writeOutput(Optional<Long> finalSize) {
             long until = buffer.bytes();
             Stream.generate(() -> buffer.take(until))
@@ -335,7 +352,10 @@ public final class RunRecorder implements EventPublisher, RunOutputs.Archive {
                     .forEachOrdered(block -> attempt(() -> output.write(block, finalSize)));
         }
 
-        /** Readers prefer the copy, so a run that is in it is always kept up to date. */
+        /**
+         * Updates the {@code newest-run} copy now or later. Readers prefer the copy, so a run that is already in it is
+         * always updated immediately.
+         */
         private void copyOrDefer() {
             if (inCopy || !copied.contains(directory)) {
                 copy();

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A run's output as the disk has it. Methods block.
+ * A run's output as stored on disk. Methods block.
  *
  * @param summary empty if the run's end was not recorded
  * @param parts its files; unused if the summary has the text
@@ -44,7 +44,7 @@ record StoredOutput(Optional<OutputSummary> summary, List<RunDirectory.Part> par
                                         .sum());
     }
 
-    /** Reads up to {@link Limits#OUTPUT_CHUNK_BYTES} of whole lines. A line stands in for each gap. */
+    /** Reads up to {@link Limits#OUTPUT_CHUNK_BYTES} of whole lines. Each gap is replaced by a placeholder line. */
     Piece read(long offset) throws IOException {
         if (inline().isPresent()) {
             byte[] whole = inline().get().getBytes(UTF_8);
@@ -70,7 +70,7 @@ record StoredOutput(Optional<OutputSummary> summary, List<RunDirectory.Part> par
         while (length > 0 && bytes[length - 1] != '\n') {
             length--;
         }
-        // Only a crash leaves a line without its end.
+        // Only a crash leaves a line without its newline.
         String text = length > 0 ? new String(bytes, 0, length, UTF_8) : new String(bytes, UTF_8) + "\n";
         long next = start + (length > 0 ? length : bytes.length);
         return new Piece(gap(start - offset) + text, Optional.of(next).filter(more -> more < size()));
@@ -80,9 +80,12 @@ record StoredOutput(Optional<OutputSummary> summary, List<RunDirectory.Part> par
         return bytes > 0 ? String.format(Locale.ROOT, "[%,d bytes of output omitted]\n", bytes) : "";
     }
 
-    /** The last lines after this many. Without a summary, the whole output is read to count them. */
+    /**
+     * The last lines of the output, omitting its first {@code afterLine} lines. Without a summary, the whole output is
+     * read to count the lines.
+     */
     OutputPart tail(long afterLine) throws IOException {
-        // The margin keeps the cut first line out of the tail.
+        // Reading twice the tail's size keeps the truncated first line out of the tail.
         long start = summary.isPresent() ? Math.max(0, size() - 2L * Limits.OUTPUT_BYTES) : 0;
         OutputTail tail = new OutputTail(Limits.OUTPUT_BYTES);
         long read = 0;

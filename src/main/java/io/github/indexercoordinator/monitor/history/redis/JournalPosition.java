@@ -11,7 +11,7 @@ import java.util.List;
  * same clock, so a position is a millisecond and each stream's progress within it.
  */
 record JournalPosition(long millis, List<Progress> streams) {
-    /** Runs, skips and frequent runs, in this order. */
+    /** The number of streams: runs, skips and frequent runs, in this order. */
     private static final int STREAMS = 3;
 
     private static final long RADIX = 100_000;

@@ -20,12 +20,12 @@ import java.util.function.Supplier;
  * for every reader whether the history is complete.
  *
  * <p>A node that cannot reach Redis cannot report. It therefore registers when it starts, and deregisters only after
- * its last event. If it is cut off or killed, the registration that it leaves behind is the evidence. Thread-safe.
+ * its last event. If it is disconnected or killed, the registration that it leaves behind is the evidence. Thread-safe.
  */
 public final class LossReporter {
     private static final RedisScript REPORT = RedisScript.ofResource("/lua/history-report.lua");
 
-    /** The script takes a node for lost after 35 s without a report. */
+    /** How often the registration is renewed. The script considers a node lost after 35 s without a report. */
     private static final Duration INTERVAL = Duration.ofSeconds(9);
 
     private final RedisLink link;
@@ -79,14 +79,14 @@ public final class LossReporter {
         }
     }
 
-    /** Notes that the server is back. The loss lasts until now, even if a report has got through meanwhile. */
+    /** Notes that the server is back. The loss extends until now, even if a report succeeded in the meantime. */
     public void observeUp() {
         if (inOutage.getAndSet(false)) {
             observeLoss();
         }
     }
 
-    /** Notes whether a node's heartbeat, which MySQL may have delivered, says that it cannot reach this server. */
+    /** Notes whether any node's heartbeat, possibly read from MySQL, reports that the node cannot reach this server. */
     public synchronized void observeFleet(boolean anyNodeIsCutOff) {
         // The node may have run jobs between the previous observation and its stop.
         if (anyNodeIsCutOff || otherNodeWasCutOff) {
@@ -95,13 +95,19 @@ public final class LossReporter {
         otherNodeWasCutOff = anyNodeIsCutOff;
     }
 
-    /** Reports a run from before this node's start. It tells an emptied server from that of a new fleet. */
+    /**
+     * Reports a run from before this node's start. This distinguishes a server that lost its data from that of a new
+     * fleet.
+     */
     public Future<?> reportEarlierRun(Instant at) {
         earlierRun = Optional.of(at);
         return report();
     }
 
-    /** Succeeds when Redis has all that this node has observed. A node calls it before it reads the history. */
+    /**
+     * Succeeds when all losses that this node has observed are reported to Redis. A node calls it before it reads the
+     * history.
+     */
     public Future<?> flush() {
         boolean current = stage.get() == Stage.JOINED && reportedLosses.get() == observedLosses.get();
         return current ? Future.succeededFuture() : report();

@@ -26,22 +26,25 @@ import java.util.concurrent.TimeUnit;
  * node writes one bounded response to a key that is deleted once it has been read. See {@link RelayResponder}.
  *
  * @param servers the read connection of each Redis server
- * @param patience how long to wait for a chunk. Other requests, which need less work, get half of it.
+ * @param patience the timeout for a chunk. Other requests, which need less work, get half of it.
  */
 public record OutputRelay(Vertx vertx, List<RedisLink> servers, EventNames names, Duration patience)
         implements History {
-    /** Each request has the run's id in one of these fields. Release 0.2 answers only the first. */
+    /**
+     * Each request has the run's id in {@code TAIL}, {@code CHUNK} or {@code EVENTS}. Release 0.2 supports only the
+     * first.
+     */
     static final String TAIL = "output";
 
     static final String CHUNK = "fullOutput";
     static final String EVENTS = "runEvents";
-    /** Replaces the result if the node that the request names has none. */
+    /** The response field that gives the reason if the requested node has no result. */
     static final String MISSING = "missing";
 
     private static final int MAX_POLL_INTERVAL_MS = 50;
     private static final Duration REPEAT_INTERVAL = Duration.ofMillis(500);
 
-    /** Answers only queries for one run. */
+    /** Supports only queries for one run. Other queries return an empty page. */
     @Override
     public Future<Page> read(Query query) {
         if (query.indexer().isEmpty() || query.runId().isEmpty()) {
@@ -100,7 +103,10 @@ public record OutputRelay(Vertx vertx, List<RedisLink> servers, EventNames names
         private final String key;
         private final Duration timeout;
         private final MissingOutput unanswered;
-        /** The sum of the pauses between polls, so that a stall of this process does not use up the patience. */
+        /**
+         * The sum of the pauses between polls. Elapsed time is not used, so that a stall of this process does not use
+         * up the timeout.
+         */
         private long waitedMs;
 
         private long repeatAtMs;
@@ -127,7 +133,10 @@ public record OutputRelay(Vertx vertx, List<RedisLink> servers, EventNames names
                     });
         }
 
-        /** A node subscribes to only one of the servers, and ignores requests while it is busy with others. */
+        /**
+         * Publishes the request to every usable server, and repeats it at intervals. A node subscribes to only one of
+         * the servers, and ignores requests while it is busy with others.
+         */
         private Future<?> publishIfDue(List<RedisLink> usable) {
             if (waitedMs < repeatAtMs) {
                 return Future.succeededFuture();

@@ -36,10 +36,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The history on one Redis server: the event streams, the hourly counts of skips and the tails of failed runs. Streams
- * are read in pieces, so that the server stays free for heartbeats.
+ * The history on one Redis server: the event streams, the hourly counts of skips and the output tails of failed runs.
+ * Streams are read in batches, so that the server stays free for heartbeats.
  *
- * @param redis sends a command; should not be the locks' connection, because the answers are large
+ * @param redis sends a command; should not use the locks' connection, because the responses are large
  * @param retention how the streams are trimmed
  */
 public record RedisHistory(
@@ -49,7 +49,10 @@ public record RedisHistory(
     private static final RedisScript COMPLETE_SINCE = RedisScript.ofResource("/lua/history-complete.lua");
     private static final RedisScript SKIP_COUNTS = RedisScript.ofResource("/lua/skip-counts.lua");
     private static final int PIECE = 500;
-    /** Covers a stream of the default length, which Redis trims only approximately. */
+    /**
+     * The maximum number of batches per stream. It covers a stream of the default length, which Redis trims only
+     * approximately.
+     */
     private static final int MOST_PIECES = 102;
     /** Text that every JSON encoder writes unchanged, so that Redis can search for it. */
     private static final Pattern PLAIN = Pattern.compile("[\\w.:-]+");
@@ -61,7 +64,7 @@ public record RedisHistory(
         if (query.skips()) {
             streams.add(names.skips());
         }
-        // Frequent runs would fill a page that is meant to show all jobs.
+        // Frequent runs are read only for a single job, because they would fill a page that is meant to show all jobs.
         query.indexer().ifPresent(job -> streams.add(FrequentRuns.stream(names.stream(), job)));
         String needle = query.runId()
                 .filter(PLAIN.asMatchPredicate())
@@ -81,7 +84,10 @@ public record RedisHistory(
         });
     }
 
-    /** A query without a start asks only for one page of the newest events, within {@code history.keep}. */
+    /**
+     * The time from which the history must be complete. A query without a start time needs only one page of the newest
+     * events, within {@code history.keep}.
+     */
     private Instant neededSince(Page page) {
         if (page.since().isAfter(Instant.EPOCH)) {
             return page.since();
@@ -91,7 +97,7 @@ public record RedisHistory(
                 .orElseGet(() -> Instant.now().minus(retention.keep()));
     }
 
-    /** The given time, or the later one since which these streams lack no event. */
+    /** The time since which these streams lack no event, but no earlier than {@code needed}. */
     private Future<Instant> completeSince(List<String> streams, Instant needed) {
         Request request = Request.cmd(Command.EVAL)
                 .arg(COMPLETE_SINCE.text())
@@ -103,7 +109,10 @@ public record RedisHistory(
                 .map(reply -> Instant.ofEpochMilli(Objects.requireNonNull(reply).toLong()));
     }
 
-    /** Wants one event more than the limit, which shows that there are older ones. A run's start is its first event. */
+    /**
+     * Returns a reader that collects matching events. It stops one event past the limit, which shows that older events
+     * exist. In a query for one run, it also stops at the run's start, which is the run's oldest event.
+     */
     private static Predicate<EventEntry> collector(Query query, List<EventEntry> events) {
         AtomicInteger found = new AtomicInteger();
         return event -> {
@@ -124,7 +133,7 @@ public record RedisHistory(
         };
         Future<Instant> runs = new Walk(names.stream(), since, "", all).from("+");
         Future<Instant> skips = new Walk(names.skips(), since, "", all).from("+");
-        // Afterwards, because the streams may be trimmed while they are read.
+        // Completeness is checked afterwards, because the streams may be trimmed while they are read.
         return Future.join(runs, skips)
                 .compose(done -> completeSince(List.of(names.stream()), since))
                 .map(complete -> Collections.max(List.of(runs.result(), complete)))
@@ -146,7 +155,7 @@ public record RedisHistory(
                         .orElseGet(() -> Future.failedFuture(MissingOutput.notHere())));
     }
 
-    /** Redis adds up the counters, so the reply is small even for an hour that an earlier release has filled. */
+    /** Redis sums the counters, so the reply is small even if an earlier release wrote many counters for the hour. */
     @Override
     public Future<SkipCounts> skipCounts(Instant hour, int maxDetails) {
         Request request = Request.cmd(Command.EVAL)
@@ -176,7 +185,7 @@ public record RedisHistory(
         return new SkipCounts.Cause(counter.get(0).toString(), counter.get(1).toString());
     }
 
-    /** Goes back through one stream until its reader has enough. */
+    /** Reads one stream backwards until its reader has enough events. */
     private final class Walk {
         private final String stream;
         private final Instant since;
@@ -185,10 +194,10 @@ public record RedisHistory(
         private Optional<EventId> oldest = Optional.empty();
 
         /**
-         * Prepares a walk.
+         * Prepares to read a stream.
          *
-         * @param needle Redis leaves out the entries that lack this text
-         * @param reader returns whether it wants more
+         * @param needle Redis omits the entries that lack this text
+         * @param reader returns whether it wants more events
          */
         Walk(String stream, Instant since, String needle, Predicate<EventEntry> reader) {
             this.stream = stream;
@@ -235,7 +244,7 @@ public record RedisHistory(
         }
     }
 
-    /** Others may write to the stream too: what is no event is passed over. */
+    /** Parses a stream entry. Other programs can write to the stream, so entries that are not events are ignored. */
     private static Optional<EventEntry> event(Response entry) {
         Response fields = entry.get(1);
         for (int i = 0; i + 1 < fields.size(); i += 2) {
@@ -255,7 +264,10 @@ public record RedisHistory(
         }
     }
 
-    /** Thousands are kept at a time, and a text full of brackets would take fifty times its length. Ours hold texts, numbers and lists of texts. */
+    /**
+     * Whether an event has few enough parts to keep. Thousands of events are held at once, and deeply nested JSON would
+     * take fifty times its length in memory. Real events contain only strings, numbers and lists of strings.
+     */
     private static boolean small(JsonObject event) {
         return event.getMap().values().stream().mapToInt(RedisHistory::parts).sum() <= Limits.EVENT_PARTS;
     }

@@ -20,10 +20,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What failed runs have printed last, kept in Redis so that it can be read on every server: a stream for each indexer, with the
- * {@code released} event and the output of its last 100 failed runs, until a week after the last of them.
+ * The last output of failed runs, kept in Redis so that it can be read on every server. Each job has a stream with the
+ * {@code released} event and the output of its last 100 failed runs. The stream expires a week after the last of them.
  *
- * @param redis sends a command; should not be the locks' connection, for the answers are large
+ * @param redis sends a command; should not use the locks' connection, because the responses are large
  */
 public record RedisOutputs(Function<Request, Future<@Nullable Response>> redis, EventNames names) {
     private static final int MOST_RUNS = 100;
@@ -33,12 +33,12 @@ public record RedisOutputs(Function<Request, Future<@Nullable Response>> redis, 
     /**
      * A failed run.
      *
-     * @param released the event that told its end
-     * @param text what it printed last, each line with its newline
+     * @param released the event that reported its end
+     * @param text its last lines of output, each with its newline
      */
     public record Output(JsonObject released, String text) {}
 
-    /** The output of a run, or of the last one that failed; empty when none is kept. */
+    /** Reads the output of the given run, or of the last failed run if no id is given. Empty if none is stored. */
     public Future<Optional<Output>> read(String indexer, Optional<String> runId) {
         Request newestFirst = Request.cmd(Command.XREVRANGE)
                 .arg(names.outputs(indexer))
@@ -60,9 +60,10 @@ public record RedisOutputs(Function<Request, Future<@Nullable Response>> redis, 
     }
 
     /**
-     * Keeps the outputs of this node's runs as it hears that they have failed. What Redis does not take is tried again with the next event.
+     * Returns a publisher that stores the output of this node's failed runs. A write that fails is retried when the
+     * next event arrives.
      *
-     * @param outputs what a run has printed, by its id
+     * @param outputs returns a run's output by its id
      */
     public EventPublisher keeper(Function<String, Optional<String>> outputs, EventJson json) {
         return new Keeper(outputs, json);

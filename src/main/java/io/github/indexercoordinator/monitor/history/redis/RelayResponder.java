@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Answers the requests of an {@link OutputRelay} about this node's runs. Thread-safe. */
+/** Responds to the requests of an {@link OutputRelay} about this node's runs. Thread-safe. */
 public final class RelayResponder {
     private static final Pattern REQUEST_ID = Pattern.compile("[0-9a-f]{16}");
     private static final int MAX_CONCURRENT = 4;
@@ -33,7 +33,7 @@ public final class RelayResponder {
     private final History own;
     private final List<RedisLink> servers;
     private final EventNames names;
-    /** A request is repeated, and arrives through several servers. */
+    /** The ids of recently accepted requests. A request is repeated and arrives through several servers. */
     private final Set<String> accepted = new LinkedHashSet<>();
 
     private int active;
@@ -46,7 +46,7 @@ public final class RelayResponder {
         this.names = names;
     }
 
-    /** Takes any message from the event channels. Any Redis client can send one, so it may be malformed. */
+    /** Handles a message from the event channels. Any Redis client can send one, so it may be malformed. */
     public void received(JsonObject message) {
         if (!(message.getValue("answer") instanceof String id)
                 || !REQUEST_ID.matcher(id).matches()) {
@@ -63,7 +63,10 @@ public final class RelayResponder {
         }
     }
 
-    /** Release 0.2, whose requests name no job, would take the explanation for an empty output. */
+    /**
+     * Whether to explain why output is missing. Release 0.2, whose requests name no job, would mistake the explanation
+     * for an empty output.
+     */
     private static boolean knowsWhy(JsonObject request, Throwable cause) {
         return request.containsKey("job")
                 && cause instanceof MissingOutput missing
