@@ -5,17 +5,17 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A trigger that somebody has sent, and what nodes have answered. */
+/** A trigger that the simulation has sent, with the nodes' responses. */
 final class Asked {
     final String indexer;
     final @Nullable String id;
     final List<String> answers = new ArrayList<>();
     long at;
-    /** How far the stores' clocks were apart, µs. */
+    /** The largest difference between the stores' clocks when the trigger was sent, in µs. */
     long apart;
-    /** Whether a node has answered that a run will come of it, or goes on. */
+    /** Whether a node has responded that a future or current run covers the trigger. */
     boolean accepted;
-    /** Whether nothing need come of it: a pause, a revocation, another program's lock. */
+    /** Whether the trigger needs no run, for example because of a pause, a revocation or another program's lock. */
     boolean excused;
 
     boolean revokedRunHeldLock;

@@ -28,8 +28,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Each rule is broken in turn, in the source of the class that has it: a simulation that does not notice proves nothing. {@code
- * scripts/simulate --broken} runs it.
+ * Checks that the simulation detects faulty code. Each case breaks one rule in the source of a production class,
+ * compiles that class and simulates with it. Run it with {@code scripts/simulate --broken}.
  */
 @Tag("slow")
 @Tag("mutation")
@@ -74,7 +74,7 @@ final class BrokenRulesTest {
             })
     void isNoticed(String rule, String type, String right, String wrong, String fleet) throws Exception {
         compile(type, right, wrong);
-        // The correct code's counts cover all schedules, so a part of the broken code's that exceeds them is enough.
+        // The correct code's counts cover all schedules, so it suffices if the broken code exceeds them in fewer.
         Predicate<Map<String, Long>> isNoticed = broken -> has(broken, "FAULT")
                 || broken.entrySet().stream().anyMatch(found -> isWorse(found.getKey(), found.getValue(), fleet));
 
@@ -169,7 +169,7 @@ final class BrokenRulesTest {
         return System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
     }
 
-    /** Has its own classes of the house, among them the broken one. */
+    /** Loads its own copy of every project class, and prefers the recompiled class that has the broken rule. */
     private static final class Broken extends URLClassLoader {
         Broken(Path changed) throws IOException {
             super(

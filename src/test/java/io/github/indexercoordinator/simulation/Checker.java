@@ -13,10 +13,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * What must hold in every schedule. What begins with FAULT must never happen; the rest is counted, and explained in docs/internals/testing.md.
+ * Checks the invariants of one schedule. Findings that start with {@code FAULT} must never occur. Other findings are
+ * only counted, as docs/internals/testing.md explains.
  */
 final class Checker {
-    /** A message that all nodes hear counts as heard 60 ms earlier; the nodes' clocks have steps. */
+    /** Nodes treat a broadcast trigger as received 60 ms earlier, and their clocks advance in steps. */
     private static final long GRACE = 90 * MS;
 
     final PolicyChecker policies;
@@ -64,13 +65,16 @@ final class Checker {
         triggers.add(trigger);
     }
 
-    /** Nothing that was asked for before now need come of it. */
+    /** Marks the job's triggers so far as needing no run. */
     void excuse(String indexer) {
         policies.excuse(indexer);
         triggers.stream().filter(trigger -> trigger.indexer.equals(indexer)).forEach(trigger -> trigger.excused = true);
     }
 
-    /** Checked at once, because a later run would hide the loss. Instant fleets use ids, which have no grace period. */
+    /**
+     * Checks a "duplicate" response immediately, because a later run would hide a lost trigger. The triggers of instant
+     * fleets have ids, so no grace period applies.
+     */
     void calledDuplicate(Asked asked) {
         if (fleet.instant() && faults == 0 && !done(asked, 0) && !contentWithTheLast(asked)) {
             world.tell("DUPLICATE without a run: %s", String.valueOf(asked.id));
@@ -84,7 +88,7 @@ final class Checker {
         }
     }
 
-    // ---- at the start of a command
+    // Checks at the start of a command
 
     void started(Command next) {
         world.tell("START %s of %s, fence %d", next.token, next.indexer, next.fence);
@@ -93,7 +97,7 @@ final class Checker {
         if (next.node.draining && !next.exec) {
             findings.note("FAULT a draining node started a run");
         }
-        // All indexers are in one group.
+        // All jobs are in one group.
         commands.stream().filter(Command::works).forEach(other -> overlap(other, next));
         if (!next.exec) {
             fence(next);
@@ -114,7 +118,7 @@ final class Checker {
         }
     }
 
-    /** A store has recorded that the job's run with this fencing token is abandoned, which answers its triggers. */
+    /** Called when a store records the run with this fencing token as abandoned. Its triggers then need no run. */
     private void abandoned(String indexer, long fence) {
         if (abandonedRuns.add(indexer + fence)) {
             boolean started = commands.stream().anyMatch(run -> run.indexer.equals(indexer) && run.fence == fence);
@@ -132,7 +136,7 @@ final class Checker {
 
     private void overlap(Command first, Command second) {
         boolean strict = fleet.required() || fleet.needsMysqlLease() || fleet.redlock();
-        // Whoever works without a lease anywhere has no excuse.
+        // A split does not excuse the overlap if the first command has no lease in any store.
         boolean common = strict || servers.stream().noneMatch(server -> tenures.holds(first, server));
         boolean forgot = false;
         int jumped = 0;
@@ -189,14 +193,14 @@ final class Checker {
                         : "fence not larger: a store forgot, or another one gave it");
     }
 
-    /** Whether a completed run has come of a trigger. */
+    /** Whether a completed run covers the trigger. */
     private boolean done(Asked asked, long slack) {
         return commands.stream()
                 .filter(run -> !run.exec && run.indexer.equals(asked.indexer) && run.byItself)
                 .anyMatch(run -> (fleet.queue() ? run.startedAt : run.endedAt) + slack >= asked.at);
     }
 
-    // ---- twice a second
+    // Checks that run twice a second
 
     /** A lock whose run is over, or never started, must be gone within a TTL. */
     void sample() {
@@ -231,7 +235,7 @@ final class Checker {
         return commands.stream().anyMatch(run -> (run.works() || run.hasStatement()) && run.token.equals(lock.owner()));
     }
 
-    // ---- at the end
+    // Checks at the end of the schedule
 
     void end(List<Node> nodes) {
         policies.end();
@@ -293,12 +297,15 @@ final class Checker {
         revoked.add(token);
     }
 
-    /** With whenBusy: skip, triggers are dropped until the run's release, and this store showed an ordinary run. */
+    /**
+     * Whether the trigger was skipped by a store that had missed a revocation and still showed an ordinary run. With
+     * {@code whenBusy: skip}, triggers are dropped until that run's release.
+     */
     private boolean metUnrevokedLock(Asked asked) {
         return !fleet.queue() && asked.answers.toString().contains("skipped held") && asked.revokedRunHeldLock;
     }
 
-    /** Every run has one beginning and, unless its node has died, one end. */
+    /** Checks that every run has one {@code lock-won} event and, unless its node died, one {@code released} event. */
     private void events(Server redis) {
         redis.contradicted.forEach(token -> findings.note("FAULT lock-won and released disagree"));
         redis.told.forEach((event, times) -> {
@@ -307,7 +314,7 @@ final class Checker {
             if (times > 1) {
                 findings.note(redis.forgotAt >= 0 ? "event told twice, for Redis forgot" : "FAULT event told twice");
             }
-            // A command that is over does not wait for Redis to come back.
+            // An exec whose command has exited does not wait for Redis to come back.
             boolean exec = commands.stream().anyMatch(run -> run.exec && run.token.equals(token));
             if (event.startsWith("lock-won") && !ended && !exec && lives(token)) {
                 world.tell("UNPAIRED %s in %s", event, redis.name);
@@ -323,7 +330,7 @@ final class Checker {
                 .forEach(run -> findings.note("FAULT lock-won never told"));
     }
 
-    /** Whether the node that made a token is still in the same life. */
+    /** Whether the node that issued the owner token is running and has not restarted since. */
     private boolean lives(String token) {
         return commands.stream()
                 .map(run -> run.node)

@@ -12,7 +12,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Set;
 
-/** A command under its guard, which ends it in time whatever becomes of the node. */
+/** A simulated command and its guard, which stops the command in time even if the node freezes or dies. */
 final class Command implements GuardedProcess {
     final Node node;
     final String indexer;
@@ -27,7 +27,6 @@ final class Command implements GuardedProcess {
     int port;
 
     long statementEnd;
-    /** When every store was told of its end. */
     private final World world;
 
     private Promise<Ending> ended = Promise.promise();
@@ -86,13 +85,13 @@ final class Command implements GuardedProcess {
         world.after(world.upTo(Node.KILL_GRACE.toMillis() * MS), () -> end(false));
     }
 
-    /** The node is dead: the guard's input has closed. */
+    /** Simulates the guard's reaction when the node dies and the guard's input closes. */
     void orphaned() {
         long patience = world.upTo(world.chance(0.7) ? 500 * MS : Fleet.TTL);
         world.at(Math.min(micros(term.killBy()), world.now() + patience), () -> end(false));
     }
 
-    /** Connects the command to the node's current life, which has resumed its lease. */
+    /** Attaches the command to the restarted node, which has resumed its lease. */
     void reattach(GuardTerm renewed) {
         life = node.life();
         term = renewed;

@@ -8,7 +8,7 @@ import io.github.indexercoordinator.lock.Pause;
 import java.time.Duration;
 import java.util.List;
 
-/** Everything that strikes a fleet, and the people who intervene. */
+/** Injects random faults and operator actions into a simulated fleet. */
 final class Faults {
     private static final int FLUSH = 10;
     private static final int STALL = 15;
@@ -138,7 +138,7 @@ final class Faults {
         }
     }
 
-    /** Somebody pauses, revokes, or takes a lock by a shell script. */
+    /** Simulates an operator who pauses a job, revokes a lock or takes a lock from a shell script. */
     void operate() {
         String indexer = Schedule.INDEXERS.get(world.random.nextInt(Schedule.INDEXERS.size()));
         Node node = nodes.get(world.random.nextInt(nodes.size()));

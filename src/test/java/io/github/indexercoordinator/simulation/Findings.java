@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What was found in many schedules: how often, and the seeds of the first. */
+/** The findings of many schedules, each with its count and the first seeds that produced it. */
 public final class Findings {
     private static final int SEEDS = 4;
 
@@ -26,7 +26,7 @@ public final class Findings {
         counts.merge(what, times, Long::sum);
     }
 
-    /** Something to be looked at. */
+    /** Counts a finding and keeps the current seed as an example. */
     public void note(String what) {
         count(what);
         List<Long> some = seeds.computeIfAbsent(what, first -> new ArrayList<>());
@@ -35,7 +35,7 @@ public final class Findings {
         }
     }
 
-    /** Takes in what was found elsewhere. */
+    /** Merges other findings into these. */
     void add(Findings others) {
         others.counts.forEach(this::count);
         others.seeds.forEach((what, more) -> {
@@ -59,7 +59,7 @@ public final class Findings {
                 .sum();
     }
 
-    /** What must never happen, with seeds that show it; empty: nothing. */
+    /** The findings that must never occur, with seeds that reproduce them. Empty if there are none. */
     public List<String> faults() {
         return lines().stream().filter(line -> line.startsWith("FAULT")).toList();
     }

@@ -12,12 +12,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What a schedule is about.
+ * The stores, settings and faults of a simulated fleet.
  *
- * @param name {@code redis+mysql!,queue}: the stores, {@code !} where MySQL is required, and what differs from a skipping fleet of three;
- *     {@code redlock5}: five servers of which a majority decides
- * @param redis how many servers tell events
- * @param faults how many there are at most
+ * @param name the stores followed by options, as in {@code redis+mysql!,queue}. A {@code !} makes MySQL required, and
+ *     {@code redlock5} means five Redis servers with a majority quorum. Without options, the fleet has three nodes and
+ *     {@code whenBusy: skip}.
+ * @param redis the number of Redis servers
+ * @param faults the maximum number of random faults in one schedule
  */
 record Fleet(String name, int redis, boolean mysql, boolean required, boolean queue, int nodes, int faults) {
     static final long TTL = 6000 * MS;
@@ -29,7 +30,7 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
     private static final int STORM = 20;
     private static final int FLUSHES = 3;
 
-    /** Those that every build goes through. */
+    /** The fleets with random faults. */
     static final List<Fleet> ALL = List.of(
             of("redis"),
             of("redis,queue"),
@@ -72,7 +73,7 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
             of("redlock5,queue,exec,resume"),
             of("redlock3,queue,jump"));
 
-    /** Those with one scripted fault for each seed. */
+    /** The fleets with one scripted fault for each seed. */
     static final List<Fleet> SCRIPTED = Stream.of("redis", "mysql", "redis+mysql", "redis+mysql!", "redlock3")
             .flatMap(stores -> Stream.of(",takeover", ",queue,once,unreachable", ",queue,maintenance")
                     .map(kind -> of(stores + kind)))
@@ -189,17 +190,17 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
         return name.contains("exit");
     }
 
-    /** Whether a majority decides. */
+    /** Whether a lock needs a majority of several Redis servers. */
     boolean redlock() {
         return redis > 1;
     }
 
-    /** Whether people pause, revoke and take locks by shell scripts. */
+    /** Whether operators pause jobs, revoke locks and take locks from shell scripts. */
     boolean operated() {
         return faults > 0;
     }
 
-    /** Whether programs hold the locks by {@code exec}. */
+    /** Whether programs take locks with {@code exec}. */
     boolean execs() {
         return name.contains("exec");
     }
@@ -209,7 +210,7 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
         return name.contains("resume");
     }
 
-    /** Whether clocks of stores are set forward and back by many seconds. */
+    /** Whether the stores' clocks jump forward or back by many seconds. */
     boolean jumps() {
         return name.contains("jump");
     }

@@ -10,13 +10,16 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** A node's way to a server. Slow, lossy or cut; what was sent may arrive long after nobody waits for it. */
+/**
+ * A node's simulated connection to a server. It can be slow, lossy or cut, and a request may arrive long after it has
+ * timed out.
+ */
 final class Link implements LockStore {
     long cutUntil;
     long slowUntil;
     long slowness;
     double losses;
-    /** Whether the node, in its current life, had reached the server before the server last stopped. */
+    /** Whether the node's current process had connected to the server before the server last stopped. */
     boolean connectedBeforeRestart;
 
     private final World world;
@@ -91,7 +94,7 @@ final class Link implements LockStore {
                 });
     }
 
-    /** Any command; fails when its answer does not come in time. */
+    /** Sends a command to the server. The result fails if the reply does not arrive within the timeout. */
     <T> Future<T> call(Supplier<T> command) {
         Promise<T> answer = Promise.promise();
         node.after(Fleet.TIMEOUT, () -> answer.tryFail("no answer"));
@@ -125,7 +128,7 @@ final class Link implements LockStore {
                 back.accept(result);
             }
         } catch (IllegalStateException refused) {
-            // As no answer at all: nothing was changed, but whoever asked does not know that.
+            // Treated like a lost reply. Nothing was changed, but the caller does not know that.
         }
     }
 

@@ -54,7 +54,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** A node of the fleet: the product's own classes, one set for each life, on a host that can be killed and frozen. */
+/**
+ * A simulated node that runs the production classes and can be killed or frozen. Each start begins a new <i>life</i>,
+ * with new instances of those classes.
+ */
 final class Node {
     static final Duration KILL_GRACE = Duration.ofMillis(50);
 
@@ -78,7 +81,7 @@ final class Node {
     private final Set<Server> subscribed = new HashSet<>();
     private final Map<Server, Long> lastDelivery = new HashMap<>();
     private final Map<Server, Integer> subscriptions = new HashMap<>();
-    /** By life and indexer. */
+    /** The ledger memory of execs, by life and job. */
     private final Map<String, LedgerMemory> ofExecs = new HashMap<>();
 
     /** The first attempts that this node has started and not released. */
@@ -109,7 +112,10 @@ final class Node {
         world.after(delay, () -> run(now, action));
     }
 
-    /** Runs something in one life of the node: never, if that is over; later, if the node is frozen. */
+    /**
+     * Runs an action in the given life of the node. The action is dropped if that life has ended, and delayed while the
+     * node is frozen.
+     */
     void run(int in, Runnable action) {
         if (!dead && in == life) {
             if (frozenUntil > world.now()) {
@@ -124,7 +130,10 @@ final class Node {
         frozenUntil = Math.max(frozenUntil, world.now() + time);
     }
 
-    /** Frozen while an answer is on its way, it must not take that for a new one. */
+    /**
+     * Freezes the node after it sends its next store command. The node must not mistake the delayed reply for a recent
+     * one.
+     */
     void freezeAtNextCommand(long time) {
         freezing = time;
     }
@@ -208,7 +217,7 @@ final class Node {
                 });
     }
 
-    /** Somebody runs a command here under the locks of an indexer. */
+    /** Runs an {@code exec} on this node, under the locks of a job. */
     void exec(String indexer) {
         exec(indexer, Optional.empty(), this::launch);
     }
@@ -221,7 +230,10 @@ final class Node {
         });
     }
 
-    /** Random faults rarely hit a running exec, so half of them get a restart of their own. */
+    /**
+     * Kills the node and starts it again. Random faults rarely hit a running exec, so half of the resumable execs
+     * schedule such a restart.
+     */
     private void restart() {
         checker.fault();
         world.tell("RESTART of node %d", id);
@@ -229,7 +241,7 @@ final class Node {
         world.after(world.upTo(3000 * MS), this::start);
     }
 
-    /** Shuts down in order, waiting this long for its runs, and starts again. */
+    /** Shuts the node down gracefully and restarts it. Runs are interrupted after {@code wait} µs. */
     void drain(long wait) {
         after(0, () -> {
             if (draining) {
@@ -417,7 +429,7 @@ final class Node {
         return started;
     }
 
-    // ---- what it hears
+    // Subscriptions and received messages
 
     void unsubscribed(Server server) {
         reconnectAt(server, world.now() + world.upTo(800 * MS));
@@ -454,7 +466,7 @@ final class Node {
         deliver(server, () -> indexers.values().forEach(worker -> worker.onReconnected(server.name)));
     }
 
-    /** In the order in which it was published, as long as the subscription stands. */
+    /** Delivers messages in the order of publication. A message is dropped if the subscription is lost first. */
     private void deliver(Server server, Runnable message) {
         int attempt = subscription(server);
         int now = life;
@@ -495,7 +507,10 @@ final class Node {
         });
     }
 
-    /** As the publisher for Redis does: what a store has not told goes there alone, in order, until it is taken. */
+    /**
+     * Simulates the Redis publisher. Run events that no store has published with a write are sent separately and in
+     * order. Each is retried until the server accepts it.
+     */
     private final class Publisher implements EventPublisher {
         private final EventJson json;
         private final Link link;

@@ -10,7 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** One schedule: a minute of triggers and faults from one seed, then two minutes in which all must come right. */
+/**
+ * One seeded run of the lock simulation. A minute of triggers and faults is followed by a period without faults, in
+ * which the fleet must recover.
+ */
 final class Schedule {
     static final List<String> INDEXERS = List.of("a", "b");
 
@@ -40,9 +43,9 @@ final class Schedule {
     }
 
     /**
-     * Runs one.
+     * Runs one schedule.
      *
-     * @param told whether what happens is printed
+     * @param told whether to print a trace
      */
     static void run(long seed, Fleet fleet, Findings findings, boolean told) {
         findings.begin(seed);
@@ -131,14 +134,14 @@ final class Schedule {
         }
     }
 
-    /** Every lock that stands in a server. */
+    /** The locks that the server currently stores. */
     static List<Lock> locks(Server server) {
         return server.look(List.of("a", "b", "group.g")).locks().stream()
                 .filter(lock -> !lock.owner().isEmpty())
                 .toList();
     }
 
-    /** What a shell script does: SET key value NX PX ttl. */
+    /** Takes a lock as a shell script would, with {@code SET key value NX PX ttl}. */
     static void script(Server server, String name, long time) {
         if (server.look(List.of(name)).locks().get(0).owner().isEmpty()) {
             String ledger = server.look(List.of(name)).ledgerText();

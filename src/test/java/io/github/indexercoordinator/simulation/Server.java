@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** A lock store's server: remembers and compares, has a clock of its own, and can be down, frozen, read-only, or forget. */
+/** A simulated lock store server with its own clock. It can be down, frozen or read-only, and can lose data. */
 final class Server {
     private static final int REMEMBERED = 16;
 
@@ -35,7 +35,7 @@ final class Server {
     long flushedAt = -1;
 
     long jumpedAt = -1;
-    /** How often each event of a run was told, by its name and the run's token. */
+    /** How often each run event was published, by event name and owner token. */
     final Map<String, Integer> told = new HashMap<>();
 
     /** The fence and trigger id in each token's first event. */
@@ -74,7 +74,7 @@ final class Server {
         return offset;
     }
 
-    /** How long ago it was started. */
+    /** The time since the server last started, in µs. */
     long age() {
         return startedAt < 0 ? Long.MAX_VALUE / MS : world.now() - startedAt;
     }
@@ -102,7 +102,10 @@ final class Server {
         return view;
     }
 
-    /** Tells an event of a run, unless it was told; one that mends, only if the run's beginning was. */
+    /**
+     * Publishes a run event, unless it was published recently. An event marked {@code onlyAfterLockWon} is published
+     * only if the run's {@code lock-won} was.
+     */
     void tell(LockEvent event) {
         String key = event.name() + " " + event.ownerToken();
         if (lastTold.contains(key)
@@ -137,7 +140,7 @@ final class Server {
         snapshot = ledgers;
     }
 
-    /** Restarts empty, or with what it had written to its disk long ago. */
+    /** Loses all data, or reverts to the ledgers of the last snapshot if {@code all} is false. */
     void forget(boolean all) {
         forgotAt = world.now();
         lastTold.clear();

@@ -69,7 +69,7 @@ public final class Simulate {
                         () -> Schedule.run(seed, Fleet.of(fleet), findings, traced));
     }
 
-    /** What is found in so many schedules; on all cores. */
+    /** Runs a range of schedules on all cores and returns their findings. */
     public static Findings found(String fleet, long first, long schedules) {
         // Thousands of runs are abandoned on purpose, and each would log an error.
         Logger jobLog = (Logger) LoggerFactory.getLogger(JobWorker.class);
@@ -100,7 +100,7 @@ public final class Simulate {
         return all;
     }
 
-    /** How often each thing is found in a range of schedules. */
+    /** The count of each finding in a range of schedules. */
     static Map<String, Long> counts(String fleet, long first, long schedules) {
         return found(fleet, first, schedules).counts();
     }

@@ -11,7 +11,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The classes that decide, race, hold and run, through many faults. {@code scripts/simulate} has more, and tells a single schedule. */
+/**
+ * Runs the production lock and job classes through many schedules of simulated faults. {@code scripts/simulate} runs
+ * more schedules, and can print the trace of a single one.
+ */
 @Tag("slow")
 final class SimulationTest {
     private static final int FIRST_SCHEDULES = 50;
@@ -35,7 +38,7 @@ final class SimulationTest {
     @ParameterizedTest
     @MethodSource("fleets")
     void nothingHappensThatMustNot(Fleet fleet) {
-        // Each of the servers costs time.
+        // These fleets take longer to simulate, so they run fewer schedules.
         int schedules = fleet.redlock() || fleet.drains() || fleet.atMostOnce() || fleet.followsUp() || fleet.instant()
                 ? SCHEDULES / 4
                 : SCHEDULES;

@@ -5,11 +5,11 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** What each run has had of each server: to tell an overlap that was to be expected from one that is a fault. */
+/** Tracks each run's locks and leases in each server, to distinguish an expected overlap from a faulty one. */
 final class Tenures {
     private final World world;
     private final Map<String, Tenure> tenures = new HashMap<>();
-    /** By node and indexer, the servers that did not respond last. */
+    /** By node and job, the servers that did not respond to the latest request. */
     private final Map<String, Set<Server>> silent = new HashMap<>();
 
     /** When a request last failed, by node, job and server. */
@@ -43,7 +43,7 @@ final class Tenures {
         return tenures.computeIfAbsent(token + " " + server.name, first -> new Tenure());
     }
 
-    /** A node has asked for a lock, or renewed it. */
+    /** Records the outcome of a write that acquires or renews a lock. */
     void asked(String token, Server server, long sent, boolean held) {
         if (held) {
             of(token, server).renewed = sent;
@@ -80,7 +80,7 @@ final class Tenures {
         return server.jumpedAt >= Math.max(0, of(token, server).set);
     }
 
-    /** A server has set a lock, whether anybody still waits for that or not. */
+    /** Records that a server has stored a lock, even if the request has already timed out. */
     void set(String token, Server server) {
         Tenure tenure = of(token, server);
         tenure.set = world.now();
@@ -92,12 +92,14 @@ final class Tenures {
         tenure.freed = Math.min(tenure.freed, world.now());
     }
 
-    /** Whether a run's lease in a server has not ended. */
+    /** Whether the run's lease in the server is still valid. */
     boolean holds(Command run, Server server) {
         return of(run.token, server).renewed + Fleet.TTL * 99 / 100 > world.now();
     }
 
-    /** Whether a run had a lease in a server that has ended since: those of a frozen node end one after the other. */
+    /**
+     * Whether a run had a lease in a server that has since expired. A frozen node's leases expire one after the other.
+     */
     boolean ranOut(Command run, Server server) {
         return of(run.token, server).renewed >= 0 && !holds(run, server);
     }
@@ -107,12 +109,12 @@ final class Tenures {
         return of(run.token, server).missedAtGrant;
     }
 
-    /** Whether something has happened to a server since a run was renewed there. */
+    /** Whether the moment is at or after the run's last renewal in the server. */
     boolean since(Command run, Server server, long moment) {
         return moment >= of(run.token, server).renewed;
     }
 
-    /** Whether a run's lock stood in a server at a moment. */
+    /** Whether the server stored the run's lock at the given moment. */
     boolean stood(Command run, Server server, long moment) {
         Tenure tenure = of(run.token, server);
         return tenure.set + Fleet.TTL > moment && tenure.freed >= moment;

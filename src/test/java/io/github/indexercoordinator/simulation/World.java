@@ -4,7 +4,7 @@ import com.google.errorprone.annotations.FormatMethod;
 import java.util.PriorityQueue;
 import java.util.Random;
 
-/** Virtual time, in µs, and chance. */
+/** The simulation's virtual clock (in µs), event queue and seeded random numbers. */
 public final class World {
     public static final long MS = 1000;
     public static final long SECOND = 1000 * MS;
@@ -23,7 +23,7 @@ public final class World {
         }
     }
 
-    /** @param told whether what happens is printed */
+    /** @param told whether to print a trace */
     public World(long seed, boolean told) {
         random = new Random(seed * 7919 + 17);
         this.told = told;

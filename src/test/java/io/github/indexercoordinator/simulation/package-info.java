@@ -1,7 +1,7 @@
 /**
- * Nodes, stores, lines, triggers and faults from one random number, in virtual time. The classes that decide are the product's own,
- * unchanged. {@link io.github.indexercoordinator.simulation.Schedule} is one story of a minute, {@link
- * io.github.indexercoordinator.simulation.Checker} says what must not happen in it.
+ * Runs the unchanged production lock classes in virtual time. Nodes, stores, connections, triggers and faults are
+ * simulated from one random seed. {@link io.github.indexercoordinator.simulation.Schedule} runs one seed, and
+ * {@link io.github.indexercoordinator.simulation.Checker} checks its invariants.
  */
 @NullMarked
 package io.github.indexercoordinator.simulation;

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Two TTLs after the faults have ended, every store has what any store had at their end. */
+/** Checks that, two TTLs after the faults have ended, every store has all data that any store had when they ended. */
 final class AgreementCheck {
     static final long CHECKED_AT = StoreFaults.END + 2 * MINUTE;
 

@@ -116,7 +116,10 @@ final class DueRunCheck {
         due.droppedByPause |= paused;
     }
 
-    /** Even a call that gets no answer may have stored its time, from which on any run covers the slot. */
+    /**
+     * Records the first call for a slot. Even a call that gets no response may have stored its time, and any run after
+     * that time covers the slot.
+     */
     void calling(String job, String slotId) {
         firstCalls.putIfAbsent(job + " " + slotId, world.now());
     }
@@ -136,7 +139,7 @@ final class DueRunCheck {
         open.removeIf(due -> due.job.equals(job) && due.cause != Cause.FAILURE);
     }
 
-    /** Takes an {@code exec} that has warned its caller that no store has its result. */
+    /** Records that an {@code exec} has warned its caller that no store has its result. */
     void reportedToCaller(Work exec) {
         if (open.removeIf(due -> due.cause == Cause.FAILURE && exec.countsFor(due.job) && due.at == exec.endedAt)) {
             facts.exception("failure of an exec reported only to its caller, after a long outage", exec);
@@ -158,7 +161,7 @@ final class DueRunCheck {
                 && !facts.any(work -> work.isRunOf(due.job) && work.startedAt >= due.at);
     }
 
-    /** What was due until this time and is neither covered nor cancelled. */
+    /** The runs that were due by this time and are neither covered nor cancelled. */
     List<Due> uncovered(long until) {
         open.removeIf(this::isCovered);
         return open.stream().filter(due -> due.at <= until).toList();

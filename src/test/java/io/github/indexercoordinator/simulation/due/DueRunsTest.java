@@ -8,12 +8,15 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The first histories. {@code scripts/simulate due} runs many more, and {@code --seed=SEED due} prints one. */
+/**
+ * Simulates the first seeds of each topology. {@code scripts/simulate due} runs many more, and {@code --seed=SEED due}
+ * prints the trace of one.
+ */
 @Tag("slow")
 final class DueRunsTest {
     private static final int HISTORIES = 100;
 
-    /** Histories in which nothing happens would pass too. */
+    /** The situations that must occur, because histories in which nothing happens would pass too. */
     private static final List<String> SITUATIONS = List.of(
             "healthy histories",
             "due: slot",

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Work that shares a lock does not overlap, a healthy lease is not lost, and a trigger id completes one run. */
+/**
+ * Checks that work that shares a lock does not overlap, that no healthy lease is lost, and that a trigger id completes
+ * only one run.
+ */
 final class ExclusionCheck {
     /** A lease with less time left is about to be given up because it could not be renewed. */
     private static final long HEALTHY_LEASE = 10 * SECOND;
@@ -28,7 +31,7 @@ final class ExclusionCheck {
         this.settings = settings;
     }
 
-    /** Takes work that is not yet among the facts. */
+    /** Checks work that is starting. Call this before the work is added to the facts. */
     void started(Work next) {
         for (Work earlier : facts.works) {
             if (earlier.isRunning() && shareLock(earlier, next) && next.unknownJobs.containsAll(earlier.jobs)) {
@@ -76,7 +79,7 @@ final class ExclusionCheck {
         }
     }
 
-    /** Takes the owner token of work whose process has given up its lease. */
+    /** Checks a lease that its process has given up, identified by the owner token. */
     void leaseLost(String token) {
         facts.count("leases lost");
         facts.withToken(token)

@@ -90,7 +90,7 @@ final class Failover {
                 .forEach(action);
     }
 
-    /** Takes the {@code lock-won} of a run that is starting. A retry keeps the id of its slot, but not its source. */
+    /** Checks the {@code lock-won} of a run that is starting. A retry keeps the id of its slot, but not its source. */
     void started(JsonObject lockWon) {
         String source = lockWon.getString("source");
         boolean isOfSlot = "schedule".equals(source) || "catch-up".equals(source);

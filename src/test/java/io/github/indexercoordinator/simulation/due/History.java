@@ -31,13 +31,13 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * One seeded history of a fleet. After the eventful minutes of its {@link Scenario}, it continues until every due run
- * has happened or is reported. What is still open when the slowest health rule has had its time is a fault.
+ * One seeded history of a fleet. After the actions and faults of its {@link Scenario}, it continues until every due run
+ * has happened or is reported. A due run that is still open after the delay of the slowest health rule is a fault.
  */
 public final class History {
-    /** Lets the last disruption end, and false recoveries show. */
+    /** The minimum length of a history. It lets the last disruption end and false recoveries appear. */
     private static final long SHORTEST = Scenario.LENGTH + 90 * SECOND;
-    /** A job that waits is reported after an hour. */
+    /** The maximum length of a history. It covers the hour after which a waiting job is reported. */
     private static final long LONGEST = SHORTEST + 75 * MINUTE;
 
     final World world;

@@ -23,7 +23,7 @@ final class Host implements Timers {
 
     final String name;
 
-    /** The server that it runs on, whose links it uses. */
+    /** The server that the process runs on, which determines the stores that it can reach. */
     final String machine;
 
     final long startedAt;
@@ -64,7 +64,7 @@ final class Host implements Timers {
         return exitedAt;
     }
 
-    /** None of its timers fires any more, and it receives no more replies. */
+    /** Exits the process. Its timers stop firing, and it receives no more replies. */
     void exit() {
         exitedAt = Math.min(exitedAt, world.now());
     }

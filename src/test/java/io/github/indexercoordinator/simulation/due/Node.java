@@ -48,11 +48,11 @@ import java.util.Set;
 /** One node process. It connects the production classes as the real node's verticles do. */
 final class Node {
     /**
-     * A real node polls every 3 s, which is too slow to simulate. This is the longest interval at which the monitor
-     * does not take itself for frozen.
+     * A real node polls every 3 s, which is too slow to simulate. With a longer interval than this one, the monitor
+     * would conclude that its node was frozen.
      */
     private static final long HEALTH_INTERVAL = 8900 * MS;
-    /** Lets the notifier send what has waited for its batch window. */
+    /** Lets the notifier send the messages that have waited for its batch window. */
     private static final long NOTIFY_DELAY = 2100 * MS;
 
     final Host host;
@@ -171,7 +171,7 @@ final class Node {
         worker.start();
     }
 
-    /** Applies a configuration that adds jobs or changes them. */
+    /** Whether the node's current configuration contains the job. */
     boolean has(String job) {
         return live.jobs().containsKey(job);
     }
@@ -194,7 +194,7 @@ final class Node {
         requestRound();
     }
 
-    /** Shuts down in order. Runs are interrupted after {@code stopWait}. Completes when the process has exited. */
+    /** Shuts down gracefully. Runs are interrupted after {@code stopWait}. Completes when the process has exited. */
     Future<?> stop(long stopWait) {
         draining = true;
         host.after(stopWait, () -> workers.values().forEach(JobWorker::interrupt));
@@ -254,7 +254,7 @@ final class Node {
         }
     }
 
-    /** Takes an event that Redis has published. */
+    /** Receives an event that Redis has published. */
     void receive(CoordinatorEvent event, JsonObject message) {
         observe(event);
         JsonArray locks = message.getJsonArray("locks", JsonArray.of());
@@ -297,7 +297,7 @@ final class Node {
         requestRound();
     }
 
-    /** A real node does this every second, which is too slow to simulate. */
+    /** Checks for retries and dependent runs. A real node does this every second, which is too slow to simulate. */
     void checkFollowUps() {
         followUps.watch(live.current());
     }

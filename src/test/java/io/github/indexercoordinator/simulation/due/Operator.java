@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /** Runs the command line: {@code pause}, {@code resume}, {@code exec}, {@code release --force} and {@code cancel}. */
 final class Operator {
     private static final Duration DEPLOYMENT_WAIT = Duration.ofMinutes(20);
-    /** Often ends while a job is still running. */
+    /** A wait so short that it often times out while a job is still running. */
     private static final Duration IMPATIENT_WAIT = Duration.ofSeconds(3);
 
     private final History history;
@@ -93,7 +93,7 @@ final class Operator {
                 .onSuccess(set -> history.facts.count("silences"));
     }
 
-    /** Takes the job's lock from whoever holds it. */
+    /** Revokes the job's lock, if it is held. */
     void revoke(String job) {
         locks.status(job)
                 .onSuccess(status ->

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The newest acknowledged {@code pause} or {@code resume} of a job decides whether it runs. */
+/** Checks that the newest acknowledged {@code pause} or {@code resume} (an <i>order</i>) decides whether a job runs. */
 final class PauseCheck {
     /** A decision that was under way may still follow the previous order. */
     private static final long IN_FLIGHT = 20 * MS;
@@ -22,7 +22,7 @@ final class PauseCheck {
     /** For each job, the newest order before its last run, and all orders since. */
     private final Map<String, List<Order>> orders = new HashMap<>();
 
-    /** The jobs whose newest order may or may not take effect. Its command has said so. */
+    /** The jobs whose newest order was reported as unconfirmed, so it may or may not take effect. */
     private final Set<String> unconfirmed = new HashSet<>();
 
     /**
@@ -36,7 +36,7 @@ final class PauseCheck {
         this.facts = facts;
     }
 
-    /** A resume is a pause of no length. */
+    /** Records a pause. A resume is recorded as a pause of length zero. */
     void paused(String job, Duration length, Set<String> missedBy) {
         Order order = new Order(world.now(), world.now() + length.toMillis() * MS, missedBy);
         orders.computeIfAbsent(job, first -> new ArrayList<>()).add(order);

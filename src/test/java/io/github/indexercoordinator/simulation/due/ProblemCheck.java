@@ -23,7 +23,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Problems and messages need a real cause, and they end only on evidence. */
+/** Checks that every problem and notification has a real cause, and is resolved only on evidence of recovery. */
 final class ProblemCheck {
     /** A report may rest on a cached reading of about this age. */
     private static final long STALENESS = 30 * SECOND;
@@ -81,7 +81,7 @@ final class ProblemCheck {
         lastCancel.put(job, world.now());
     }
 
-    /** Takes an abandoned at-most-once run, or a deployment that did not succeed. */
+    /** Expects a notification about an abandoned at-most-once run, or about a deployment that did not succeed. */
     void expectMessage(Work work) {
         facts.count(work.abandoned ? "abandoned runs" : "failed deployments");
         unannounced.add(work);
@@ -130,7 +130,10 @@ final class ProblemCheck {
         }
     }
 
-    /** The earliest time of evidence. After an outage, a node can show a problem whose end it has yet to learn. */
+    /**
+     * The earliest time from which evidence of recovery counts. After an outage, a node can show a problem that has
+     * already ended.
+     */
     private long startOf(Problem problem) {
         long read = world.now() - STALENESS;
         boolean aboutNode = problem.kind().equals("node-gone");
@@ -196,7 +199,10 @@ final class ProblemCheck {
         }
     }
 
-    /** A node cannot tell a run that died from one whose process died just after its grant, or could not store its end. */
+    /**
+     * Checks only that the named run has started. A node cannot distinguish a run that died from one whose process died
+     * just after the grant or could not store the result.
+     */
     private void checkInterrupted(Problem problem) {
         Optional<Work> named = facts.works.stream()
                 .filter(work ->

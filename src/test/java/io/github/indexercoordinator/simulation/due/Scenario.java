@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Chooses what happens in the eventful part of a history. */
+/** Chooses the triggers, operator actions and faults of a history. */
 final class Scenario {
-    /** Everything starts within this time. */
+    /** The period in which all actions and faults start. */
     static final long LENGTH = 3 * MINUTE;
 
     private final History history;
@@ -79,7 +79,10 @@ final class Scenario {
         sometimes(1, this::replaceSilence);
     }
 
-    /** Random times rarely make a store miss the end of one run and return during the next. */
+    /**
+     * Disrupts a store while a job runs repeatedly. Random timing rarely makes a store miss the end of one run and
+     * return during the next.
+     */
     private void disruptBusyStore() {
         String job = anyJob();
         trigger(job);
@@ -203,7 +206,7 @@ final class Scenario {
         }
     }
 
-    /** Contains no slot, so that it drops no trigger. */
+    /** Pauses a job for a period that contains no slot, so that no trigger is dropped. */
     private void harmlessPause() {
         String job = anyJob();
         if (history.settings(job).policy().expectEvery().isEmpty()) {
@@ -222,7 +225,7 @@ final class Scenario {
                 .isPresent();
     }
 
-    /** Mostly hits a job that is running, or that has a trigger queued. */
+    /** Revokes or cancels a job, usually while it is running or has a trigger queued. */
     private void intervene() {
         String job = anyJob();
         trigger(job);
@@ -248,7 +251,10 @@ final class Scenario {
                         : () -> operator.exec(List.of(job), Operator.Script.IS_REVOKED));
     }
 
-    /** Nodes remember an order that the store has lost, and a newer order must still win. */
+    /**
+     * Pauses and resumes a job around a data loss. Nodes remember the order that the store lost, but the newer order
+     * must still win.
+     */
     private void ordersAroundDataLoss() {
         String job = anyJob();
         boolean endsPaused = world.chance(0.5);

@@ -104,7 +104,7 @@ final class Setup {
         }
     }
 
-    /** The slot lies within the eventful part of a history. */
+    /** A daily schedule whose slot falls within the {@link Scenario}. */
     private String dailySchedule() {
         return "schedule: '" + random.nextInt(3) + " 2 * * *'";
     }

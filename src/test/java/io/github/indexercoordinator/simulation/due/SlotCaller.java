@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One process of {@code exec --slot}. Like the real one, it repeats its request for as long as it has to wait. */
 final class SlotCaller implements Exec.Workload {
-    /** Its ids differ from those of a schedule, so each slot is due by itself. */
+    /** The slot ids differ from those of a schedule, so each slot is a separate due run. */
     private static final TriggerSlot SLOT = new TriggerSlot(Duration.ofSeconds(30));
 
     private final History history;
@@ -41,7 +41,7 @@ final class SlotCaller implements Exec.Workload {
     private final long graceEndsAt;
     private boolean waiting;
     private boolean isLate;
-    /** Since when the stores have answered every try. */
+    /** The time since which the stores have responded to every attempt. */
     private long answeredSince = Work.NEVER;
 
     private @Nullable Work work;

@@ -48,7 +48,7 @@ final class Store {
     private long snapshotAt = -1;
     private long lastBlockedAt = Long.MIN_VALUE;
 
-    /** From which times on the store was usable for all servers, or not. */
+    /** The history of whether all servers could write to the store, keyed by the time of each change. */
     private final NavigableMap<Long, Boolean> usable = new TreeMap<>(Map.of(Long.MIN_VALUE, true));
 
     enum State {
@@ -77,7 +77,7 @@ final class Store {
         final Set<String> ledgerNames = new TreeSet<>();
         final Map<String, StoredRecord> newestRecords = new HashMap<>();
 
-        /** Locks are left out: a snapshot is usually older than their TTL. */
+        /** Copies the ledgers and records. Locks are omitted, because a snapshot is usually older than their TTL. */
         Contents copy() {
             Contents copy = new Contents();
             for (String name : ledgerNames) {
@@ -151,7 +151,7 @@ final class Store {
         usable.put(world.now(), state == State.UP && cutOffMachines.isEmpty());
     }
 
-    /** Whether any server could not write to it at some time in this period. */
+    /** Whether any server could not write to the store at some time in this period. */
     boolean wasUnusable(long from, long to) {
         return usable.subMap(usable.floorKey(from), true, to, true).containsValue(false);
     }
@@ -177,7 +177,7 @@ final class Store {
         return lastBlockedAt >= time;
     }
 
-    /** How long this owner still has a lock; 0 if it does not have it. */
+    /** The remaining TTL of the lock in µs, or 0 if this owner does not hold it. */
     long timeLeft(String lock, String owner) {
         LockStore.Lock stored =
                 contents.locks.read(List.of(lock)).result().locks().get(0);
@@ -209,7 +209,7 @@ final class Store {
         return state == State.DOWN ? unavailable() : contents.locks.read(names);
     }
 
-    /** A reply that needs no connection. */
+    /** A reply that contains only the store's clock, and is available even while the store is down. */
     LockStore.View clockOnly() {
         return new LockStore.View(false, clock(), "", List.of(LockStore.Lock.FREE));
     }

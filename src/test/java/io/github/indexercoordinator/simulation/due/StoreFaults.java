@@ -7,9 +7,9 @@ import static io.github.indexercoordinator.simulation.World.SECOND;
 import io.github.indexercoordinator.simulation.World;
 import java.util.List;
 
-/** The faults of the lock stores, and of the links between them and single servers. */
+/** Injects faults into the lock stores, and into the connections between a store and a single server. */
 final class StoreFaults {
-    /** With several stores, every fault has ended by then. */
+    /** With several stores, the time by which every fault has ended. */
     static final long END = Scenario.LENGTH + 10 * SECOND;
 
     private final History history;
@@ -22,7 +22,7 @@ final class StoreFaults {
         stores = history.stores;
     }
 
-    /** Strikes one store for all servers. */
+    /** Causes an outage or a data loss in one store, for all servers. */
     void disruptStore() {
         Store store = anyOf(stores.all);
         if (store.redis && world.chance(stores.areSeveral() ? 0.2 : 0.5)) {
@@ -46,13 +46,13 @@ final class StoreFaults {
         return world.upTo(world.chance(0.6) ? 20 * SECOND : 2 * MINUTE);
     }
 
-    /** One server loses one store for a while. */
+    /** Cuts the connection between one server and one store for a while. */
     void cutLink() {
         history.facts.count("links cut");
         cutLink(anyLength());
     }
 
-    /** One server lacks one store until the faults end. */
+    /** Denies one server access to one store until the faults end. */
     void wrongPassword() {
         history.facts.count("wrong passwords");
         cutLink(END);
@@ -72,7 +72,7 @@ final class StoreFaults {
         }
     }
 
-    /** Strikes a Redis server. */
+    /** Makes a random Redis server lose data. */
     void loseData() {
         loseData(anyOf(stores.all.stream().filter(store -> store.redis).toList()));
     }

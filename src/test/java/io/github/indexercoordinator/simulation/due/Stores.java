@@ -33,7 +33,7 @@ final class Stores {
         quorum = setup.topology == Topology.REDLOCK ? 2 : 1;
     }
 
-    /** Half of the servers share a host with the first. The others are synchronized to within 20 ms. */
+    /** With a chance of 50%, a store shares the first store's clock. Otherwise its clock differs by up to 20 ms. */
     private long clockOffset() {
         return world.chance(0.5) ? 0 : world.upTo(40 * MS) - 20 * MS;
     }
@@ -77,7 +77,7 @@ final class Stores {
         return all.stream().anyMatch(store -> !store.isReadableFrom(host.machine));
     }
 
-    /** Oldest first. */
+    /** The data losses of all stores, oldest first. */
     List<Store.DataLoss> losses() {
         return all.stream()
                 .flatMap(store -> store.losses().stream())

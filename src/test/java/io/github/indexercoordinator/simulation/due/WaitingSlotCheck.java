@@ -15,7 +15,7 @@ import java.util.Optional;
  * have run on time, and if no run has started since.
  */
 final class WaitingSlotCheck {
-    /** The retry after the grace period, and its timeouts. */
+    /** The time allowed for the last attempt after the grace period, including its timeouts. */
     private static final long LAST_TRY = 3 * SECOND + 4 * Connection.TIMEOUT;
     /** A slot that is decided sooner is on time. */
     private static final long LATE = 2 * SECOND + 2 * Connection.TIMEOUT;
@@ -61,7 +61,10 @@ final class WaitingSlotCheck {
         });
     }
 
-    /** Takes a node's {@code lock-won}, {@code queued} or {@code skipped}. Returns the waiting slot that it decides. */
+    /**
+     * Checks a node's {@code lock-won}, {@code queued} or {@code skipped}, and returns the waiting slot that the event
+     * decides.
+     */
     Optional<Slot> decided(Host node, JsonObject event, boolean stopping) {
         Key key = new Key(node, event.getString("indexer"));
         Slot slot = waiting.get(key);
@@ -76,7 +79,7 @@ final class WaitingSlotCheck {
         return Optional.of(slot);
     }
 
-    /** Takes the {@code lock-won} of a run that is starting. Retries and repeats keep the id of their slot. */
+    /** Checks the {@code lock-won} of a run that is starting. Retries and repeats keep the id of their slot. */
     void started(JsonObject lockWon) {
         String job = lockWon.getString("indexer");
         Slot slot = waited.get(job + " " + lockWon.getString("triggerId"));

@@ -31,13 +31,13 @@ final class Work implements GuardedProcess {
     /** Whether it is an at-most-once run, or an {@code exec --slot}, that was interrupted. */
     boolean abandoned;
 
-    /** Whether it was told to stop. It then counts as interrupted, even if it still ends by itself. */
+    /** Whether the command was signalled to stop. It then counts as interrupted, even if it still exits normally. */
     boolean signalled;
 
     /** The slot of an {@code exec --slot}; otherwise empty. */
     String slotId = "";
 
-    /** The id after which a run is named; may be empty. */
+    /** The trigger id in the run's {@code lock-won} event, or empty. */
     String triggerId = "";
 
     /** The jobs that its node's configuration lacked when it started. */
@@ -82,7 +82,7 @@ final class Work implements GuardedProcess {
         return kind == Kind.RUN && jobs.contains(job);
     }
 
-    /** Whether its outcome says anything about this job. */
+    /** Whether its outcome counts as a result of this job. */
     boolean countsFor(String job) {
         return (kind == Kind.RUN || kind == Kind.EXEC_OF_ONE_JOB) && jobs.contains(job);
     }
