@@ -32,7 +32,7 @@ public final class Delegate<T> {
 
     private record Call(String method, List<Object> arguments) {}
 
-    /** The samples supply arguments and results of further types. */
+    /** The samples supply arguments and results for types that have no built-in sample. */
     public Delegate(Class<T> type, Object... samples) {
         this.type = type;
         this.samples.addAll(0, List.of(samples));
@@ -50,7 +50,7 @@ public final class Delegate<T> {
         return method.getReturnType() == void.class ? null : sample(method.getReturnType());
     }
 
-    /** Asserts that all other methods pass on their arguments and return this delegate's result. */
+    /** Asserts that every method that is not excluded forwards its arguments and returns this delegate's result. */
     public void assertReceivesAllExcept(T decorator, String... excluded) throws ReflectiveOperationException {
         for (Method method : type.getMethods()) {
             if (!Modifier.isStatic(method.getModifiers()) && !List.of(excluded).contains(method.getName())) {

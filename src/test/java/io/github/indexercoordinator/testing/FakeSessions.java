@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** A database server's process list. */
+/** A fake of a database server's process list. */
 public class FakeSessions implements DatabaseSessions {
     /** Whether each session is running a statement. */
     public final Map<Session, Boolean> sessions = new HashMap<>();

@@ -14,7 +14,7 @@ public final class FaultyRecordStore implements RecordStore {
     /** Writes wait until this completes. */
     public Future<?> writeGate = Future.succeededFuture();
 
-    /** Counts refused writes too. */
+    /** The number of writes, including refused ones. */
     public int writes;
 
     public FaultyRecordStore(RecordStore store) {

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
-/** Records in memory that a test can erase. */
+/** An in-memory record store that a test can erase. */
 public final class ForgetfulRecordStore implements RecordStore {
     private final LongSupplier clock;
     private RecordStore store;

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Two Galera members behind HAProxy. Clients reach the first, and the second keeps its quorum alone. */
+/**
+ * Two Galera members behind HAProxy. Clients reach the first member. The second has enough weight to keep the quorum
+ * alone.
+ */
 public final class GaleraCluster extends ServerProcess {
     private static final Path PROVIDER = Path.of("/usr/lib/galera/libgalera_smm.so");
 
@@ -59,7 +62,10 @@ public final class GaleraCluster extends ServerProcess {
         member.start();
     }
 
-    /** Without {@code on-marked-down shutdown-sessions}, so open connections stay with a failed member. */
+    /**
+     * Writes the HAProxy configuration. It omits {@code on-marked-down shutdown-sessions}, so open connections stay
+     * with a failed member.
+     */
     private Path proxyConfiguration(Path folder) throws IOException {
         Path check = Files.writeString(
                 folder.resolve("check"), """

@@ -9,7 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/** Listens to what is logged, until closed. */
+/** Captures log entries until it is closed. */
 public final class LogCapture implements AutoCloseable {
     private final List<ILoggingEvent> events = new CopyOnWriteArrayList<>();
     private final Logger logger;
@@ -29,7 +29,7 @@ public final class LogCapture implements AutoCloseable {
     public LogCapture(String source) {
         logger = (Logger) LoggerFactory.getLogger(source);
         before = logger.getLevel();
-        logger.setLevel(Level.INFO); // a command in this JVM may have silenced it
+        logger.setLevel(Level.INFO); // a CLI command in this JVM may have disabled the logger
         appender.start();
         logger.addAppender(appender);
     }

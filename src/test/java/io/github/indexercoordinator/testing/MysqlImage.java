@@ -5,14 +5,16 @@ import java.time.Duration;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.utility.DockerImageName;
 
-/** A MySQL or MariaDB server of a public image, where an engine answers and has the image. */
+/** Starts MySQL or MariaDB in a container, if a container engine is available and already has the image. */
 public final class MysqlImage {
     private static final int PORT = 3306;
     private static final Duration START = Duration.ofMinutes(2);
 
     private MysqlImage() {}
 
-    /** Starts the image and waits until it serves root without a password, or skips the test with one line. */
+    /**
+     * Starts the image and waits until root can connect without a password. Skips the test if the image is unavailable.
+     */
     public static GenericContainer<?> start(Vertx vertx, String tag) throws Exception {
         RedisImage.assumePresent(tag);
         GenericContainer<?> container = new GenericContainer<>(DockerImageName.parse(tag))

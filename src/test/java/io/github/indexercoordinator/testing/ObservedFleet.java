@@ -71,7 +71,7 @@ public final class ObservedFleet {
                 fleet, new LiveConfiguration(fleet.configuration(node)), records, pollInterval, messages::add);
     }
 
-    /** Starts a node that also sends heartbeats and can become the sender. */
+    /** Starts a node that also sends heartbeats and can become the sender of notifications. */
     public void startNode(String node) throws Exception {
         fleet.start(yaml, node);
         monitors.put(node, newMonitor(node));
@@ -119,7 +119,7 @@ public final class ObservedFleet {
         return report().problems().stream().map(Problem::remedy).toList();
     }
 
-    /** What the target has received, as {@code opened KIND SUBJECT} or {@code RESOLUTION KIND SUBJECT}. */
+    /** The notifications received so far, as {@code opened KIND SUBJECT} or {@code RESOLUTION KIND SUBJECT}. */
     public List<String> messages() {
         return List.copyOf(messages);
     }

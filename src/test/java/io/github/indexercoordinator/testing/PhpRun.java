@@ -30,12 +30,14 @@ public final class PhpRun {
         this(command, root, Integer.MAX_VALUE);
     }
 
-    /** Ends after that many passes, as a run that yields does. */
+    /** Stops after {@code maxPasses} passes, like a run that yields. */
     public PhpRun(List<String> command, Path root, int maxPasses) {
         this(command, root, maxPasses, /* survivesDeaths= */ false);
     }
 
-    /** Continues after the death of a pass. Other runs end there, as if their node had died too. */
+    /**
+     * Starts a run that recovers when a pass dies. Other instances stop at that point, as if their node had died too.
+     */
     public static PhpRun survivingDeaths(List<String> command, Path root) {
         return new PhpRun(command, root, Integer.MAX_VALUE, /* survivesDeaths= */ true);
     }
@@ -93,12 +95,12 @@ public final class PhpRun {
         }
     }
 
-    /** Waits for the last pass. */
+    /** Waits for the last pass and returns its exit code. */
     public int exitCode() throws Exception {
         return exitCode.get();
     }
 
-    /** Waits for the last pass. */
+    /** Waits for the last pass and returns the output of all passes. */
     public String output() throws Exception {
         exitCode.get();
         return output.toString();

@@ -151,7 +151,10 @@ public record PhpShop(StandInShop database, Path root) {
         return new PhpRun(command, root);
     }
 
-    /** Runs that command inside each rebuild by the nodes, as a frequent crontab line would. No arguments end this. */
+    /**
+     * Runs the stand-in for {@code indexer:reindex} during each rebuild by a node, as a frequent crontab line would.
+     * Call this without arguments to turn that off.
+     */
     public void reindexDuringEachRebuild(String... arguments) throws IOException {
         set("periodic-reindex", String.join(" ", arguments));
     }

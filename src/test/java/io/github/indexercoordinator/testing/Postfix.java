@@ -49,7 +49,10 @@ public final class Postfix implements AutoCloseable {
     private final Path mailbox;
     private final Process master;
 
-    /** Starts it in a folder that other users may enter, or skips the test if that is not possible here. */
+    /**
+     * Starts Postfix in a folder that other users can enter. Skips the test if Postfix is not installed or the user is
+     * not root.
+     */
     public Postfix(Path folder) throws Exception {
         assumeTrue(Files.exists(MASTER), "postfix is not installed");
         assumeTrue(ThisUser.isRoot(), "only root can start Postfix");
@@ -82,7 +85,7 @@ public final class Postfix implements AutoCloseable {
                 : "";
     }
 
-    /** The master stops its own children. */
+    /** Stops the master process, which stops its own children. */
     @Override
     public void close() {
         master.destroy();

@@ -10,7 +10,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** Keeps every event told, and lets a test wait for the next of a kind. */
+/** Records every published event, and lets a test wait for the next event of a type. */
 public final class RecordedEvents implements EventPublisher {
     private static final long LIMIT_SECONDS = 20;
 
@@ -23,7 +23,7 @@ public final class RecordedEvents implements EventPublisher {
         unread.add(event);
     }
 
-    /** Waits for the next event of this type; those before it are passed over. */
+    /** Waits for the next event of this type, and skips the unread events before it. */
     @CanIgnoreReturnValue
     public <E extends CoordinatorEvent> E next(Class<E> type) throws InterruptedException {
         List<CoordinatorEvent> passed = new ArrayList<>();
@@ -38,7 +38,7 @@ public final class RecordedEvents implements EventPublisher {
         throw new AssertionError("no " + type.getSimpleName() + " came; these did: " + passed);
     }
 
-    /** How many events of this type were told so far. */
+    /** The number of events of this type published so far. */
     public long count(Class<? extends CoordinatorEvent> type) {
         return all.stream().filter(type::isInstance).count();
     }

@@ -6,13 +6,16 @@ import org.junit.jupiter.api.Assumptions;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.utility.DockerImageName;
 
-/** A server of a public image, where an engine answers and has the image. */
+/** Starts a Redis server in a container, if a container engine is available and already has the image. */
 public final class RedisImage {
     private static final int PORT = 6379;
 
     private RedisImage() {}
 
-    /** Starts the image, or skips the test with one line: a machine without an engine or a registry must not hang. */
+    /**
+     * Starts the image, or skips the test if the image is unavailable. A machine without a container engine or a
+     * registry must not hang.
+     */
     public static GenericContainer<?> start(String tag) throws Exception {
         assumePresent(tag);
         GenericContainer<?> container = new GenericContainer<>(DockerImageName.parse(tag)).withExposedPorts(PORT);
@@ -20,7 +23,7 @@ public final class RedisImage {
         return container;
     }
 
-    /** Skips the test where no container of this image can be had. */
+    /** Skips the test unless a container of this image can be started without pulling any image. */
     static void assumePresent(String tag) throws Exception {
         Assumptions.assumeTrue(present(tag), () -> "skipped: no container engine here has the image " + tag);
         Assumptions.assumeTrue(
@@ -28,7 +31,7 @@ public final class RedisImage {
                 "skipped: TESTCONTAINERS_RYUK_DISABLED=true is needed, as the build sets it for integration tests; else images are pulled");
     }
 
-    /** Where a started container listens. */
+    /** The address of a started container. */
     public static String uri(GenericContainer<?> container) {
         return "redis://" + container.getHost() + ":" + container.getMappedPort(PORT);
     }

@@ -13,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Looks into a Redis server and changes things there as another program would: what {@code redis-cli} is for people. */
+/** Reads and changes data in a Redis server as an external client, like {@code redis-cli}. */
 public final class RedisProbe {
     private final Redis redis;
 
@@ -21,18 +21,18 @@ public final class RedisProbe {
         redis = Redis.createClient(vertx, uri);
     }
 
-    /** The answer to a command; null for nil. */
+    /** Sends a command and returns its reply, or null for nil. */
     public @Nullable Response ask(String command, Object... arguments) throws Exception {
         return redis.send(Request.cmd(Command.create(command), arguments)).await(10, TimeUnit.SECONDS);
     }
 
-    /** The answer as text; {@code null} as text for nil. */
+    /** Sends a command and returns its reply as text, or the string {@code "null"} for nil. */
     @CanIgnoreReturnValue
     public String tell(String command, Object... arguments) throws Exception {
         return String.valueOf(ask(command, arguments));
     }
 
-    /** The elements of an answer that is a list, as text. */
+    /** Sends a command and returns the elements of its array reply as text. */
     public List<String> list(String command, Object... arguments) throws Exception {
         Response answer = ask(command, arguments);
         return answer == null
@@ -40,24 +40,24 @@ public final class RedisProbe {
                 : answer.stream().map(Response::toString).toList();
     }
 
-    /** What is remembered of an indexer; empty when nothing is. */
+    /** A job's ledger, or an empty object if it has none. */
     public JsonObject ledger(String indexer) throws Exception {
         Response text = ask("hget", "{indexer_lock:" + indexer + "}:ledger", "ledger");
         return text == null ? new JsonObject() : new JsonObject(text.toString());
     }
 
-    /** Makes it remember this of an indexer. */
+    /** Overwrites a job's ledger. */
     public void remember(String indexer, JsonObject ledger) throws Exception {
         tell("hset", "{indexer_lock:" + indexer + "}:ledger", "ledger", ledger.encode());
     }
 
-    /** Whether a run is owed. */
+    /** Whether the job's ledger has a pending run. */
     public boolean owes(String indexer) throws Exception {
         JsonObject ledger = ledger(indexer);
         return ledger.getLong("wanted", 0L) > ledger.getLong("settled", 0L);
     }
 
-    /** What became of an indexer's last run. */
+    /** The outcome of the job's last run, or empty if there is none. */
     public String outcome(String indexer) throws Exception {
         return ledger(indexer).getJsonObject("last", new JsonObject()).getString("outcome", "");
     }
@@ -68,7 +68,7 @@ public final class RedisProbe {
         return calls.find() ? Integer.parseInt(calls.group(1)) : 0;
     }
 
-    /** How many connections carry a name that holds this text. */
+    /** The number of connections whose client name starts with this text. */
     public long connections(String name) throws Exception {
         return tell("client", "list")
                 .lines()

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Starts no processes: a test holds each command in its hand and ends it. */
+/** A fake launcher that starts no processes. The test controls each command and decides when it exits. */
 public final class ScriptedLauncher implements CommandLauncher {
     private final BlockingQueue<Command> started = new LinkedBlockingQueue<>();
     private final List<Command> all = new CopyOnWriteArrayList<>();
@@ -28,17 +28,17 @@ public final class ScriptedLauncher implements CommandLauncher {
     private volatile @Nullable Error fault;
     private volatile Consumer<Command> work = command -> {};
 
-    /** What each command does that is started from now on, besides waiting for the test. */
+    /** Sets an action to run for each command that starts from now on. */
     public void working(Consumer<Command> what) {
         work = what;
     }
 
-    /** From now on nothing can be started. */
+    /** Makes every further start fail with this reason. */
     public void refuse(String reason) {
         refusal = reason;
     }
 
-    /** The next start breaks off. */
+    /** Makes the next start throw this error. */
     public void breakOnce(Error error) {
         fault = error;
     }
@@ -76,17 +76,17 @@ public final class ScriptedLauncher implements CommandLauncher {
         return command;
     }
 
-    /** Whether a command was started that no test has taken yet. */
+    /** Whether {@link #next} has returned every command started so far. */
     public boolean idle() {
         return started.isEmpty();
     }
 
-    /** Ends every command that a test has left working. */
+    /** Makes every command that is still running exit with code 143. */
     public void endAll() {
         all.forEach(command -> command.exit(143));
     }
 
-    /** A command that works until the test ends it. */
+    /** A fake command that runs until the test makes it exit. */
     public static final class Command implements GuardedProcess {
         private final GuardedCommand command;
         private final Consumer<String> output;
@@ -101,22 +101,22 @@ public final class ScriptedLauncher implements CommandLauncher {
             this.output = output;
         }
 
-        /** What was to be run. */
+        /** The command that was passed to the launcher. */
         public GuardedCommand command() {
             return command;
         }
 
-        /** The terms given, the first one first. */
+        /** The guard terms received so far, oldest first. */
         public List<GuardTerm> terms() {
             return terms;
         }
 
-        /** Completes when it is told to stop. */
+        /** Completes when the command is asked to stop or receives a signal. */
         public Future<Void> stopped() {
             return stopped.future();
         }
 
-        /** Opens a connection to this port on the local host. */
+        /** Simulates a connection from the command to this loopback port. */
         public void connect(int port) {
             InetAddress host = InetAddress.getLoopbackAddress();
             connections = Future.succeededFuture(
@@ -133,12 +133,12 @@ public final class ScriptedLauncher implements CommandLauncher {
             return connections;
         }
 
-        /** Writes a line. */
+        /** Writes a line of output. */
         public void print(String line) {
             output.accept(line);
         }
 
-        /** Ends it. */
+        /** Simulates a normal exit with this code. */
         public void exit(int code) {
             end.tryComplete(new Ending(code, true));
         }
@@ -147,12 +147,12 @@ public final class ScriptedLauncher implements CommandLauncher {
             end.tryComplete(ending);
         }
 
-        /** Ends it by its guard. */
+        /** Simulates an exit that the guard has caused. */
         public void ended(int code) {
             end.tryComplete(new Ending(code, false));
         }
 
-        /** Ends it without proof. */
+        /** Simulates the loss of the guard, which leaves no proof that the command's processes have exited. */
         public void vanish() {
             end.fail(new UnprovenEndException("the guard is gone and processes are left"));
         }

@@ -9,14 +9,14 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 
 /**
- * A certificate that vouches for itself, as PEM files, made by the JDK's own keytool.
+ * A self-signed certificate and its key as PEM files, created with the JDK's keytool.
  *
- * @param certificate also the file to trust it by
+ * @param certificate the certificate, which clients can also use as their trusted certificate
  */
 public record SelfSigned(Path certificate, Path key) {
     private static final char[] PASSWORD = "changeit".toCharArray();
 
-    /** Makes one for a host name or an IPv4 address, in a folder of the test. */
+    /** Creates a certificate for a host name or an IPv4 address in the given folder. */
     public static SelfSigned of(String host, Path folder) throws Exception {
         Path store = folder.resolve(host + ".p12");
         Process keytool = new ProcessBuilder(
@@ -52,7 +52,7 @@ public record SelfSigned(Path certificate, Path key) {
         return Path.of(key.toString().replaceFirst("key$", "p12"));
     }
 
-    /** For a server that presents this certificate. */
+    /** A TLS context for a server that presents this certificate. */
     public SSLContext serverContext() throws Exception {
         KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
         keys.init(KeyStore.getInstance(keyStore().toFile(), PASSWORD), PASSWORD);

@@ -13,20 +13,20 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** A lock store in this process, which a test can make silent, and which shows what a test puts there. */
+/** An in-memory lock store whose contents a test can set, and which the test can make unreachable. */
 public final class SilenceableStore implements LockStore {
     private final String name;
     private final LongSupplier clock;
     private volatile MemoryLockStore store;
 
-    /** Whether nothing is answered. */
+    /** Whether every read and write fails, as if the store were unreachable. */
     public volatile boolean silent;
-    /** Whether writes are made, but not answered. */
+    /** Whether writes are applied but their replies are lost. */
     public volatile boolean answersLost;
-    /** The same, but only for the writes that carry an event, such as a grant. */
+    /** Like {@link #answersLost}, but only for writes that carry an event, such as a grant. */
     public volatile boolean eventRepliesLost;
 
-    /** Replies to writes wait for this. */
+    /** Replies to writes are delayed until this future completes. */
     public volatile Future<?> writeReplies = Future.succeededFuture();
 
     /** Called before each write reaches the store, to change the store between a node's read and its write. */
@@ -34,17 +34,17 @@ public final class SilenceableStore implements LockStore {
     /** The owner tokens whose session locks were released, in order. */
     public final List<String> releasedSessionLocks = new CopyOnWriteArrayList<>();
 
-    /** Whether it tells events. */
+    /** Whether the store claims to publish events. */
     public volatile boolean announces;
-    /** What it was to tell, in order. */
+    /** The names of the events that applied writes have carried, in order. */
     public final List<String> told = new CopyOnWriteArrayList<>();
-    /** What it was to write, in order. */
+    /** All requested writes, in order, including those that failed. */
     public final List<Write> writes = new CopyOnWriteArrayList<>();
-    /** Whether locks have no end, as a careless script sets them. */
+    /** Whether locks are reported without a TTL, as if a script had set them without one. */
     public volatile boolean endless;
-    /** How long it has remembered everything. */
+    /** The time since the store last lost data. */
     public volatile Duration age = FOREVER;
-    /** How often it was asked anything, also in vain. */
+    /** Counts reads and writes, including those that failed. */
     public final AtomicInteger asked = new AtomicInteger();
     /** Counts the requests to delete expired application locks. */
     public final AtomicInteger sweeps = new AtomicInteger();
@@ -67,15 +67,15 @@ public final class SilenceableStore implements LockStore {
         store = new MemoryLockStore(clock);
     }
 
-    /** Somebody has a lock, of whom nothing more is known. */
+    /** Stores a lock for this owner token, without recording a run in the ledger. */
     public void held(String lock, String token, Duration left) {
         write(lock, ledger(lock), token, left);
     }
 
     /**
-     * A run has a lock.
+     * Stores a lock, and a ledger that records its run.
      *
-     * @param into how long it has been going on
+     * @param into how long ago the run started
      */
     public void running(String lock, String token, Duration into, Duration left) {
         long fence = clock.getAsLong() - into.toNanos() / 1000;
@@ -91,18 +91,18 @@ public final class SilenceableStore implements LockStore {
         write(lock, ledger.encode(), token, left);
     }
 
-    /** A run has a lock, and its job has this ledger. */
+    /** Stores a lock, and this ledger for its job. */
     public void running(String lock, String token, JsonObject ledger, Duration left) {
         write(lock, ledger.encode(), token, left);
     }
 
-    /** What is remembered of an indexer, as stores keep it. */
+    /** Overwrites a job's ledger with this JSON, which has the stored format. */
     public void remembers(String lock, JsonObject ledger) {
         var unused = store.write(
                 new Write(List.of(lock), ledger(lock), ledger.encode(), "-", "", Duration.ZERO, Optional.empty()));
     }
 
-    /** Loses all that it was told. */
+    /** Erases all locks and ledgers. */
     public void forget() {
         store = new MemoryLockStore(clock);
     }
@@ -111,12 +111,12 @@ public final class SilenceableStore implements LockStore {
         var unused = store.write(new Write(List.of(lock), ledger(lock), ledger, token, token, left, Optional.empty()));
     }
 
-    /** The text that is remembered of an indexer. */
+    /** The stored text of a job's ledger. */
     public String ledger(String lock) {
         return store.read(List.of(lock)).result().ledgerText();
     }
 
-    /** Whose a lock is; empty: nobody's. */
+    /** The owner token of a lock, or empty if the lock is free. */
     public String owner(String lock) {
         return store.read(List.of(lock)).result().locks().get(0).owner();
     }

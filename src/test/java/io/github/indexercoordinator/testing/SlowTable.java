@@ -37,7 +37,7 @@ public final class SlowTable {
         eventually("the indexes are being rebuilt", this::isRebuilding);
     }
 
-    /** Waits for the end of the rebuild first. */
+    /** Waits for the rebuild to finish, and asserts that the table has all its rows. */
     public void assertIntact() throws Exception {
         eventually("the rebuild has ended", Duration.ofMinutes(2), () -> !isRebuilding());
         assertThat(mysql.tell("SELECT COUNT(*) FROM big WHERE n >= 0")).isEqualTo(Integer.toString(rows));

@@ -4,7 +4,10 @@ package io.github.indexercoordinator.testing;
 public final class StatusPages {
     private StatusPages() {}
 
-    /** Each problem, remedy and table row on one line. Lines of job output, which are indented less, stay apart. */
+    /**
+     * Joins wrapped text, so that each problem, remedy and table row is on one line. Lines of job output are indented
+     * less, and are not joined.
+     */
     public static String unwrapped(String text) {
         return text.replaceAll("\n {5,}+(?!-> )", " ").replaceAll("\n +-> ", "\n  -> ");
     }

@@ -7,12 +7,12 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
-/** Listens where a server is expected, takes every connection, and answers the same to whatever comes, or nothing at all. */
+/** A fake server on loopback that accepts every connection and sends the same reply, or none, to every request. */
 public final class StubbornServer implements AutoCloseable {
     private final ServerSocket listener;
     private final byte[] answer;
 
-    /** @param answer what it says to each packet; empty: nothing */
+    /** @param answer the reply to each packet, or empty for no reply */
     public StubbornServer(String answer) throws IOException {
         this.answer = answer.getBytes(StandardCharsets.ISO_8859_1);
         this.listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());

@@ -7,7 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
-/** Debian's tinyproxy on loopback, with a login. It is the only process for which {@link #HOST} resolves, to loopback. */
+/**
+ * Debian's tinyproxy on loopback, with a login. It is the only process for which {@link #HOST} resolves, to loopback.
+ */
 public final class Tinyproxy implements AutoCloseable {
     public static final String HOST = "hooks.example.test";
     private static final Path PROGRAM = Path.of("/usr/bin/tinyproxy");
@@ -15,7 +17,7 @@ public final class Tinyproxy implements AutoCloseable {
     private final int port = Ports.free();
     private final Process process;
 
-    /** Starts it, or skips the test if that is not possible here. */
+    /** Starts the proxy. Skips the test if tinyproxy is not installed or the user is not root. */
     public Tinyproxy(Path folder) throws Exception {
         assumeTrue(Files.exists(PROGRAM), "tinyproxy is not installed");
         assumeTrue(ThisUser.isRoot(), "only root can give the proxy its own host names");

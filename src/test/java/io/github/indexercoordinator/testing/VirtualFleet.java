@@ -138,22 +138,22 @@ public final class VirtualFleet {
         return new ConfigurationLoader(Map.of(), folder, List.of(), () -> name, installations).load(file);
     }
 
-    /** None of the node's timers fires any more. */
+    /** Kills a node, so that none of its timers fires any more. */
     public void kill(String node) {
         nodes.remove(node);
     }
 
-    /** Every request of this node to the store fails. */
+    /** Makes every request from this node to the store fail. */
     public void cutOff(String node) {
         cutOffNodes.add(node);
     }
 
-    /** The node's requests succeed again, but its jobs are not notified. */
+    /** Lets the node's requests succeed again, without notifying its jobs. */
     public void restoreLink(String node) {
         cutOffNodes.remove(node);
     }
 
-    /** The node's requests succeed again, and its jobs are notified. */
+    /** Lets the node's requests succeed again, and notifies its jobs. */
     public void reconnect(String node) {
         restoreLink(node);
         Objects.requireNonNull(nodes.get(node)).jobs.values().forEach(job -> job.onReconnected(store.name()));

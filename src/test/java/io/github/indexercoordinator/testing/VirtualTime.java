@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 
-/** A clock and timers that move only when told to. */
+/** A clock and timers that advance only when the test says so. */
 public final class VirtualTime implements BootClock, Timers {
     private final PriorityQueue<Armed> armed =
             new PriorityQueue<>(Comparator.comparing((Armed timer) -> timer.at).thenComparing(timer -> timer.number));
@@ -27,7 +27,7 @@ public final class VirtualTime implements BootClock, Timers {
         return () -> armed.remove(timer);
     }
 
-    /** Lets time pass; timers fire in order, each at its own moment. */
+    /** Advances the clock. Timers fire in order, each at its scheduled time. */
     public void advance(Duration by) {
         Duration end = now.plus(by);
         while (!armed.isEmpty() && armed.peek().at.compareTo(end) <= 0) {
@@ -38,17 +38,20 @@ public final class VirtualTime implements BootClock, Timers {
         now = end;
     }
 
-    /** Lets time pass until this time. */
+    /** Advances the clock to this time. */
     public void advanceTo(Duration time) {
         advance(time.minus(now));
     }
 
-    /** Lets time pass without any timer firing, as for a process that is stopped; what is due fires with the next advance. */
+    /**
+     * Advances the clock without firing any timer, as in a frozen process. Overdue timers fire in the next
+     * {@link #advance}.
+     */
     public void freeze(Duration by) {
         now = now.plus(by);
     }
 
-    /** How many timers wait. */
+    /** The number of pending timers. */
     public int armed() {
         return armed.size();
     }
