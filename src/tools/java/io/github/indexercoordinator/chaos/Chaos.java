@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Lets nodes work while faults strike at random, and checks afterwards what their commands have written down. Exit 0 if nothing was
- * wrong. The seed chooses the faults and their moments; the machine's own timing is not replayed.
+ * Runs real nodes under random faults, and then checks what their commands have recorded. Exits with 0 if there was no
+ * violation. The seed selects the faults and their times, but process timing is not replayed.
  */
 public final class Chaos {
     private static final Duration SETTLING = Duration.ofSeconds(90);
@@ -25,7 +25,7 @@ public final class Chaos {
         System.exit(play(ChaosOptions.of(args)).isEmpty() ? 0 : 1);
     }
 
-    /** Plays it; the answer is what was wrong. */
+    /** Runs the chaos test and returns the violations. */
     static List<String> play(ChaosOptions options) throws Exception {
         Random random = new Random(options.seed());
         say("seed " + options.seed() + ", for " + options.time().toSeconds() + " s, stores: " + options.stores());
@@ -50,7 +50,7 @@ public final class Chaos {
         }
     }
 
-    /** Returns what is still unfinished when the time limit expires. */
+    /** Waits for pending runs and cleanup, and returns what is still unfinished at the time limit. */
     private static List<String> awaitPendingWork(Rig rig, Triggers triggers, long from) throws Exception {
         long until = System.currentTimeMillis() * 1000;
         long deadline = System.nanoTime() + SETTLING.toNanos();

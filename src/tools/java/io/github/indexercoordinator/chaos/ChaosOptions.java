@@ -6,24 +6,24 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * How long to go on, and how.
+ * The command line options of a chaos test.
  *
- * @param seed chooses the faults
+ * @param seed selects the faults
  */
 record ChaosOptions(Duration time, int nodes, Stores stores, long seed) {
-    /** Where the locks lie. */
+    /** The lock stores of the fleet. */
     enum Stores {
-        /** In Redis and in MySQL, of which one is enough: two runs may overlap where the documentation says so. */
+        /** Redis and MySQL, either of which is sufficient. Two runs may overlap in the documented cases. */
         EITHER,
         /** As {@link #EITHER}, but the two stores fail in turns, so that there is no split. */
         FALLBACK,
-        /** In Redis and in MySQL, and never without MySQL. */
+        /** Redis and MySQL, with MySQL required. */
         REQUIRED,
-        /** In MySQL alone. */
+        /** MySQL only. */
         MYSQL,
-        /** In three independent servers of Redis. */
+        /** Three independent Redis servers. */
         REDLOCK,
-        /** In a Redis Cluster of six servers and in MySQL, and never without MySQL. */
+        /** A Redis Cluster of six servers and MySQL, with MySQL required. */
         CLUSTER;
 
         boolean mysql() {
@@ -35,8 +35,9 @@ record ChaosOptions(Duration time, int nodes, Stores stores, long seed) {
         }
 
         /**
-         * With a fallback, an ended run's lock must be able to outlast the restart of a store. There and with MySQL
-         * alone, a lock also outlasts the restart of its node, which can then take it over early.
+         * The lock TTL. With a fallback, a finished run's lock must be able to outlast the restart of a store. With a
+         * fallback or with MySQL only, a lock must also outlast the restart of its node, which can then take it over
+         * early.
          */
         Duration ttl() {
             return Duration.ofSeconds(this == FALLBACK || this == MYSQL ? 8 : 4);

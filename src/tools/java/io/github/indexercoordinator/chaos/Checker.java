@@ -34,7 +34,7 @@ record Checker(List<RunSeen> runs, List<String> log) {
         return unsafeRuns((first, second) -> false);
     }
 
-    /** The same, without the conflicts between two runs that are excused. */
+    /** Like {@link #unsafeRuns()}, but omits conflicts between two runs that {@code excused} accepts. */
     List<String> unsafeRuns(BiPredicate<RunSeen, RunSeen> excused) {
         List<String> found = new ArrayList<>();
         for (int i = 0; i < runs.size(); i++) {
@@ -76,7 +76,7 @@ record Checker(List<RunSeen> runs, List<String> log) {
         return Optional.empty();
     }
 
-    /** Accepted triggers that were neither refused later nor answered by a run. */
+    /** Accepted triggers that were neither refused later nor covered by a run. */
     List<String> lostTriggers(List<Accepted> accepted) {
         Set<String> refused = triggerIds(REFUSED);
         Set<String> held = triggerIds(HELD);
@@ -132,7 +132,10 @@ record Checker(List<RunSeen> runs, List<String> log) {
         return found;
     }
 
-    /** A fleet that refuses every trigger violates nothing else, and must not pass. */
+    /**
+     * Reports a fleet that completed no triggered run. A fleet that refuses every trigger violates no other rule, but
+     * must not pass.
+     */
     Optional<String> noProgress() {
         return runs.stream().anyMatch(run -> run.completed() && Job.TRIGGERED.contains(run.job()))
                 ? Optional.empty()
@@ -162,7 +165,10 @@ record Checker(List<RunSeen> runs, List<String> log) {
         return some.max(Comparator.comparingLong(RunSeen::start));
     }
 
-    /** Compares times, because the log names only the newest of the triggers that a run stood for. */
+    /**
+     * Whether a run of the job was given up or abandoned since this time. It compares times instead of trigger ids,
+     * because the log names only the newest trigger that a run covered.
+     */
     private boolean givenUpSince(Job job, long time) {
         String since = "ts=" + Instant.ofEpochMilli(time / 1000);
         return log.stream()

@@ -90,7 +90,10 @@ record DisruptionChecker(List<RunSeen> runs, List<String> log, FaultLog faults) 
                         .anyMatch(won -> won.grantedAt() > start && won.grantedAt() <= loss.time());
     }
 
-    /** Each successful run whose trigger id had succeeded before. A retry of a failed run keeps the id, and is none. */
+    /**
+     * Finds each successful run whose trigger id had already succeeded. A retry of a failed run keeps the id, but does
+     * not count as a repeat.
+     */
     List<Finding> repeats() {
         List<Finding> found = new ArrayList<>();
         Map<String, RunSeen> newest = new HashMap<>();

@@ -52,8 +52,8 @@ record FaultLog(Stores stores, List<Fault> faults) {
     }
 
     /**
-     * Whether a documented exception applies to this period: a split or a data loss that no other store makes up for.
-     * Both take faults of two stores, so close together that the stores had no time to converge in between.
+     * Whether a documented exception applies to this period: a split, or a data loss that no other store makes up for.
+     * Both require faults in two stores, so close together that the stores had no time to converge in between.
      */
     boolean hasException(long start, long end) {
         return faults.stream()

@@ -23,15 +23,18 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Strikes at random, and mends what it broke a while later. One fault at a time for each thing that can fail. */
+/**
+ * Injects random faults, and repairs each one after a while. A node, store or connection has at most one fault at a
+ * time.
+ */
 final class Faults {
     private static final int MILLIS_BETWEEN = 1_500;
     private static final int LONGEST_MILLIS = 8_000;
 
     private static final int LASTING_MILLIS = 15_000;
-    /** How much more likely the faults are after which two optional stores disagree. */
+    /** The extra weight of the faults that make two optional stores disagree. */
     private static final int FALLBACK_WEIGHT = 6;
-    /** With a fallback, how long one store's turn lasts. */
+    /** With a fallback, the length of the period in which only one of the stores fails. */
     private static final long TURN_MICROS = 20_000_000;
 
     private static final long MICROS_BETWEEN_RESTARTS = 20_000_000;
@@ -82,7 +85,7 @@ final class Faults {
         return List.of(
                 new Kind("Redis killed", this::redis, this::killRedis, Effect.DATA_LOSS),
                 new Kind("Redis frozen", this::redis, this::freezeRedis),
-                // Of several servers always the same one: what a majority has forgotten is forgotten.
+                // Always flush the same server, because data that a majority has lost cannot be recovered.
                 new Kind(
                         "Redis emptied",
                         () -> "redis-0",
@@ -131,7 +134,9 @@ final class Faults {
                 new Kind("requests delayed", this::line, target -> lose(target, FaultProxy::holdRequests)));
     }
 
-    /** A kind of fault: what it may meet, and how; the answer mends it. */
+    /**
+     * A kind of fault. {@code target} picks what to break, and {@code strike} breaks it and returns the repair step.
+     */
     private record Kind(String name, Callable<String> target, Strike strike, Effect effect) {
         Kind(String name, Callable<String> target, Strike strike) {
             this(name, target, strike, Effect.OUTAGE);
@@ -139,7 +144,7 @@ final class Faults {
     }
 
     private enum Effect {
-        /** It is no reason to lose a lease. */
+        /** The fault must not cause the loss of a lease. */
         NONE,
         OUTAGE,
         LASTING_OUTAGE,
@@ -224,7 +229,7 @@ final class Faults {
             healings.add(new Healing(System.nanoTime() + length, target, mending, kind.effect(), since));
             Chaos.say(kind.name() + ": " + target + ", for " + length / 1_000_000 + " ms");
         } catch (Exception | AssertionError notNow) {
-            // What is broken otherwise cannot be broken so as well.
+            // Another fault can prevent this one, for example if the target is already down.
             broken.remove(target);
         }
     }
@@ -282,7 +287,7 @@ final class Faults {
     private Step lose(String target, Consumer<FaultProxy> how) {
         how.accept(proxy(target));
         return () -> {
-            // What was held arrives late; what was lost is lost, and the connection with it.
+            // Held requests arrive late. Dropped data stays lost, which breaks the connection.
             proxy(target).deliver();
         };
     }
@@ -323,7 +328,7 @@ final class Faults {
         };
     }
 
-    /** The locks of runs that end meanwhile return with the server. */
+    /** Restarts Redis with its data. The locks of runs that finish during the downtime return with the server. */
     private Step restartRedis(String target) throws Exception {
         redis(target).saveAndStop();
         return () -> redis(target).start();
@@ -351,7 +356,7 @@ final class Faults {
         }
     }
 
-    /** The lock lasts until its session is closed. */
+    /** Takes MySQL's global read lock, which lasts until its session is closed. */
     private Step lockForBackup() throws Exception {
         MysqlProbe backup = rig.probe();
         try {

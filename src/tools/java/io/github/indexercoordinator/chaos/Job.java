@@ -3,7 +3,7 @@ package io.github.indexercoordinator.chaos;
 import java.util.List;
 import java.util.Locale;
 
-/** The jobs of a chaos run. Together they use every setting that affects when and where a job runs. */
+/** The jobs of a chaos test. Together they cover the main settings that affect when and where a job runs. */
 enum Job {
     PRICE("group: catalog"),
     STOCK("group: catalog"),

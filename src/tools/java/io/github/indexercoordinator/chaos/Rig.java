@@ -30,7 +30,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Nodes and the servers that keep their locks as processes, and between each node and each server a line that can be broken. */
+/**
+ * The node and lock store processes of a chaos test, with a {@link FaultProxy} between each node and each store. Redis
+ * Cluster is reached without proxies.
+ */
 final class Rig implements AutoCloseable {
     static final int MAX_RUNS = 2;
     static final String PASSWORD = "not-a-secret-either";
@@ -45,7 +48,10 @@ final class Rig implements AutoCloseable {
     private final List<RedisProcess> redis;
     private final Optional<MariadbProcess> mariadb;
     private final Vertx vertx = Vertx.vertx();
-    /** {@code web1-redis-0}, {@code web1-mysql}; whoever asks a cluster is sent on to addresses of its own. */
+    /**
+     * The proxies, by names such as {@code web1-redis-0} and {@code web1-mysql}. Redis Cluster has none, because it
+     * redirects clients to its own addresses.
+     */
     private final Map<String, FaultProxy> lines = new TreeMap<>();
 
     private final Map<String, NodeProcess> nodes = new LinkedHashMap<>();
@@ -110,7 +116,7 @@ final class Rig implements AutoCloseable {
                 .toList();
     }
 
-    /** A session of our own in MariaDB. */
+    /** Opens a new MariaDB session that bypasses the proxies. */
     MysqlProbe probe() throws Exception {
         return new MysqlProbe(vertx, mariadb.orElseThrow().uri(DATABASE));
     }
@@ -129,7 +135,7 @@ final class Rig implements AutoCloseable {
         return folder.resolve(node + ".password");
     }
 
-    /** Makes the next start of a Redis server an empty one. */
+    /** Deletes a Redis server's snapshot, so that it next starts empty. */
     void deleteSnapshot(RedisProcess server) throws IOException {
         Files.deleteIfExists(folder.resolve(server.port() + ".rdb"));
     }
@@ -150,7 +156,7 @@ final class Rig implements AutoCloseable {
         return Objects.requireNonNull(nodes.get(name));
     }
 
-    /** Starts a node, in place of the one of this name that has ended. */
+    /** Starts a node. Any earlier process with this name must have exited. */
     synchronized void startNode(String name) throws IOException {
         if (!closed) {
             Path log = folder.resolve(name + ".log");
@@ -161,7 +167,10 @@ final class Rig implements AutoCloseable {
         }
     }
 
-    /** Changes a setting of every job and sends SIGHUP. Fails if the node is still starting, as the signal would kill it. */
+    /**
+     * Changes a setting of every job and sends SIGHUP. Fails if the node is still starting, as the signal would kill
+     * it.
+     */
     void reload(String name) throws IOException {
         new Socket(InetAddress.getLoopbackAddress(), node(name).port()).close();
         reloads++;

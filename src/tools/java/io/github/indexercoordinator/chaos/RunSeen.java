@@ -24,7 +24,9 @@ record RunSeen(
         long last,
         long longestGap,
         String state) {
-    /** Reads a job's runs, in order of their starts, from lines {@code STATE RUN FENCE TIME TRIGGER ATTEMPT NODE:PID}. */
+    /**
+     * Reads a job's runs, in order of their starts, from lines {@code STATE RUN FENCE TIME TRIGGER ATTEMPT NODE:PID}.
+     */
     static List<RunSeen> read(Job job, List<String> lines) {
         Map<String, RunSeen> runs = new LinkedHashMap<>();
         for (String line : lines) {

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Asks nodes for runs over HTTP, about twice a second, and remembers which of them said yes. */
+/** Sends triggers to the nodes over HTTP, about twice a second, and records those that were accepted. */
 final class Triggers {
     private static final int MILLIS_BETWEEN = 500;
 
@@ -30,9 +30,9 @@ final class Triggers {
     }
 
     /**
-     * A trigger that a node took.
+     * A trigger that a node accepted.
      *
-     * @param at before it was asked, in microseconds of the wall clock
+     * @param at the time just before it was sent, in microseconds of the wall clock
      */
     record Accepted(Job job, String id, long at) {}
 
@@ -62,7 +62,8 @@ final class Triggers {
                 .POST(HttpRequest.BodyPublishers.ofString(
                         JsonObject.of("id", id).encode()))
                 .build();
-        // A slow answer is a promise too, and waiting for it here would delay the faults. No answer promises nothing.
+        // A slow acceptance also promises a run, but waiting for it here would delay the faults. A request without a
+        // response promises nothing.
         var unused = client.sendAsync(request, HttpResponse.BodyHandlers.discarding())
                 .thenAccept(response -> {
                     if (response.statusCode() == HttpURLConnection.HTTP_ACCEPTED) {

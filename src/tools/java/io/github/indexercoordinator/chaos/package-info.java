@@ -1,4 +1,6 @@
-/** Real nodes, real stores, and every fault that can be made on one machine, at random: {@code scripts/chaos}. */
+/**
+ * The program behind {@code scripts/chaos}, which injects random faults into real nodes and lock stores on one machine.
+ */
 @NullMarked
 package io.github.indexercoordinator.chaos;
 
