@@ -4,7 +4,7 @@ import io.github.indexercoordinator.testing.StandInMagento;
 import io.github.indexercoordinator.testing.StandInShop;
 import java.util.List;
 
-/** The acts without a coordinator: the crons of two servers begin the same reindex in the same moment. */
+/** The part of the demo without a coordinator, in which cron starts the same reindex on two servers at once. */
 final class CollisionStory {
     private static final String PRICE = "catalog_product_price";
 

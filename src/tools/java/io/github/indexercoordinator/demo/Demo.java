@@ -7,7 +7,10 @@ import io.github.indexercoordinator.testing.RespConnection;
 import io.github.indexercoordinator.testing.Site;
 import java.io.IOException;
 
-/** Shows three nodes at work. Exit 0 if everything went as told, 1 if not; leaves nothing running either way. */
+/**
+ * Demonstrates a fleet of three nodes. Exits with 0 if all checks pass, and with 1 otherwise. It leaves no process
+ * running in either case.
+ */
 public final class Demo {
     private static final int LOG_LINES = 12;
 
@@ -44,7 +47,7 @@ public final class Demo {
         System.exit(passed ? 0 : 1);
     }
 
-    /** What is to be told, once there is a Redis. */
+    /** The steps of one demo, which run after Redis has started. */
     private interface Acts {
         void tell(int port, EventFeed events, RedisShell redis) throws Exception;
     }

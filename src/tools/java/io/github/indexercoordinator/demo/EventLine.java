@@ -3,7 +3,7 @@ package io.github.indexercoordinator.demo;
 import io.vertx.core.json.JsonObject;
 import java.util.Optional;
 
-/** Words an event as a line for people. */
+/** Formats an event as one line for the terminal. */
 final class EventLine {
     private static final String GREEN = "32";
     private static final String YELLOW = "33";

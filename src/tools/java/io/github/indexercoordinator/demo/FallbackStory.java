@@ -12,7 +12,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The act in which Redis dies: MySQL holds what runs, and hands out what comes. */
+/**
+ * The part of the demo in which Redis crashes. The current run continues under its MySQL lock, and MySQL grants the
+ * next one.
+ */
 final class FallbackStory {
     private static final JsonArray BOTH = new JsonArray().add("redis").add("mysql");
     private static final int BEATS_OF_A_TTL = 45;

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 
-/** The three nodes of the story, and the work they are to do. */
+/** The demo's three nodes and their jobs. */
 final class Fleet {
     static final String INDEXER = "catalog_product_price";
     static final String QUEUEING = "customer_grid";
@@ -29,12 +29,12 @@ final class Fleet {
         this.mariadb = mariadb;
     }
 
-    /** Returns once all nodes are ready. */
+    /** Starts the nodes, and waits until all are ready. */
     void start() throws Exception {
         copyWork();
         Files.writeString(site.folder().resolve(JOBS_FILE), jobs());
         site.startNodes(settings(), "web1", "web2", "web3");
-        // A node is already ready with MySQL alone, when it would still miss a published trigger.
+        // A node is ready as soon as it has MySQL, but would miss a published trigger until it has subscribed.
         eventually(
                 "all nodes have subscribed",
                 () -> site.redis().ask("PUBSUB", "NUMSUB", "indexer:trigger").endsWith(" 3]"));
@@ -84,7 +84,7 @@ final class Fleet {
                         GROUP);
     }
 
-    /** The file into which a run's work writes its beats. */
+    /** The file to which a run's command writes its progress lines ("beats"). */
     Path beats(String runId) {
         return site.folder().resolve(runId + ".beats");
     }

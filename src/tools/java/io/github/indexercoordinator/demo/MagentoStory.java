@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** The acts of a shop on three servers: collisions, then peace, then a run that is killed and repaired. */
+/**
+ * The Magento demo of a shop on three servers. It shows collisions without the coordinator, clean runs with it, and the
+ * repair of a killed run.
+ */
 final class MagentoStory {
     private static final String PRICE = "catalog_product_price";
     private static final String[] SERVERS = {"web1", "web2", "web3"};
@@ -106,7 +109,7 @@ final class MagentoStory {
         for (StandInMagento server : servers.values()) {
             server.pace(2);
         }
-        // With an id: a trigger without one, so soon after the last round, would be a repetition of that.
+        // Use an id. So soon after the last round, a trigger without one would count as a duplicate.
         ask("nightly");
         JsonObject won = events.next("lock-won");
         eventually("the build is under way", () -> shop.state(PRICE).equals("working"));

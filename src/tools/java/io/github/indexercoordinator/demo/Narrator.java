@@ -4,7 +4,7 @@ import io.vertx.core.json.JsonObject;
 import java.io.PrintStream;
 import java.time.Duration;
 
-/** Tells the story in the terminal, in colour where there is one. Used from one thread, but for {@link #silence()}. */
+/** Prints the demo's output, optionally in color. Only {@link #silence()} may be called from another thread. */
 final class Narrator {
     private static final String BOLD = "1";
     private static final String RED = "31";
@@ -53,7 +53,7 @@ final class Narrator {
         print(painted(RED, text));
     }
 
-    /** Nothing more is told: somebody has ended the demo. */
+    /** Suppresses all further output, because the demo is shutting down. */
     void silence() {
         silent = true;
     }

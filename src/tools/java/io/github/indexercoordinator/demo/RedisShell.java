@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Asks Redis as {@code redis-cli} does, and shows both question and answer in its manner. */
+/** Sends Redis commands, and prints them and their replies in the style of {@code redis-cli}. */
 final class RedisShell implements AutoCloseable {
     private final RespConnection connection;
     private final Narrator narrator;
@@ -19,7 +19,7 @@ final class RedisShell implements AutoCloseable {
         this.narrator = narrator;
     }
 
-    /** The answer, shown. */
+    /** Sends a command, prints it and its reply, and returns the reply. */
     @CanIgnoreReturnValue
     @Nullable
     Object show(String... command) throws IOException {
@@ -29,7 +29,7 @@ final class RedisShell implements AutoCloseable {
         return answer;
     }
 
-    /** The answer as text, not shown; empty for nil. */
+    /** Sends a command without printing anything. Returns the reply as text, or empty for nil. */
     String quietly(String... command) throws IOException {
         return Objects.toString(connection.ask(command), "");
     }

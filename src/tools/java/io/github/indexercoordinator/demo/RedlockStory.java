@@ -18,7 +18,10 @@ import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
-/** What is said against Redlock, each tried on three independent servers. Throws an {@link AssertionError} where something is not as told. */
+/**
+ * The Redlock demo, which tests each common objection to Redlock on three independent servers. Throws an
+ * {@link AssertionError} if a check fails.
+ */
 final class RedlockStory {
     private static final String LONG = "catalog_product_price";
     private static final String SHORT = "customer_grid";
@@ -26,7 +29,7 @@ final class RedlockStory {
     private static final int TTL_MILLIS = 4000;
     private static final int LOST_ANSWERS = 10;
 
-    /** What a storage must do so that a late write does no harm. */
+    /** The fencing token check with which a storage system rejects a late write. */
     private static final String CHECKED = """
             if tonumber(ARGV[1]) < tonumber(redis.call('HGET', KEYS[1], 'fence') or 0) then return 'refused' end
             redis.call('HSET', KEYS[1], 'fence', ARGV[1], 'price', ARGV[2])

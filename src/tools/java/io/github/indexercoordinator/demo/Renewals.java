@@ -3,15 +3,15 @@ package io.github.indexercoordinator.demo;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Sees from a lock's time left, looked at again and again, when it was renewed. */
+/** Detects the renewals of a lock from repeated readings of its remaining TTL. */
 final class Renewals {
     private final List<String> seen = new ArrayList<>();
     private long last = Long.MAX_VALUE;
 
     /**
-     * Adds a look.
+     * Adds a reading.
      *
-     * @return how often the time left has risen so far
+     * @return the number of renewals detected so far
      */
     int add(long millisLeft) {
         if (millisLeft > last) {

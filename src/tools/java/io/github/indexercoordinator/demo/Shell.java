@@ -6,7 +6,7 @@ import io.github.indexercoordinator.testing.Site;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Runs commands of the coordinator as an operator does, and shows what they say. */
+/** Runs coordinator commands as an operator would, and prints their output. */
 final class Shell {
     private final Site site;
     private final Narrator narrator;
@@ -24,9 +24,9 @@ final class Shell {
     }
 
     /**
-     * Returns once it is done.
+     * Runs a command and waits for it to exit.
      *
-     * @throws AssertionError if it fails
+     * @throws AssertionError if the exit code is not 0
      */
     void run(String... words) throws Exception {
         narrator.redis("$ indexer-coordinator " + String.join(" ", words));

@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The acts of the demo. Each waits for what it tells, and throws an {@link AssertionError} if that does not come or is not so.
+ * The steps of the main demo. Each step waits for the behavior that it describes, and throws an {@link AssertionError}
+ * if that behavior does not occur.
  */
 final class Story {
     private static final String KEY = "indexer_lock:" + Fleet.INDEXER;
@@ -155,7 +156,8 @@ final class Story {
         node.process().destroy();
         narrator.say("kill -TERM " + node.process().pid() + " (" + node.name() + ")");
         check("interrupted".equals(events.next("released").getString("outcome")), "the run is reported as interrupted");
-        // The guard, whose words led to this, may not have left yet: it carries the id, but no such variable.
+        // The guard may still be exiting after its last report. It also carries the run id, so search for the variable,
+        // which only the command's processes have.
         check(
                 Traces.of("INDEXER_RUN_ID=" + runId(running)).isEmpty(),
                 "all processes of the run exit before the lock is released");

@@ -4,7 +4,7 @@ import io.github.indexercoordinator.testing.EventFeed;
 import io.github.indexercoordinator.testing.Site;
 import io.vertx.core.json.JsonObject;
 
-/** The acts about runs that have to wait: for their own indexer, for their group, for the end of a pause. */
+/** The part of the demo in which a trigger meets a running job, a busy group or a pause. */
 final class TurnsStory {
     private final Site site;
     private final Narrator narrator;

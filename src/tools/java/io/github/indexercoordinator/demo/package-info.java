@@ -1,4 +1,6 @@
-/** The program behind {@code scripts/demo}: tells how the nodes behave, and fails when they do not. */
+/**
+ * The program behind {@code scripts/demo}. It demonstrates how the nodes behave, and fails if they behave differently.
+ */
 @NullMarked
 package io.github.indexercoordinator.demo;
 
