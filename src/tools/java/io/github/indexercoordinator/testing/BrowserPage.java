@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
-/** A page in a browser: looked at, typed into, and listened to for what it complains of. */
+/** A browser page that a test can inspect and send input to. It records the page's errors and warnings. */
 public final class BrowserPage {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final Map<String, Integer> KEYS =
@@ -36,7 +36,7 @@ public final class BrowserPage {
             case "Runtime.consoleAPICalled" -> complain(told, "type");
             case "Audits.issueAdded" -> policy(told.getJsonObject("issue"));
             default -> {
-                // Of no concern.
+                // Other messages are irrelevant.
             }
         }
     }
@@ -53,7 +53,7 @@ public final class BrowserPage {
         }
     }
 
-    /** Errors, warnings and breaches of the content security policy, so far. */
+    /** The errors, warnings and content security policy violations so far. */
     public List<String> problems() {
         return problems;
     }
@@ -68,7 +68,7 @@ public final class BrowserPage {
         devTools.ask("Security.setIgnoreCertificateErrors", JsonObject.of("ignore", true));
     }
 
-    /** Goes to an address. */
+    /** Navigates to a URL, and waits until the document has loaded. */
     public void open(String url) throws Exception {
         devTools.ask("Page.navigate", new JsonObject().put("url", url));
         await("document.readyState === 'complete'");
@@ -83,7 +83,7 @@ public final class BrowserPage {
 
     /** Like {@link #await}, for a page that may reload meanwhile. */
     public void awaitAcrossReloads(String expression) throws Exception {
-        // An expression that is evaluated while the documents are exchanged is refused.
+        // The browser rejects an expression that is evaluated during navigation.
         Eventually.eventually(expression, LIMIT, () -> {
             try {
                 return Boolean.TRUE.equals(value(expression));
@@ -100,7 +100,7 @@ public final class BrowserPage {
                 JsonObject.of("behavior", "allow", "downloadPath", directory.toString()));
     }
 
-    /** The value of an expression, or of the promise that it is. */
+    /** Evaluates a JavaScript expression. If the result is a promise, waits for its value. */
     public @Nullable Object value(String expression) {
         JsonObject answer = devTools.ask(
                 "Runtime.evaluate",
@@ -114,7 +114,7 @@ public final class BrowserPage {
         return answer.getJsonObject("result").getValue("value");
     }
 
-    /** Carries out statements that have no value. */
+    /** Executes JavaScript statements, which must not yield a value. */
     public void run(String statements) {
         Object value = value(statements);
         if (value != null) {
@@ -137,19 +137,19 @@ public final class BrowserPage {
         }
     }
 
-    /** What all elements of a selector say. */
+    /** The text of all elements that match a selector, joined by newlines. */
     public String text(String selector) {
         return String.valueOf(value("[...document.querySelectorAll(%s)].map((node) => node.textContent).join('\\n')"
                 .formatted(quoted(selector))));
     }
 
-    /** Clicks the first element of a selector, once there is one. */
+    /** Waits for an element that matches a selector, and clicks the first one. */
     public void click(String selector) throws Exception {
         await("document.querySelector(%s) !== null".formatted(quoted(selector)));
         run("document.querySelector(%s).click()".formatted(quoted(selector)));
     }
 
-    /** Presses and lets go of a key: Tab, Enter, Escape, ArrowLeft, ArrowRight. */
+    /** Presses and releases a key: Tab, Enter, Escape, ArrowLeft or ArrowRight. */
     public void press(String key) {
         JsonObject event =
                 new JsonObject().put("key", key).put("code", key).put("windowsVirtualKeyCode", KEYS.get(key));
@@ -160,7 +160,7 @@ public final class BrowserPage {
         devTools.ask("Input.dispatchKeyEvent", event.put("type", "keyUp"));
     }
 
-    /** Types where the focus is. */
+    /** Types text into the focused element. */
     public void type(String text) {
         devTools.ask("Input.insertText", new JsonObject().put("text", text));
     }
@@ -175,19 +175,19 @@ public final class BrowserPage {
                         .put("mobile", width < 600));
     }
 
-    /** Dark or light, as the system of a user would say. */
+    /** Emulates the user's preferred color scheme, {@code dark} or {@code light}. */
     public void prefer(String scheme) {
         JsonObject feature =
                 new JsonObject().put("name", "prefers-color-scheme").put("value", scheme);
         devTools.ask("Emulation.setEmulatedMedia", new JsonObject().put("features", new JsonArray().add(feature)));
     }
 
-    /** Lets a test's own script do what the page's policy forbids; holds from the next {@link #open} on. */
+    /** Disables the content security policy for a test's own scripts, starting with the next {@link #open}. */
     public void liftPolicy() {
         devTools.ask("Page.setBypassCSP", new JsonObject().put("enabled", true));
     }
 
-    /** Seconds that the page's own thread has worked so far. */
+    /** The time that the page's main thread has been busy so far, in seconds. */
     public double workedSeconds() {
         return devTools.ask("Performance.getMetrics").getJsonArray("metrics").stream()
                 .map(JsonObject.class::cast)
@@ -196,7 +196,7 @@ public final class BrowserPage {
                 .sum();
     }
 
-    /** Writes down what is to be seen, as PNG. */
+    /** Saves a screenshot as a PNG file. */
     public void screenshot(Path file) throws IOException {
         String image = devTools.ask("Page.captureScreenshot").getString("data");
         Files.write(file, Base64.getDecoder().decode(image));

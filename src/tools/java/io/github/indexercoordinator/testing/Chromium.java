@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 
-/** A browser without a window, with a profile of its own that goes with it. */
+/** A headless browser with a temporary profile, which is deleted on close. */
 public final class Chromium implements AutoCloseable {
     private static final List<Path> PLACES = Stream.of("chromium", "chromium-browser", "google-chrome")
             .map(name -> Path.of("/usr/bin", name))
@@ -32,7 +32,8 @@ public final class Chromium implements AutoCloseable {
         process = new ProcessBuilder(
                         executable.toString(),
                         "--headless=new",
-                        // Its pages are our own, and root, whom a build may run as, gets no sandbox.
+                        // The browser loads only our own pages, and the sandbox does not work if the build runs as
+                        // root.
                         "--no-sandbox",
                         "--disable-gpu",
                         "--disable-dev-shm-usage",
@@ -46,7 +47,7 @@ public final class Chromium implements AutoCloseable {
                 .start();
     }
 
-    /** Whether there is one on this machine. */
+    /** Whether Chromium or Chrome is installed on this machine. */
     public static boolean present() {
         return executable().isPresent();
     }
@@ -55,7 +56,7 @@ public final class Chromium implements AutoCloseable {
         return PLACES.stream().filter(Files::isExecutable).findFirst();
     }
 
-    /** Starts it; where there is none, the test is skipped. */
+    /** Starts the browser, or skips the test if none is installed. */
     public static Chromium start() throws Exception {
         Optional<Path> executable = executable();
         Assumptions.assumeTrue(
@@ -73,7 +74,7 @@ public final class Chromium implements AutoCloseable {
         return profile.resolve("DevToolsActivePort");
     }
 
-    /** A new page, empty yet. */
+    /** Opens a blank page. */
     public BrowserPage page() throws Exception {
         int port = Integer.parseInt(Files.readAllLines(portFile()).get(0));
         HttpRequest created = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/json/new?about:blank"))
@@ -86,7 +87,7 @@ public final class Chromium implements AutoCloseable {
         return new BrowserPage(DevTools.connect(vertx, port, page.getPath()));
     }
 
-    /** The processor time that all its processes have taken so far, in milliseconds. */
+    /** The CPU time that all of the browser's processes have used so far, in milliseconds. */
     public long processorMillis() {
         return Stream.concat(Stream.of(process.toHandle()), process.descendants())
                 .flatMap(handle -> handle.info().totalCpuDuration().stream())
@@ -104,7 +105,7 @@ public final class Chromium implements AutoCloseable {
         Eventually.persistently(this::deleteProfile);
     }
 
-    /** Its last process may still write while it dies. */
+    /** Deletes the profile. This can fail while the browser's last process is still writing to it. */
     private boolean deleteProfile() throws IOException {
         if (Files.exists(profile)) {
             try (Stream<Path> files = Files.walk(profile)) {

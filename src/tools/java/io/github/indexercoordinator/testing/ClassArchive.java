@@ -36,7 +36,7 @@ public final class ClassArchive {
         return isUsed() ? optionsFor(Path.of(FILE)) : List.of();
     }
 
-    /** The same for any release's jar. Its archive is built on first use. */
+    /** Like {@link #options()}, for the jar of any release. That jar's archive is built on first use. */
     public static List<String> options(Path jar) {
         return !isUsed() || jar.equals(JAR) ? options() : optionsFor(cached(JAR.resolveSibling(""), jar));
     }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** {@code scripts/indexer-coordinator} with the jar that was built, as a user calls it. */
+/** Runs {@code scripts/indexer-coordinator} with the built jar, as a user would. */
 public final class CommandScript {
     private static final Path SCRIPT = Path.of("scripts", "indexer-coordinator").toAbsolutePath();
     private static final long LIMIT_SECONDS = 60;
@@ -19,24 +19,24 @@ public final class CommandScript {
     private final Path cache;
 
     /**
-     * The script as it is called there.
+     * Prepares calls of the script from the given working directory.
      *
-     * @param cache what is its user's cache folder
+     * @param cache the user's cache directory ({@code XDG_CACHE_HOME})
      */
     public CommandScript(Path directory, Path cache) {
         this.directory = directory;
         this.cache = cache;
     }
 
-    /** What it answered. */
+    /** The exit code and output of one call. */
     public record Answer(int exitCode, String out, String err) {}
 
-    /** Calls it and waits for its end. */
+    /** Runs the script and waits for it to exit. */
     public Answer call(String... arguments) throws IOException, InterruptedException {
         return call(Duration.ofSeconds(LIMIT_SECONDS), arguments);
     }
 
-    /** Calls it and waits at most this long for its end. */
+    /** Runs the script and waits at most {@code limit} for it to exit. */
     public Answer call(Duration limit, String... arguments) throws IOException, InterruptedException {
         Path out = Files.createTempFile(directory, "out", ".txt");
         Path err = Files.createTempFile(directory, "err", ".txt");
@@ -48,7 +48,7 @@ public final class CommandScript {
         return new Answer(process.exitValue(), read(out), read(err));
     }
 
-    /** Calls it, its output going to files. */
+    /** Starts the script with its output redirected to files. */
     public Process start(Path out, Path err, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(SCRIPT.toString()));
         command.addAll(List.of(arguments));
@@ -62,7 +62,7 @@ public final class CommandScript {
         return builder.start();
     }
 
-    /** The archives it has made and uses from now on; none while one is being made. */
+    /** The class data sharing archives in the script's cache. Empty while one is being created. */
     public List<Path> archives() throws IOException {
         Path folder = cache.resolve("indexer-coordinator");
         if (!Files.isDirectory(folder)) {

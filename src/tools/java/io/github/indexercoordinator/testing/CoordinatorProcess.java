@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The whole program in a JVM of its own, as a user calls it. */
+/** Runs the whole program in a separate JVM, as a user would. */
 public final class CoordinatorProcess implements AutoCloseable {
     private static final long LIMIT_SECONDS = 60;
 
@@ -46,7 +46,7 @@ public final class CoordinatorProcess implements AutoCloseable {
                 .start();
     }
 
-    // It may be written relative to this process's directory.
+    // Class path entries may be relative to this process's working directory, so make them absolute.
     private static String classPath() {
         String first = ClassArchive.isUsed() ? ClassArchive.JAR + File.pathSeparator : "";
         return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
@@ -54,28 +54,28 @@ public final class CoordinatorProcess implements AutoCloseable {
                 .collect(Collectors.joining(File.pathSeparator, first, ""));
     }
 
-    /** Starts it in a directory, which must outlive it. */
+    /** Starts the program in a directory, which must exist until the process has exited. */
     public static CoordinatorProcess start(Path directory, String... arguments) throws IOException {
         return start(directory, builder -> {}, arguments);
     }
 
-    /** Starts it after {@code setup} has adjusted the environment or the command line. */
+    /** Starts the program after {@code setup} has adjusted the environment or the command line. */
     public static CoordinatorProcess start(Path directory, Consumer<ProcessBuilder> setup, String... arguments)
             throws IOException {
         return new CoordinatorProcess(directory, setup, List.of(arguments));
     }
 
-    /** What it was told on standard input; nothing comes after it. */
+    /** Writes to the program's standard input, and then closes it. */
     public void type(String input) throws IOException {
         process.outputWriter().append(input).close();
     }
 
-    /** Sends it a signal, {@code INT}. */
+    /** Sends a signal, such as {@code INT}. */
     public void signal(String name) {
         Signal.send(name, process.pid());
     }
 
-    /** Waits for its end. */
+    /** Waits for the program to exit, and returns its exit code. */
     public int exitCode() throws InterruptedException {
         if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
             throw new AssertionError("it still runs; it said:\n" + out() + err());
@@ -83,12 +83,12 @@ public final class CoordinatorProcess implements AutoCloseable {
         return process.exitValue();
     }
 
-    /** Its standard output so far. */
+    /** The program's standard output so far. */
     public String out() {
         return read(out);
     }
 
-    /** Its standard error so far. */
+    /** The program's standard error so far. */
     public String err() {
         return read(err);
     }

@@ -14,9 +14,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/** Speaks the Chrome DevTools Protocol (https://chromedevtools.github.io/devtools-protocol/) with one page of a browser. */
+/** A Chrome DevTools Protocol (https://chromedevtools.github.io/devtools-protocol/) client for one browser page. */
 final class DevTools {
-    // A screenshot comes in one message.
+    // A screenshot arrives as a single message.
     private static final int LARGEST = 64 * 1024 * 1024;
 
     /** Vert.x closes a client, and its connections, once it has been garbage collected. */
@@ -41,19 +41,19 @@ final class DevTools {
         WebSocketConnectOptions where =
                 new WebSocketConnectOptions().setHost("127.0.0.1").setPort(port).setURI(path);
         WebSocketClient client = vertx.createWebSocketClient(options);
-        // A busy browser may close the first one.
+        // A busy browser may close the first connection.
         return new DevTools(client, Eventually.persistently(() -> Eventually.answer(client.connect(where))));
     }
 
-    /** Every message that is no answer. */
+    /** Registers a listener for every message that is not a response to a command. */
     void listen(Consumer<JsonObject> listener) {
         listeners.add(listener);
     }
 
     /**
-     * The result of a command.
+     * Sends a command and returns its result.
      *
-     * @throws AssertionError if it is refused
+     * @throws AssertionError if the browser rejects the command
      */
     @CanIgnoreReturnValue
     JsonObject ask(String method, JsonObject parameters) {

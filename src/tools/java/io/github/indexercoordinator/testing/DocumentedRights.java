@@ -4,16 +4,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The rights that the documentation gives to the nodes' user of Redis. */
+/** Reads the Redis ACL commands from the documentation, so that tests use the documented permissions. */
 public final class DocumentedRights {
     private DocumentedRights() {}
 
-    /** The command that makes the user {@code coordinator}, with the password {@code pw}. */
+    /** The command that creates the nodes' user, {@code coordinator}, with the password {@code pw}. */
     public static String[] read() throws IOException {
         return read("coordinator");
     }
 
-    /** The command that makes the user of the sentinels, {@code watcher}, with the same password. */
+    /** The command that creates the user {@code watcher} on a sentinel, with the password {@code pw}. */
     static String[] ofSentinels() throws IOException {
         return read("watcher");
     }

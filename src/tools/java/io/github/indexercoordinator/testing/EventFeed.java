@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Listens to the fleet's events as any subscriber would, and lets one thread wait for them. */
+/** Subscribes to the fleet's events in Redis, and lets one thread wait for them. */
 public final class EventFeed implements AutoCloseable {
     private static final String CHANNELS = "indexer:events:*";
     private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -25,9 +25,9 @@ public final class EventFeed implements AutoCloseable {
     private final List<JsonObject> told = new ArrayList<>();
 
     /**
-     * Returns once Redis has confirmed the subscription.
+     * Subscribes, and waits until Redis has confirmed the subscription.
      *
-     * @param teller gets each event, in their order, on the thread that waits for one
+     * @param teller receives each event in order, on the thread that calls {@link #next}
      */
     public EventFeed(RespConnection connection, Consumer<JsonObject> teller) throws IOException {
         this(connection, "", teller);
@@ -50,17 +50,20 @@ public final class EventFeed implements AutoCloseable {
         try {
             while (connection.read() instanceof List<?> message) {
                 JsonObject event = new JsonObject(String.valueOf(message.get(3)));
-                if (event.containsKey("event")) { // else somebody asks for a run's output
+                if (event.containsKey("event")) { // other messages are requests for a run's output
                     heard.add(event);
                 }
             }
         } catch (IOException closed) {
-            // The end of the demo; an earlier one shows as an event that does not come.
+            // Expected on close. If the connection fails earlier, next() times out.
             return;
         }
     }
 
-    /** The next event of one of these kinds, from any node; each is given once. All that come meanwhile are told. */
+    /**
+     * Waits for the next event of one of these kinds, from any node. Each event is returned only once. Events of other
+     * kinds are kept for later calls, and every event read is passed to the constructor's callback.
+     */
     @CanIgnoreReturnValue
     public JsonObject next(String... kinds) throws InterruptedException {
         Predicate<JsonObject> wanted = event -> List.of(kinds).contains(event.getString("event"));

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 
-/** Waits for a condition that nothing announces. */
+/** Waits for conditions by polling, with a time limit. */
 public final class Eventually {
     /** Allows for several JVMs that start at once on a busy machine. */
     static final Duration START_LIMIT = Duration.ofMinutes(3);
@@ -79,7 +79,7 @@ public final class Eventually {
     }
 
     /**
-     * What a future completes with; its failure is thrown.
+     * Waits for a future and returns its result, or throws its failure.
      *
      * @throws AssertionError if it has not completed within a minute
      */
@@ -93,9 +93,9 @@ public final class Eventually {
     }
 
     /**
-     * Asks again while the question throws.
+     * Repeats a call until it returns without an exception.
      *
-     * @throws AssertionError with the last failure if there is no response within a minute
+     * @throws AssertionError with the last failure if no call succeeds within a minute
      */
     @CanIgnoreReturnValue
     public static <T> T persistently(Callable<T> question) {

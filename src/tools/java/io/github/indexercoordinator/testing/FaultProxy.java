@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
- * Stands between a client and a server on loopback and breaks connections in the ways a network can. A fault meets the connections
- * there are when it is called; later ones are sound, so that a client can come back.
+ * A TCP proxy on loopback that injects network faults between clients and a server. A fault affects only the
+ * connections that exist when it is injected, so that a client can recover by reconnecting.
  */
 public final class FaultProxy implements AutoCloseable {
     private final ServerSocket listener;
@@ -35,38 +35,38 @@ public final class FaultProxy implements AutoCloseable {
         return listener.getLocalPort();
     }
 
-    /** What the client sends is lost: the server never hears of it. */
+    /** Drops the clients' requests, so that the server never receives them. */
     public void dropRequests() {
         each(connection -> connection.toServer().drop());
     }
 
-    /** What the server answers is lost: it has done what was asked. */
+    /** Drops the server's replies. The server still executes the requests. */
     public void dropReplies() {
         each(connection -> connection.toClient().drop());
     }
 
-    /** What the client sends stays on its way until {@link #deliver()}, even when the client has gone. */
+    /** Holds back the clients' requests until {@link #deliver()}, even if the client disconnects. */
     public void holdRequests() {
         each(connection -> connection.toServer().hold());
     }
 
-    /** What was held arrives. */
+    /** Delivers the held requests, and forwards requests normally again. */
     public void deliver() {
         each(connection -> connection.toServer().pass());
     }
 
-    /** Client and server are far apart: each message takes so long on its way. */
+    /** Adds this latency in each direction. */
     public void distant(Duration way) {
         each(connection -> connection.toServer().distant(way));
         each(connection -> connection.toClient().distant(way));
     }
 
-    /** From now on new connections are closed at once; or no longer. */
+    /** Sets whether new connections are closed immediately. */
     public void refuse(boolean whether) {
         refusing = whether;
     }
 
-    /** From now on new connections lead to another server; the others stay. */
+    /** Forwards new connections to a different server port. Existing connections are not affected. */
     public void leadTo(int port) {
         serverPort = port;
     }
@@ -76,20 +76,20 @@ public final class FaultProxy implements AutoCloseable {
         each(ProxiedConnection::reset);
     }
 
-    /** Cuts off all who were connected when there had been that many connections; others go on, and nobody new comes. */
+    /** Resets the oldest {@code first} connections and refuses new ones. The other connections are not affected. */
     public void cutOff(int first) {
         refusing = true;
         List.copyOf(connections).subList(0, first).forEach(ProxiedConnection::reset);
     }
 
-    /** How many round trips clients have begun. */
+    /** The number of round trips that clients have started. */
     public long requests() {
         return connections.stream()
                 .mapToLong(connection -> connection.toServer().turns())
                 .sum();
     }
 
-    /** How many connections there have been. */
+    /** The number of connections so far, including closed ones. */
     public int connections() {
         return connections.size();
     }
@@ -122,7 +122,7 @@ public final class FaultProxy implements AutoCloseable {
                 client.close();
             }
         } catch (IOException closed) {
-            // The loop ends by itself.
+            // The accept loop ends once the listener is closed.
             return;
         }
     }
@@ -130,7 +130,7 @@ public final class FaultProxy implements AutoCloseable {
     /** Both directions of one connection. */
     private record ProxiedConnection(Socket client, Socket server, Pump toServer, Pump toClient) {
         static ProxiedConnection between(Socket client, Socket server) throws IOException {
-            // A line that holds small packets back would be a fault of its own.
+            // Nagle's algorithm would add delays that no test has asked for.
             client.setTcpNoDelay(true);
             server.setTcpNoDelay(true);
             AtomicReference<Socket> lastSpeaker = new AtomicReference<>(server);

@@ -7,7 +7,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Inputs of the lock rules that leave out a safety input, which product code must always supply. */
+/**
+ * Creates inputs for the lock rules with defaults for the safety-related values, which production code must always
+ * supply explicitly.
+ */
 public final class LockInputs {
     private LockInputs() {}
 

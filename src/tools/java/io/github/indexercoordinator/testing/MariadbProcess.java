@@ -27,7 +27,9 @@ public final class MariadbProcess extends ServerProcess {
     private final Map<String, String> environment = new HashMap<>();
     private final Path folder;
 
-    /** A server that is not started yet; the options are as on the command line, {@code --max-connections=3}. */
+    /**
+     * Creates a server without starting it. The options are command line options, such as {@code --max-connections=3}.
+     */
     public MariadbProcess(String... options) {
         this(MariadbProgram.found(), options);
     }
@@ -66,14 +68,17 @@ public final class MariadbProcess extends ServerProcess {
         }
     }
 
-    /** Has it started with a variable of its environment set. */
+    /** Sets an environment variable for the server's next start. */
     @CanIgnoreReturnValue
     public MariadbProcess with(String name, String value) {
         environment.put(name, value);
         return this;
     }
 
-    /** A running one for all the tests of this JVM that do it no harm; gone with the JVM. */
+    /**
+     * A running server that all tests of this JVM share, so a test must not disrupt it. It is stopped when the JVM
+     * exits.
+     */
     public static synchronized MariadbProcess shared() throws Exception {
         MariadbProcess running = shared;
         if (running == null) {
@@ -85,7 +90,7 @@ public final class MariadbProcess extends ServerProcess {
         return running;
     }
 
-    /** Starts it, and returns once it takes connections. */
+    /** Starts the server, and waits until it accepts connections. */
     @CanIgnoreReturnValue
     public MariadbProcess start() throws Exception {
         Path data = folder.resolve("data");
@@ -104,7 +109,7 @@ public final class MariadbProcess extends ServerProcess {
                 "--socket=" + socket(),
                 "--pid-file=" + folder.resolve("pid"),
                 "--init-file=" + folder.resolve("init.sql"),
-                // Each start empties it, also of what another server has there.
+                // Each start deletes the temporary files in this directory, including those of other servers.
                 "--tmpdir=" + folder,
                 "--skip-name-resolve",
                 "--innodb-buffer-pool-size=32M"));
@@ -152,22 +157,22 @@ public final class MariadbProcess extends ServerProcess {
         return port;
     }
 
-    /** Its command line client, which is found where the server is. */
+    /** The path of the command line client. */
     public Path client() {
         return program.client();
     }
 
-    /** Who may do everything there, without a password. */
+    /** The name of a user that has all privileges and no password. */
     public String user() {
         return USER;
     }
 
-    /** The address of a database, which need not be there yet. */
+    /** The URI of a database, which need not exist yet. */
     public String uri(String database) {
         return uri(port, database);
     }
 
-    /** The same through another port, such as a proxy's. */
+    /** The URI of a database on another port, such as a proxy's. */
     public static String uri(int port, String database) {
         return "mysql://" + USER + "@127.0.0.1:" + port + "/" + database;
     }

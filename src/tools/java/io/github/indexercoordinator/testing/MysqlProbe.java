@@ -13,12 +13,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Looks into a MySQL server and changes things there as another program would, on one session of its own. */
+/** Reads and changes data in a MySQL server as an external client, using a single session. */
 public final class MysqlProbe implements AutoCloseable {
     private final Pool pool;
     private final SqlConnection session;
 
-    /** @param uri of a server; its database is made if it is not there */
+    /** @param uri the URI of a database, which is created if it does not exist */
     public MysqlProbe(Vertx vertx, String uri) throws Exception {
         MySQLConnectOptions options = MySQLConnectOptions.fromUri(uri);
         String database = options.getDatabase();
@@ -32,7 +32,10 @@ public final class MysqlProbe implements AutoCloseable {
         tell("USE `" + database + "`");
     }
 
-    /** What the last of one or more statements answers: the first value of its first row; {@code null} as text for none. */
+    /**
+     * Runs one or more statements. Returns the first value of the last statement's first row, or the string
+     * {@code "null"} if there is no row.
+     */
     @CanIgnoreReturnValue
     public String tell(String sql) throws Exception {
         RowSet<Row> answer = ask(sql);
@@ -54,7 +57,7 @@ public final class MysqlProbe implements AutoCloseable {
         return answer;
     }
 
-    /** The numbers of all sessions but this one. */
+    /** The ids of all other client sessions. */
     public List<Long> others() throws Exception {
         long self = Long.parseLong(tell("SELECT CONNECTION_ID()"));
         List<Long> sessions = new ArrayList<>();
@@ -67,7 +70,7 @@ public final class MysqlProbe implements AutoCloseable {
         return sessions;
     }
 
-    /** Ends all sessions but this one, as a restart would, and waits until they are gone. */
+    /** Kills all other client sessions, as a restart would, and waits until they are gone. */
     public void killOthers() throws Exception {
         List<Long> sessions = others();
         for (long id : sessions) {

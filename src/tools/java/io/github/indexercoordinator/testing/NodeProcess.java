@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A node as a user starts it, {@code java -jar target/indexer-coordinator.jar -c FILE run}, as a process of its own: to be asked,
- * stopped and killed. Its configuration and its log lie in one folder, under the node's name.
+ * A node in a separate process, started with {@code java -jar target/indexer-coordinator.jar -c FILE run}. Its
+ * configuration and log are in one folder, in files named after the node.
  */
 public final class NodeProcess {
     public static final String TOKEN = "not-a-secret";
@@ -53,7 +53,7 @@ public final class NodeProcess {
             List<String> wrapper, String name, Path folder, String settings, List<String> jvmOptions, Path jar)
             throws IOException {
         int port = Ports.free();
-        // A token of its own, so that none is made in the home of whoever runs this.
+        // Set a token, so that the node does not generate one in the user's home directory.
         String own = "node: %s%nhttp: { port: %d, token: %s }%n".formatted(name, port, TOKEN);
         Path file = Files.writeString(folder.resolve(name + ".yaml"), own + settings);
         Path log = folder.resolve(name + ".log");
@@ -69,7 +69,7 @@ public final class NodeProcess {
                 "-XX:TieredStopAtLevel=1",
                 "-XX:-UsePerfData",
                 "-Xmx128m",
-                // What a killed node leaves there goes with the folder.
+                // The temporary files of a killed node are then deleted with the folder.
                 "-Djava.io.tmpdir=" + folder);
         builder.command().addAll(0, Signal.RESET_ALL);
         builder.command().addAll(0, wrapper);
@@ -89,17 +89,17 @@ public final class NodeProcess {
         return name;
     }
 
-    /** Where it listens for HTTP. */
+    /** The node's HTTP port. */
     public int port() {
         return port;
     }
 
-    /** The process: {@code destroy()} is TERM, {@code destroyForcibly()} is KILL. */
+    /** The node's process. {@code destroy()} sends SIGTERM, and {@code destroyForcibly()} sends SIGKILL. */
     public Process process() {
         return process;
     }
 
-    /** Returns once the node says over HTTP that it is ready. */
+    /** Waits until the node reports over HTTP that it is ready. */
     public void awaitReady() throws Exception {
         try {
             Eventually.eventually(name + " is ready", Eventually.START_LIMIT, this::ready);
@@ -128,9 +128,9 @@ public final class NodeProcess {
     }
 
     /**
-     * Waits for the end.
+     * Waits for the node to exit, and returns its exit code.
      *
-     * @throws AssertionError if it does not come within 20 s
+     * @throws AssertionError if it does not exit within 20 s
      */
     public int awaitExit() throws InterruptedException {
         if (!process.waitFor(20, TimeUnit.SECONDS)) {
@@ -139,7 +139,7 @@ public final class NodeProcess {
         return process.exitValue();
     }
 
-    /** The last lines of its log. */
+    /** The last lines of the node's log. */
     public List<String> lastLines(int count) throws IOException {
         List<String> lines = Files.readAllLines(log);
         return lines.subList(Math.max(0, lines.size() - count), lines.size());

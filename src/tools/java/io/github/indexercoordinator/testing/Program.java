@@ -11,25 +11,24 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** A program that speaks with the node through its socket. */
+/** A client of the node's local socket. */
 public final class Program implements Closeable {
     private final SocketChannel channel;
     private final BufferedReader answers;
 
-    /** Connects. */
     public Program(Path socket) throws IOException {
         channel = SocketChannel.open(UnixDomainSocketAddress.of(socket));
         answers = new BufferedReader(Channels.newReader(channel, StandardCharsets.UTF_8));
     }
 
-    /** The answer; null when the node has closed the connection. */
+    /** Sends a line and returns the response, or null if the node has closed the connection. */
     @Nullable
     public String ask(String line) throws IOException {
         say(line);
         return answers.readLine();
     }
 
-    /** Does not wait for the answer. */
+    /** Sends a line without waiting for the response. */
     public void say(String line) throws IOException {
         ByteBuffer bytes = StandardCharsets.UTF_8.encode(line + "\n");
         while (bytes.hasRemaining()) {
@@ -37,7 +36,7 @@ public final class Program implements Closeable {
         }
     }
 
-    /** The next answer; null when the node has closed the connection. */
+    /** Reads the next response. Returns null if the node has closed the connection. */
     @Nullable
     public String hear() throws IOException {
         return answers.readLine();

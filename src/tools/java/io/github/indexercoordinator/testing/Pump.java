@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 
-/** Carries one direction of a connection: passes, drops, or holds back what comes. */
+/** Copies one direction of a proxied connection. It can forward, drop or hold back the data. */
 final class Pump {
     private enum Mode {
         PASS,
@@ -30,7 +30,7 @@ final class Pump {
         this.lastSpeaker = lastSpeaker;
     }
 
-    /** @param lastSpeaker of the connection's two ends; both directions share it */
+    /** @param lastSpeaker the socket that sent data last, shared by both directions of the connection */
     static Pump start(Socket from, Socket to, AtomicReference<Socket> lastSpeaker) {
         Pump pump = new Pump(from, to, lastSpeaker);
         Thread thread = new Thread(pump::run, "fault-proxy-pump");
@@ -39,12 +39,12 @@ final class Pump {
         return pump;
     }
 
-    /** How often this end has spoken after the other one: what is sent in one go counts once. */
+    /** How often this end has sent data after the other end did. Consecutive writes count once. */
     long turns() {
         return turns.get();
     }
 
-    /** Each piece takes so long on its way. */
+    /** Delays each chunk of data by this duration. */
     void distant(Duration way) {
         nanosOnTheWay = way.toNanos();
     }
@@ -63,7 +63,7 @@ final class Pump {
         mode = Mode.HOLD;
     }
 
-    /** Whether what has come may go on, once that is decided. */
+    /** Blocks while data is held back, and then returns whether to forward it. */
     private synchronized boolean passes() throws InterruptedException {
         while (mode == Mode.HOLD) {
             wait();
@@ -87,7 +87,7 @@ final class Pump {
                 }
             }
         } catch (IOException closed) {
-            // The other side closes as well: try-with-resources has seen to it.
+            // The try-with-resources statement has closed both sockets.
             return;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -19,12 +19,12 @@ public final class RedisCluster implements AutoCloseable {
     private final Path folder = Files.createTempDirectory("cluster");
     private final List<RedisProcess> servers = new ArrayList<>();
 
-    /** One that is not started yet, and fails over soon. */
+    /** Creates a cluster that fails over after one second, without starting it. */
     public RedisCluster() throws IOException {
         this(Duration.ofSeconds(1));
     }
 
-    /** @param patience after which a silent primary is replaced by its replica */
+    /** @param patience the time after which an unreachable primary is replaced by its replica */
     public RedisCluster(Duration patience) throws IOException {
         for (int i = 0; i < 2 * PRIMARIES; i++) {
             servers.add(new RedisProcess(
@@ -92,7 +92,7 @@ public final class RedisCluster implements AutoCloseable {
         return server.ask("CLUSTER", "MYID");
     }
 
-    /** The primaries, then the replicas, as it was at first. */
+    /** The primaries followed by the replicas, in their initial roles. */
     public List<RedisProcess> servers() {
         return List.copyOf(servers);
     }
@@ -104,7 +104,7 @@ public final class RedisCluster implements AutoCloseable {
                 .collect(Collectors.joining(", ", "[", "]"));
     }
 
-    /** The primary that has the slot of a key. */
+    /** The primary that owns a key's hash slot. */
     public RedisProcess owner(String key) throws IOException {
         for (RedisProcess server : servers) {
             if (owns(server, key)) {
@@ -114,7 +114,7 @@ public final class RedisCluster implements AutoCloseable {
         throw new IOException("nobody has the slot of " + key);
     }
 
-    /** Whether a server has the slot of a key. */
+    /** Whether a server owns a key's hash slot. */
     public static boolean owns(RedisProcess server, String key) {
         try {
             server.ask("GET", key);
@@ -129,7 +129,7 @@ public final class RedisCluster implements AutoCloseable {
         return servers.get(servers.indexOf(primary) + PRIMARIES);
     }
 
-    /** Moves the slot of a key, with all that is in it, to another primary, as resharding does. */
+    /** Moves a key's hash slot, with all its keys, to another primary, as resharding does. */
     public void move(String key) throws IOException {
         RedisProcess from = owner(key);
         RedisProcess to = servers.get((servers.indexOf(from) + 1) % PRIMARIES);

@@ -10,9 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** A primary of Redis, its replica, and three sentinels that watch them. Everybody reaches a server through a line of its own. */
+/**
+ * A Redis primary, its replica, and three sentinels that monitor them. Each of the two servers is reached through its
+ * own {@link FaultProxy}.
+ */
 public final class RedisGroup implements AutoCloseable {
-    /** What the sentinels call it. */
+    /** The name under which the sentinels monitor the primary. */
     public static final String NAME = "shop";
 
     private static final int SENTINELS = 3;
@@ -22,7 +25,7 @@ public final class RedisGroup implements AutoCloseable {
     private final List<Sentinel> sentinels = new ArrayList<>();
     private final Path folder = Files.createTempDirectory("sentinels");
 
-    /** One that is not started yet. */
+    /** Creates the group without starting it. */
     public RedisGroup() throws IOException {
         for (int i = 0; i < 2; i++) {
             FaultProxy line = new FaultProxy("127.0.0.1", 0);
@@ -56,7 +59,7 @@ public final class RedisGroup implements AutoCloseable {
             return "redis://127.0.0.1:" + port;
         }
 
-        /** Whether it could lead a failover. */
+        /** Whether this sentinel knows the other sentinels and the replica, so that it could lead a failover. */
         boolean ready() {
             try (RespConnection sentinel = new RespConnection(port)) {
                 String state = String.valueOf(sentinel.ask("SENTINEL", "MASTER", NAME));
@@ -93,12 +96,12 @@ public final class RedisGroup implements AutoCloseable {
                 .collect(Collectors.joining(", ", "[", "]"));
     }
 
-    /** The address of one of them. */
+    /** The address of the first sentinel. */
     public String firstSentinel() {
         return sentinels.get(0).uri();
     }
 
-    /** From now on the sentinels let in only the user that the documentation makes for them. */
+    /** Makes the sentinels require a login, and creates the documented user and an administrator on each. */
     public void protectSentinels() throws Exception {
         for (Sentinel sentinel : sentinels) {
             try (RespConnection admin = new RespConnection(sentinel.port)) {
@@ -109,7 +112,7 @@ public final class RedisGroup implements AutoCloseable {
         }
     }
 
-    /** What each of them has refused since. */
+    /** The ACL log of each sentinel, which lists the requests refused since {@link #protectSentinels}. */
     public List<String> refusals() throws Exception {
         List<String> refusals = new ArrayList<>();
         for (Sentinel sentinel : sentinels) {
@@ -121,12 +124,12 @@ public final class RedisGroup implements AutoCloseable {
         return refusals;
     }
 
-    /** The server that was the primary at first. */
+    /** The initial primary. */
     public RedisProcess first() {
         return servers.get(0);
     }
 
-    /** The one that was its replica. */
+    /** The initial replica. */
     public RedisProcess second() {
         return servers.get(1);
     }
@@ -152,12 +155,12 @@ public final class RedisGroup implements AutoCloseable {
         }
     }
 
-    /** How others reach the first one. */
+    /** The proxy in front of the initial primary. */
     public FaultProxy line() {
         return lines.get(0);
     }
 
-    /** Has the sentinels promote the replica though nothing is wrong. */
+    /** Makes the sentinels promote the replica although the primary is healthy. */
     public void switchOver() throws Exception {
         try (RespConnection sentinel = new RespConnection(sentinels.get(0).port)) {
             sentinel.ask("SENTINEL", "FAILOVER", NAME);

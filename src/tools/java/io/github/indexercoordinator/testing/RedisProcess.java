@@ -16,19 +16,24 @@ import java.util.Map;
 import redis.embedded.core.ExecutableProvider;
 import redis.embedded.model.OsArchitecture;
 
-/** The Redis server of Maven Central as a process of its own, on a free port, without persistence: to be killed, stopped, started. */
+/**
+ * A Redis server process on a free port, without persistence, that a test can kill, freeze and restart. The executable
+ * comes from a Maven Central jar.
+ */
 public final class RedisProcess extends ServerProcess {
     static final Path EXECUTABLE = unpacked();
 
     private final int port = Ports.free();
     private final List<String> options;
 
-    /** A server that is not started yet; the options are as on the command line, {@code --maxmemory}, {@code 1mb}. */
+    /**
+     * Creates a server without starting it. The options are command line words, such as {@code "--maxmemory", "1mb"}.
+     */
     public RedisProcess(String... options) {
         this.options = List.of(options);
     }
 
-    /** Starts it, and returns once it takes connections. */
+    /** Starts the server, and waits until it accepts connections. */
     @CanIgnoreReturnValue
     public RedisProcess start() throws Exception {
         if (alive()) {
@@ -36,7 +41,7 @@ public final class RedisProcess extends ServerProcess {
         }
         List<String> command = new ArrayList<>(List.of(
                 EXECUTABLE.toString(), "--port", "" + port, "--bind", "127.0.0.1", "--save", "", "--appendonly", "no"));
-        // Replicas are ready at once, and leave no files.
+        // With these options, replicas synchronize immediately and leave no files.
         command.addAll(List.of("--repl-diskless-sync", "yes", "--repl-diskless-sync-delay", "0"));
         command.addAll(List.of("--rdb-del-sync-files", "yes", "--dbfilename", port + ".rdb"));
         command.addAll(options);
@@ -49,14 +54,14 @@ public final class RedisProcess extends ServerProcess {
         return this;
     }
 
-    /** Stops it after writing a snapshot, which the next start loads. Needs the option {@code --dir}. */
+    /** Stops the server after it has written a snapshot, which the next start loads. Needs the option {@code --dir}. */
     public void saveAndStop() throws Exception {
         ask("CONFIG", "SET", "save", "3600 1");
         Signal.send("TERM", pid());
         eventually("Redis has stopped", () -> !alive());
     }
 
-    /** The answer to a command, sent over a connection of its own. */
+    /** Sends a command over a new connection, and returns the reply as text. */
     @CanIgnoreReturnValue
     public String ask(String... words) throws IOException {
         try (RespConnection redis = new RespConnection(port)) {
@@ -64,18 +69,18 @@ public final class RedisProcess extends ServerProcess {
         }
     }
 
-    /** Makes it a replica of another server, and returns once it has all that this has; its clients stay connected. */
+    /** Makes this server a replica of another, and waits until it is synchronized. Its clients stay connected. */
     public void follow(RedisProcess primary) throws Exception {
         follow(primary.port());
     }
 
-    /** The same through another port, such as a proxy's. */
+    /** Makes this server a replica of the primary at this port, which may be a proxy's. */
     void follow(int primary) throws Exception {
         ask("REPLICAOF", "127.0.0.1", "" + primary);
         eventually("it follows", () -> ask("ROLE").contains("connected"));
     }
 
-    /** Makes its replica the primary and it a replica, and returns once that is so; its clients stay connected. */
+    /** Swaps roles with this server's replica, and waits until this server is a replica. Its clients stay connected. */
     public void handOver(RedisProcess replica) throws Exception {
         eventually("the primary knows it", () -> ask("INFO", "replication").contains("state=online"));
         ask("FAILOVER", "TO", "127.0.0.1", "" + replica.port());

@@ -13,8 +13,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection that speaks Redis's protocol (RESP2, redis.io) by itself, so that what it shows has not gone through the client
- * whose work is looked at, and so that it sends nothing unasked. Not for several threads.
+ * A minimal Redis client (RESP2). It is independent of the client under test, and sends no commands of its own. Not
+ * thread-safe.
  */
 public final class RespConnection implements AutoCloseable {
     private final Socket socket;
@@ -27,9 +27,9 @@ public final class RespConnection implements AutoCloseable {
     }
 
     /**
-     * The answer to a command: a String, a Long, a List of such, or null for nil.
+     * Sends a command and returns its reply: a String, a Long, a List of replies, or null for nil.
      *
-     * @throws IOException also for an error
+     * @throws IOException if the connection fails or Redis replies with an error
      */
     @CanIgnoreReturnValue
     public @Nullable Object ask(String... words) throws IOException {
@@ -37,7 +37,7 @@ public final class RespConnection implements AutoCloseable {
         return read();
     }
 
-    /** Sends a command without waiting for its answer. */
+    /** Sends a command without waiting for its reply. */
     public void send(String... words) throws IOException {
         StringBuilder request = new StringBuilder("*" + words.length + "\r\n");
         for (String word : words) {
@@ -50,7 +50,7 @@ public final class RespConnection implements AutoCloseable {
         socket.getOutputStream().write(bytes(request.toString()));
     }
 
-    /** The next answer or message. */
+    /** Reads the next reply or published message. */
     public @Nullable Object read() throws IOException {
         String head = line();
         String rest = head.substring(1);

@@ -3,11 +3,11 @@ package io.github.indexercoordinator.testing;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A server as a process of its own, that may be there or not: to be killed, stopped, started. */
+/** A server in a separate process, which a test can kill, freeze and restart. */
 abstract class ServerProcess implements AutoCloseable {
     private @Nullable Process process;
 
-    /** From now on this is the process. */
+    /** Records the process that has just been started. */
     final void runs(Process started) {
         process = started;
     }
@@ -24,19 +24,19 @@ abstract class ServerProcess implements AutoCloseable {
         return process.pid();
     }
 
-    /** Ends it as a crash would, and waits until it is gone. */
+    /** Kills the server with SIGKILL, and waits until it has exited. */
     public void kill() {
         if (process != null) {
             process.destroyForcibly().onExit().orTimeout(10, TimeUnit.SECONDS).join();
         }
     }
 
-    /** Stops it as a machine without time would: connections stay, nothing is answered. */
+    /** Freezes the server with SIGSTOP. Its connections stay open, but it does not respond. */
     public void freeze() {
         signal("STOP");
     }
 
-    /** Lets it go on after {@link #freeze()}. */
+    /** Resumes the server after {@link #freeze()}. */
     public void thaw() {
         signal("CONT");
     }

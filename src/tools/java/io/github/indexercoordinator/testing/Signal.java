@@ -6,14 +6,18 @@ import java.util.List;
 /** Sends signals as an operator does. */
 public final class Signal {
     /**
-     * The words to put before a program that must receive signals. A build ignores HUP under nohup and INT in the
-     * background of a script. Its children inherit that, and a JVM cannot handle a signal that is ignored.
+     * The command prefix that resets ignored signals for a program that must receive them. A build ignores HUP under
+     * nohup and INT in the background of a script. Its children inherit that, and a JVM cannot handle a signal that is
+     * ignored.
      */
     public static final List<String> RESET_ALL = findResetCommand();
 
     private Signal() {}
 
-    /** BusyBox and coreutils before 8.31 lack the option. A shell cannot reset a signal that it inherits as ignored. */
+    /**
+     * BusyBox and coreutils before 8.31 lack {@code env --default-signal}. A shell cannot reset a signal that it
+     * inherits as ignored.
+     */
     private static List<String> findResetCommand() {
         if (HostPrograms.succeeds("env", "--default-signal", "true")) {
             return List.of("env", "--default-signal");
@@ -26,9 +30,9 @@ public final class Signal {
     }
 
     /**
-     * Returns once it is sent.
+     * Sends a signal to a process.
      *
-     * @param name {@code STOP}
+     * @param name the signal's name, such as {@code STOP}
      * @throws AssertionError if there is no such process
      */
     public static void send(String name, long process) {

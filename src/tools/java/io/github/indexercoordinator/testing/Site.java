@@ -11,7 +11,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** A folder, a Redis and nodes, all of one's own. {@link #close()} leaves nothing of them, whenever it comes. */
+/**
+ * A temporary folder, a Redis server and nodes for one test or demo. {@link #close()} removes them all, and may be
+ * called at any time.
+ */
 public final class Site implements AutoCloseable {
     private static final long PATIENCE_SECONDS = 5;
 
@@ -22,16 +25,16 @@ public final class Site implements AutoCloseable {
     private List<String> heapOptions = List.of();
     private boolean closed;
 
-    /** Makes the folder; nothing runs yet. */
+    /** Creates the folder, without starting any process. */
     public Site(String name) throws IOException {
-        // The real path, because processes are found by it.
+        // Resolve symbolic links, because leftover processes are found by this path.
         folder = Files.createTempDirectory(name + "-").toRealPath();
     }
 
     /**
-     * A site that goes with this JVM, however that ends but by KILL.
+     * Creates a site that is closed when this JVM exits, unless the JVM is killed with SIGKILL.
      *
-     * @param first is done before
+     * @param first runs just before the site is closed
      */
     public static Site untilExit(String name, Runnable first) throws IOException {
         Site site = new Site(name);
@@ -50,13 +53,13 @@ public final class Site implements AutoCloseable {
         return redis;
     }
 
-    /** Starts Redis, and returns once it takes connections. */
+    /** Starts Redis, and waits until it accepts connections. */
     public synchronized void startRedis() throws Exception {
         refuseIfClosed();
         redis.start();
     }
 
-    /** Starts one more Redis, which knows nothing of the others. */
+    /** Starts an additional, independent Redis server. */
     public synchronized RedisProcess anotherRedis() throws Exception {
         refuseIfClosed();
         RedisProcess another = new RedisProcess();
@@ -69,13 +72,13 @@ public final class Site implements AutoCloseable {
         heapOptions = List.of("-Xms16m", NodeProcess.LAUNCHER_MAX_HEAP);
     }
 
-    /** Starts a node, whatever becomes of it. */
+    /** Starts a node without waiting for it to become ready. */
     @CanIgnoreReturnValue
     public NodeProcess startNode(String name, String settings) throws IOException {
         return startNode(name, settings, ClassArchive.JAR);
     }
 
-    /** The same with any release's jar. */
+    /** Starts a node from the jar of any release, without waiting for it to become ready. */
     public NodeProcess startNode(String name, String settings, Path jar) throws IOException {
         start(name, settings, jar);
         return node(name);
@@ -122,13 +125,13 @@ public final class Site implements AutoCloseable {
                 .orElseThrow();
     }
 
-    /** Waits for the end of a node that was told to go, and forgets it. */
+    /** Waits for a stopping node to exit, and removes it from the site. Kills the node after five seconds. */
     public synchronized void end(NodeProcess node) {
         end(node.process());
         nodes.remove(node);
     }
 
-    /** Ends the nodes as an operator would. */
+    /** Stops the nodes with SIGTERM, and kills any that do not exit in time. */
     public synchronized void stopNodes() {
         nodes.forEach(node -> node.process().destroy());
         nodes.forEach(node -> end(node.process()));
@@ -145,7 +148,7 @@ public final class Site implements AutoCloseable {
         }
     }
 
-    /** Ends what is left: the nodes as an operator would, the rest by force. */
+    /** Stops the nodes gracefully, kills all other processes of the site, and deletes the folder. */
     @Override
     public synchronized void close() {
         closed = true;

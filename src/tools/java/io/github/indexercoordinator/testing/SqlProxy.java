@@ -23,7 +23,7 @@ public final class SqlProxy implements AutoCloseable {
     private static final int COM_QUIT = 0x01;
     private static final int COM_QUERY = 0x03;
     private static final int COM_STMT_EXECUTE = 0x17;
-    /** The server does not respond to it, so no client can wait before its next command. */
+    /** The server does not respond to this command, so a client sends its next command without waiting. */
     private static final int COM_STMT_CLOSE = 0x19;
 
     private final ServerSocket listener = new ServerSocket(Ports.free(), 50, InetAddress.getLoopbackAddress());
@@ -48,7 +48,10 @@ public final class SqlProxy implements AutoCloseable {
         return pipelined.get();
     }
 
-    /** How much the server has sent. Unlike the server's own counter, it includes every reply that a client has. */
+    /**
+     * The number of bytes that the server has sent. Unlike the server's own counter, it includes every reply that a
+     * client has received.
+     */
     public long responseBytes() {
         return responseBytes.get();
     }

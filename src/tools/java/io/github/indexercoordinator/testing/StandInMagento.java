@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** The code of a {@link StandInShop} on one of its servers. */
+/** The copy of a {@link StandInShop}'s code on one server. */
 public final class StandInMagento {
     private static final long LIMIT_SECONDS = 60;
 
@@ -20,12 +20,12 @@ public final class StandInMagento {
         this.root = root;
     }
 
-    /** What stands for Magento's root. */
+    /** The directory that serves as Magento's root. */
     public Path root() {
         return root;
     }
 
-    /** How it is to misbehave in its next builds of an indexer, one after the other. */
+    /** Sets the faults of an indexer's next builds, one for each build, in order. */
     public void misbehave(String indexer, String... behaviours) throws IOException {
         Path folder = Files.createDirectories(root.resolve("var/standin").resolve(indexer));
         for (int build = 0; build < behaviours.length; build++) {
@@ -33,7 +33,7 @@ public final class StandInMagento {
         }
     }
 
-    /** How long its builds take from now on. */
+    /** Sets how long each further build takes. */
     public void pace(double seconds) throws IOException {
         Files.writeString(root.resolve("var/standin/pace"), seconds + "\n");
     }
@@ -43,7 +43,7 @@ public final class StandInMagento {
         return startHeldAt(List.of(), arguments);
     }
 
-    /** Starts {@code bin/magento}, and has it wait at steps until it is let go. */
+    /** Starts {@code bin/magento}, which waits at each of the given steps until {@link Call#letGo} is called. */
     public Call startHeldAt(List<String> heldAt, String... arguments) throws IOException {
         List<String> command =
                 new ArrayList<>(List.of(root.resolve("bin/magento").toString()));
@@ -71,17 +71,17 @@ public final class StandInMagento {
             this.steps = steps;
         }
 
-        /** Lets it go on. */
+        /** Lets the process continue past a step. */
         public void letGo(String step) throws IOException {
             Files.delete(steps.resolve("hold-" + step));
         }
 
-        /** Returns once it has come to a step. */
+        /** Waits until the process has reached a step. */
         public void awaitStep(String step) throws Exception {
             Eventually.eventually("it comes to " + step, () -> Files.exists(steps.resolve(step)));
         }
 
-        /** Waits for its end. */
+        /** Waits for the process to exit, and returns its exit code. */
         public int exitCode() throws Exception {
             if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
                 throw new AssertionError("it still runs; it said:\n" + output());
@@ -89,7 +89,7 @@ public final class StandInMagento {
             return process.exitValue();
         }
 
-        /** What it has said so far. */
+        /** The process's output so far. */
         public String output() {
             try {
                 return Files.readString(steps.resolve("output"));

@@ -10,14 +10,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * A Magento shop of {@code src/test/magento}: one database, and its code in as many folders as it has servers. What it does there goes
- * with the folders and the database's server.
+ * A fake Magento shop, built from {@code src/test/magento}, with one database and a copy of its code for each server.
+ * It needs no cleanup beyond removing those folders and the database server.
  */
 public final class StandInShop {
     private static final Path SOURCE = Path.of("src", "test", "magento").toAbsolutePath();
     private static final long LIMIT_SECONDS = 30;
 
-    /** It would cost most of the time of a short statement. */
+    /** A TLS handshake would take most of the time of a short statement. */
     private static final String WITHOUT_TLS = "--skip-ssl";
 
     private final MariadbProcess server;
@@ -33,10 +33,10 @@ public final class StandInShop {
     }
 
     /**
-     * Makes a shop's database anew.
+     * Drops and recreates a shop's database.
      *
-     * @param prefix of its tables; may be empty
-     * @param redisPort where {@code env.php} says that its cache and its sessions are
+     * @param prefix the table prefix, which may be empty
+     * @param redisPort the Redis port that {@code env.php} names for the cache and the sessions
      */
     public static StandInShop open(MariadbProcess server, String database, String prefix, int redisPort)
             throws Exception {
@@ -46,7 +46,7 @@ public final class StandInShop {
         return shop;
     }
 
-    /** Puts the code of the shop into a folder. */
+    /** Copies the shop's code into a folder. */
     public StandInMagento deploy(Path root) throws IOException {
         try (Stream<Path> files = Files.walk(SOURCE)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
@@ -88,24 +88,27 @@ public final class StandInShop {
                 Integer.toString(redisPort));
     }
 
-    /** The lines of a statement's answer, tab between columns; {@code @PREFIX@} in it is the tables' prefix. */
+    /**
+     * Runs a query and returns its rows, with tabs between the columns. {@code @PREFIX@} in the SQL is replaced by the
+     * table prefix.
+     */
     public List<String> ask(String sql) throws Exception {
         return client(database, filled(sql)).lines().toList();
     }
 
-    /** Changes something; there is no answer. */
+    /** Runs statements that must not return any rows. */
     public void tell(String sql) throws Exception {
         if (!ask(sql).isEmpty()) {
             throw new IllegalArgumentException("there is an answer to " + sql);
         }
     }
 
-    /** What is wrong with the price index, and who built at the same time as another. */
+    /** The errors in the price index, and the builds that overlapped. */
     public List<String> faults() throws Exception {
         return ask("SELECT fault FROM @PREFIX@standin_fault");
     }
 
-    /** How often an indexer has been built, or begun to be. */
+    /** The number of builds of an indexer that have started, whether or not they finished. */
     public int builds(String indexer) throws Exception {
         return Integer.parseInt(ask("SELECT COUNT(*) FROM @PREFIX@standin_build WHERE indexer_id = '" + indexer + "'")
                 .get(0));

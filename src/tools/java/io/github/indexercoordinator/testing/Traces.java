@@ -6,13 +6,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Finds processes by a mark that they carry in their command line or, where /proc tells it, in their environment. */
+/** Finds processes by a marker string in their command line or, where /proc is available, in their environment. */
 public final class Traces {
     private static final Path PROC = Path.of("/proc");
 
     private Traces() {}
 
-    /** The living processes that carry the mark, but for this one. Zombies carry nothing. */
+    /** The running processes that have the marker, except this JVM. Zombies never match. */
     public static List<ProcessHandle> of(String mark) {
         long self = ProcessHandle.current().pid();
         return ProcessHandle.allProcesses()
