@@ -37,7 +37,7 @@ final class SimulationTest {
 
     @ParameterizedTest
     @MethodSource("fleets")
-    void nothingHappensThatMustNot(Fleet fleet) {
+    void randomFaultsBreakNoGuaranteeAndExceptionsStayRare(Fleet fleet) {
         // These fleets take longer to simulate, so they run fewer schedules.
         int schedules = fleet.redlock() || fleet.drains() || fleet.atMostOnce() || fleet.followsUp() || fleet.instant()
                 ? SCHEDULES / 4
