@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The script that users call, and the archive of classes that makes it fast. */
+/** Tests the launcher script and the class data archive that speeds up its start. */
 @Tag("gate")
 final class CommandScriptIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -79,7 +79,7 @@ final class CommandScriptIT {
         assertEquals(1, script.archives().size());
     }
 
-    /** As after {@code sudo -E}: the home is that of whoever typed it, who could exchange what root writes there. */
+    /** After {@code sudo -E}, the home directory belongs to the calling user, who could replace root's files there. */
     @Test
     void rootKeepsNothingInTheHomeOfAnother() throws Exception {
         assumeTrue(ThisUser.isRoot(), "only root can give a folder away");
@@ -89,7 +89,7 @@ final class CommandScriptIT {
         assertEquals("/var/cache/indexer-coordinator", cacheOf(home));
     }
 
-    /** What the script decides on, without what it would do there. */
+    /** Returns the cache directory that the script would choose, without running the script's {@code main}. */
     private static String cacheOf(Path home) throws Exception {
         Process script = new ProcessBuilder(
                         "bash",
@@ -111,7 +111,7 @@ final class CommandScriptIT {
         assertTrue(script.archives().isEmpty());
     }
 
-    /** As on a full disk. With 78 systemd would not start the node again when there is space. */
+    /** A full disk has the same effect. After exit code 78, systemd would not restart the node once space is free. */
     @Test
     void aNodeThatCannotMakeItsTokenMayBeStartedAgain() throws Exception {
         Files.writeString(directory.resolve("c.yaml"), "indexers: { price: {} }");

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands on MySQL alone, typed on web1 while the job runs on web2. */
+/** Tests commands on web1 while the job runs on web2, with MySQL as the only lock store. */
 @Tag("slow")
 @ExtendWith(VertxExtension.class)
 final class CommandsWithoutRedisIT {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The remedies of a process that has a container's environment. */
+/** Tests the advice that commands give inside a container. */
 @Tag("slow")
 @Timeout(60)
 final class ContainerAdviceIT {

@@ -10,7 +10,7 @@ import java.time.Instant;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** {@code contention} on a real Redis with what nodes leave there. */
+/** Tests {@code contention} on a real Redis, with history entries like those that nodes write. */
 @Tag("gate")
 final class ContentionIT extends OneRedis {
     @Test

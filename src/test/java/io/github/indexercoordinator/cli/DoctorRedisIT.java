@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code doctor} on a real Redis that is not what locks need. */
+/** Tests {@code doctor} on real Redis servers that are misconfigured or unsuitable for locks. */
 @Tag("gate")
 final class DoctorRedisIT extends OneRedis {
     @Test

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.testcontainers.containers.GenericContainer;
 
-/** {@code doctor} asks a Redis that can tell what the user of the nodes may do. */
+/** Tests {@code doctor} on a Redis version that can report the permissions of the nodes' user. */
 final class DoctorRightsIT {
     private static final String SETTINGS = """
             redis: { uris: ["%s"], username: coordinator, password: pw }

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Runs the documented commands against a test node. Only single calls of the CLI and {@code curl} qualify, so
- * installation steps never run. The latter is a stand-in that reaches only the test's node. {@code RedisRecipesIT} runs
- * the calls of {@code redis-cli}.
+ * installation steps never run. {@code curl} is replaced by a stub that reaches only the test's node.
+ * {@code RedisRecipesIT} runs the calls of {@code redis-cli}.
  */
 @Tag("slow")
 final class DocumentedCommandsIT {
@@ -72,7 +72,7 @@ final class DocumentedCommandsIT {
                 .toList();
     }
 
-    /** What the commands name and this machine may not have. */
+    /** Creates stubs for the programs that the commands call, and returns the directory to add to the PATH. */
     private static Path programs(Site site) throws IOException {
         Path folder = Files.createDirectories(site.folder().resolve("programs"));
         Files.createDirectories(site.folder().resolve("bin"));

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** {@code exec} with Redis and MySQL: it works while one of the two is away. */
+/** Tests {@code exec} with Redis and MySQL. It must keep working while one of them is down. */
 @Tag("slow")
 final class ExecFallbackIT extends TwoStores {
     private static final Duration LONGER_THAN_THE_TTL = Duration.ofSeconds(4);
@@ -159,7 +159,7 @@ final class ExecFallbackIT extends TwoStores {
         assertTrue(site.launcher.idle());
     }
 
-    /** What {@code exec} says under another configuration, with a command that ends at once. */
+    /** Runs {@code exec} with additional configuration and a command that exits immediately. */
     private Spoken typed(String more) throws Exception {
         try (OperationsSite other = with(more)) {
             other.launcher.working(command -> command.exit(0));
@@ -167,7 +167,7 @@ final class ExecFallbackIT extends TwoStores {
         }
     }
 
-    /** Waits until the lease was renewed for so long. */
+    /** Waits for longer than the TTL, then asserts that the lease is still renewed and the command was not stopped. */
     private static void goesOn(Command command) throws Exception {
         Duration start = Duration.ofNanos(System.nanoTime());
         eventually("renewed", () -> {

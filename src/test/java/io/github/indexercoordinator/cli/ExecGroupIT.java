@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code exec} and the locks of groups, on a real Redis. */
+/** Tests {@code exec} with group locks on a real Redis. */
 @Tag("gate")
 final class ExecGroupIT {
     @TempDir
@@ -130,7 +130,7 @@ final class ExecGroupIT {
         return exec.get(20, TimeUnit.SECONDS);
     }
 
-    /** The names that are locked, in the order of the alphabet. */
+    /** Returns the names of the held locks in alphabetical order. */
     private String held() throws Exception {
         Set<String> names = new TreeSet<>();
         for (String key : site.probe.list("keys", "indexer_lock:*")) {

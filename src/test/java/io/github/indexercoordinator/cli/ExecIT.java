@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@code exec} as crontabs call it: the whole program in a process of its own, on a real Redis. */
+/** Tests {@code exec} as cron calls it: in a separate process, on a real Redis. */
 @Tag("slow")
 final class ExecIT {
     private static final String KEY = "indexer_lock:price";
@@ -209,7 +209,7 @@ final class ExecIT {
                 () -> exec.out().startsWith("ready") && exec.out().endsWith("\n"));
     }
 
-    /** A zombie is not: where nobody reaps, it stays for ever. */
+    /** A zombie counts as dead, because it remains forever if no parent reaps it. */
     private static boolean living(long pid) {
         try {
             return !Files.readString(Path.of("/proc/" + pid + "/stat")).contains(") Z ");

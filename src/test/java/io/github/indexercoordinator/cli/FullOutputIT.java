@@ -104,7 +104,7 @@ final class FullOutputIT {
     void fullOutputOutlastsAThousandRunsAndARestartOfEveryNode(Vertx vertx) throws Exception {
         try (Site site = new Site("full-output")) {
             site.startRedis();
-            // The stream forgets the nightly run, too.
+            // The short history stream also loses the nightly run.
             String settings = settings("redis: { uris: ['%s'], commandTimeout: 5s }\nhistory: { maxLength: 100 }"
                     .formatted(site.redis().uri()));
             site.startNodes(settings, "web1", "web2");

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which commands still work while an included file has a mistake. */
+/** Tests which commands still work while an included file is invalid. */
 @Tag("gate")
 final class InvalidIncludeIT {
     private static final String INCLUDE = "include: [feed.yaml]";

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code magento install} and {@code uninstall}, on a folder whose {@code bin/magento} writes down what it is told. */
+/** Tests {@code magento install} and {@code uninstall} with a stub {@code bin/magento} that records its arguments. */
 final class MagentoCommandTest {
     private static final Path MODULE = Path.of("src", "main", "php");
 

@@ -27,7 +27,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Commands read the new Redis, which has no trace of the local node that is still connected to the old one. */
+/**
+ * Tests commands after Redis has moved. They read the new Redis, which has no record of the local node because that
+ * node is still connected to the old one.
+ */
 @Tag("gate")
 final class MovedStoreCommandsIT {
     private final Vertx vertx = Vertx.vertx();

@@ -5,7 +5,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A site with Redis alone and the indexers {@code price} and {@code stock}, new for each test. */
+/** Gives each test a new site with Redis as the only lock store and the jobs {@code price} and {@code stock}. */
 abstract class OneRedis {
     @TempDir
     Path directory;

@@ -81,7 +81,7 @@ final class OperateFallbackIT extends TwoStores {
 
     @Test
     void aLockOfGetLockEndsOnlyWithItsConnection() throws Exception {
-        done("pause customer"); // so that there is a row to be looked at
+        done("pause customer"); // creates the job's row
         String database = mysql.tell("SELECT DATABASE()");
         assertEquals("1", mysql.tell("SELECT GET_LOCK('" + database + "|indexer_lock:customer', 0)"));
         assertTrue(unwrapped(done("status")).contains("that program closes its MySQL connection"), done("status"));

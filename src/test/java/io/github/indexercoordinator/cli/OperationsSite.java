@@ -20,7 +20,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine;
 
-/** A Redis, a configuration with the indexers {@code price} and {@code stock} or others, and whoever types commands there. */
+/**
+ * A Redis server and a configuration against which tests run CLI commands. The default jobs are {@code price} and
+ * {@code stock}.
+ */
 final class OperationsSite implements AutoCloseable {
     final Vertx vertx = Vertx.vertx();
     final RedisProcess redis = new RedisProcess();
@@ -33,12 +36,12 @@ final class OperationsSite implements AutoCloseable {
         this(directory, "price: {}, stock: {}");
     }
 
-    /** @param indexers as in the configuration, {@code price: { group: catalog }} */
+    /** @param indexers the jobs in YAML, such as {@code price: { group: catalog }} */
     OperationsSite(Path directory, String indexers) throws Exception {
         this(directory, indexers, "");
     }
 
-    /** @param more sections of the configuration; in place of the one on Redis, if it has one */
+    /** @param more additional configuration sections; a {@code redis} section replaces the default one */
     OperationsSite(Path directory, String indexers, String more) throws Exception {
         this.directory = directory;
         redis.start();
@@ -62,12 +65,12 @@ final class OperationsSite implements AutoCloseable {
                 "redis: { topology: redlock, uris: [%s, %s, %s] }".formatted(first.uri(), redis.uri(), third.uri()));
     }
 
-    /** Types a command, in words separated by blanks. */
+    /** Runs a command whose arguments are separated by spaces. */
     Spoken type(String arguments) {
         return Spoken.by(commandLine(), arguments);
     }
 
-    /** Types a command that goes on until it is closed. */
+    /** Starts a command that runs until it is closed. */
     Typing begin(String arguments) {
         StringWriter out = new StringWriter();
         CommandLine commandLine =
@@ -77,14 +80,14 @@ final class OperationsSite implements AutoCloseable {
         return new Typing(thread, out);
     }
 
-    /** Types a command that ends by itself, but not before something else has happened. */
+    /** Runs a command in the background, so that the test can act while the command waits. */
     CompletableFuture<Spoken> typing(String arguments) {
         return CompletableFuture.supplyAsync(() -> type(arguments));
     }
 
-    /** A command under way. */
+    /** A running command. */
     record Typing(Thread thread, StringWriter writer) implements AutoCloseable {
-        /** What it has said so far. */
+        /** Returns the output so far. */
         String out() {
             return writer.toString();
         }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is said to wrong options before anything is connected to. */
+/** Tests the errors for invalid arguments, which are reported before any connection is opened. */
 final class OptionsTest {
     @TempDir
     private Path directory;

@@ -81,7 +81,7 @@ final class PauseIT extends OneRedis {
         String said = done("trigger price stock");
         assertEquals(2, web2.heard().getJsonArray("indexer").size());
         assertTrue(said.contains("\nprice is paused by "), said);
-        // The pause runs down while the command starts.
+        // The remaining time of the pause decreases while the command starts.
         assertTrue(said.matches("(?s).*@web1 for (30|29) min: deploy; this trigger starts nothing\n.*"), said);
         assertTrue(said.contains("\n  -> indexer-coordinator resume price\n"), said);
         assertEquals("", done("trigger -q price"));

@@ -18,7 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** {@code runs} and {@code logs} on a real Redis with what nodes leave there. */
+/** Tests {@code runs} and {@code logs} on a real Redis, with history entries like those that nodes write. */
 @Tag("slow")
 final class RunsIT extends OneRedis {
     @Test

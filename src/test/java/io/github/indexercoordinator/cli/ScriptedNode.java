@@ -21,7 +21,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** A node as others see it: hears triggers on Redis, and answers each with the events a test gave it. */
+/** A fake node that receives triggers through Redis and responds to each with the events that the test supplied. */
 final class ScriptedNode {
     private static final int LARGEST = 65_536;
 
@@ -30,7 +30,7 @@ final class ScriptedNode {
     private final RedisLink link;
     private final BlockingQueue<JsonObject> heard = new LinkedBlockingQueue<>();
 
-    /** Returns once it hears. */
+    /** Returns once the subscription is confirmed. */
     ScriptedNode(Vertx vertx, String uri, String name, JsonObject... answers) throws Exception {
         this.name = name;
         this.answers = List.of(answers);
@@ -47,7 +47,7 @@ final class ScriptedNode {
         Eventually.eventually("the node listens", triggers::isConfirmed);
     }
 
-    /** The next trigger it has heard. */
+    /** Waits for the next received trigger. */
     JsonObject heard() throws InterruptedException {
         JsonObject trigger = heard.poll(20, TimeUnit.SECONDS);
         if (trigger == null) {
@@ -56,7 +56,7 @@ final class ScriptedNode {
         return trigger;
     }
 
-    /** An event; node, indexer and trigger id are added when it is sent. */
+    /** Creates an event. The node, job and trigger id are added when it is published. */
     static JsonObject event(String event) {
         return new JsonObject().put("event", event);
     }

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Commands find the primary by the sentinels as nodes do. What cannot be reached by any try ends both with the reason. */
+/**
+ * Tests that commands find the primary through the sentinels, as nodes do. After an error that no retry can fix, both
+ * commands and nodes exit with the reason.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
 final class SentinelCommandsIT {

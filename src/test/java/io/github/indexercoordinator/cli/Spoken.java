@@ -4,9 +4,9 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import picocli.CommandLine;
 
-/** What a command line answered. */
+/** The exit code and output of a CLI command. */
 record Spoken(int exitCode, String out, String err) {
-    /** Runs a command line with arguments that are separated by blanks. */
+    /** Runs a command whose arguments are separated by spaces. */
     static Spoken by(CommandLine commandLine, String arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();

@@ -26,7 +26,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** {@code status} on a real Redis with what nodes leave there. */
+/** Tests {@code status} on a real Redis, with state like that which nodes write. */
 @Tag("slow")
 final class StatusIT extends OneRedis {
     private static final String OWNER = "web2:1:0123456789abcdef";
@@ -528,7 +528,7 @@ final class StatusIT extends OneRedis {
                 .getJsonObject(0);
     }
 
-    /** Without line wrapping and severities. */
+    /** Runs a command that must succeed, and returns its output without line wrapping and severity labels. */
     private String done(String arguments) {
         Spoken spoken = site.type(arguments);
         assertEquals(ExitCode.DONE.value(), spoken.exitCode(), spoken.err());

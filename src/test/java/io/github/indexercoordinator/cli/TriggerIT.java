@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code trigger} on a real Redis, among nodes that answer as a test says. */
+/** Tests {@code trigger} on a real Redis, with fake nodes whose responses each test supplies. */
 @Tag("slow")
 final class TriggerIT {
     private final Vertx vertx = Vertx.vertx();
@@ -239,7 +239,9 @@ final class TriggerIT {
         assertTrue(spoken.err().contains("unknown here"), spoken.err());
     }
 
-    /** A node that answers a trigger, and the question how its job is. */
+    /**
+     * Starts a fake HTTP API that responds to a trigger with {@code asked} and to other requests with {@code shown}.
+     */
     private void serve(JsonObject asked, JsonObject shown) throws Exception {
         answer(vertx.createHttpServer()
                 .requestHandler(request -> {
@@ -252,7 +254,7 @@ final class TriggerIT {
                 .listen(httpPort, "127.0.0.1"));
     }
 
-    /** A run that has succeeded, and that another trigger had asked for as well. */
+    /** Writes a ledger in which the run of trigger {@code r1} has succeeded and also covers the given trigger. */
     private void remember(String trigger) throws Exception {
         long fence = System.currentTimeMillis() * 1000;
         JsonObject run = new JsonObject()

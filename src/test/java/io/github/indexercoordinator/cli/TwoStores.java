@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A site with Redis and MySQL, each of which may go away, and indexers of which two share a group. */
+/** Gives each test a site with Redis and MySQL, either of which it may take down, and three jobs, two in one group. */
 abstract class TwoStores {
     static final String WEB2 = "web2:7:0123456789abcdef";
 
@@ -65,7 +65,7 @@ abstract class TwoStores {
         site.close();
     }
 
-    /** The same MySQL under another configuration. */
+    /** Creates a site with the same MySQL database and additional configuration. */
     OperationsSite with(String more) throws Exception {
         return new OperationsSite(directory, INDEXERS, """
                 mysql: { uri: "%s" }
@@ -73,7 +73,7 @@ abstract class TwoStores {
                 %s""".formatted(uri, ttl, more));
     }
 
-    /** The lock's owner in Redis; {@code null} as text when it is free. */
+    /** The lock's owner in Redis, or the string {@code "null"} if the lock is free. */
     String inRedis(String name) throws Exception {
         return site.probe.tell("get", "indexer_lock:" + name);
     }
@@ -84,7 +84,7 @@ abstract class TwoStores {
                 + "' AND expires_at > UNIX_TIMESTAMP(NOW(6)) * 1000000");
     }
 
-    /** Lets somebody hold a lock in MySQL alone. */
+    /** Locks the name for the given owner in MySQL only. */
     void lockInMysql(String name, String owner) throws Exception {
         done("status");
         mysql.tell("REPLACE INTO indexer_lock SET name = 'indexer_lock:" + name + "', owner = '" + owner

@@ -56,7 +56,10 @@ final class WatchIT extends OneRedis {
         assertEquals(ExitCode.UNAVAILABLE.value(), site.type("watch").exitCode());
     }
 
-    /** Tells of two runs, again and again, for nothing says when the command has begun to listen. */
+    /**
+     * Publishes the start of two runs until the text appears, because the command does not signal when it has
+     * subscribed.
+     */
     private void awaitLine(OperationsSite.Typing typing, String text) throws Exception {
         eventually(text, () -> {
             site.probe.tell(

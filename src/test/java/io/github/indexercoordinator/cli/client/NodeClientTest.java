@@ -25,7 +25,10 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Commands show that they know the token, and never the token: while a node is down anybody may listen on its port. */
+/**
+ * Commands prove that they know the HTTP token but never send it, because any process can listen on the port of a node
+ * that is down.
+ */
 @ExtendWith(VertxExtension.class)
 class NodeClientTest {
     private static final Secret TOKEN = new Secret("known-to-nodes");
@@ -84,7 +87,7 @@ class NodeClientTest {
                 .onFailure(Throwable::printStackTrace);
     }
 
-    /** One that asks everybody for the token. */
+    /** Starts a node that requires the token from every client, and returns its port. */
     private int node(Vertx vertx) throws Exception {
         HttpVerticle node = new HttpVerticle(
                 new HttpSettings("0.0.0.0", 0, Secret.NONE),

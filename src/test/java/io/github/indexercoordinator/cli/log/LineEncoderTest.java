@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.slf4j.event.KeyValuePair;
 
-/** The line that a message becomes. */
+/** Tests how a log entry is encoded as one line. */
 class LineEncoderTest {
     private static final String HOSTILE = "a\nb\r\t\"c\" \\ \u001b[31m \u0085 \u2028 \u202e ä 😀";
 

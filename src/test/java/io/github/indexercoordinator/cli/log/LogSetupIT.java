@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** Where the lines of a whole process go. */
+/** Tests which stream a process logs to. */
 @Tag("gate")
 class LogSetupIT {
     @TempDir

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Logging while nobody reads what is logged. */
+/** Tests logging while the output is blocked. */
 class NeverBlockingAppenderTest {
     private static final int QUEUE = 4;
 

@@ -7,7 +7,7 @@ import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Tag;
 
-/** Anybody may publish events, and a terminal shows them. */
+/** Any Redis client can publish events, so their text must be safe to print on a terminal. */
 @Tag("slow")
 class EventFuzzTest {
     @FuzzTest

@@ -49,7 +49,8 @@ final class TriggerWaitTest implements TriggerWait.Source {
                         .toList(),
                 Optional.empty(),
                 Instant.EPOCH,
-                // A new Redis is not complete for the whole period, only since before these events.
+                // The history of a new Redis is complete only from shortly before these events, not for the whole
+                // period.
                 Optional.of(Instant.EPOCH.plusMillis(1)),
                 Optional.empty()));
     }
@@ -95,7 +96,7 @@ final class TriggerWaitTest implements TriggerWait.Source {
                 .isEqualTo(Verdict.refusal(ExitCode.UNAVAILABLE, "not started: no live node may run it"));
     }
 
-    /** The first wording is that of released nodes. */
+    /** Released versions of the node use the wording in the first row. */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
