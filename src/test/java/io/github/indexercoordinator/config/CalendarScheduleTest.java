@@ -17,15 +17,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The forms that Java's schedulers have beyond cron: {@code L}, {@code #} and {@code @every}. */
+/** Tests the schedule forms that Java schedulers add to cron: {@code L}, {@code #} and {@code @every}. */
 final class CalendarScheduleTest {
     private static final List<String> DAYS = List.of("SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT");
     private static final List<String> ZONES =
             List.of("UTC", "Europe/Berlin", "America/New_York", "America/Santiago", "Australia/Lord_Howe");
 
     /**
-     * Quartz selects the local times, in UTC, because it drops a time that a clock change skips. Such a time runs at
-     * the change here, and a repeated one in its first pass.
+     * Quartz computes the expected local times in UTC, because in a real zone it drops a time that a clock change
+     * skips. Our schedule runs a skipped time at the clock change, and a repeated time at its first occurrence.
      */
     @Test
     @SuppressWarnings("JavaUtilDate")

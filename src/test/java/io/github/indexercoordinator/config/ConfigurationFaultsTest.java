@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** One mistake each, and the message a user gets for it. */
+/** Tests the error message for each kind of configuration mistake. */
 class ConfigurationFaultsTest {
     @TempDir
     Path folder;

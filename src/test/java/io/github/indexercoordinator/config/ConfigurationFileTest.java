@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Which file it is, and files that are none. */
+/** Tests how the configuration file is located, and the errors for files that cannot be read. */
 class ConfigurationFileTest {
     @TempDir
     Path folder;

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 
-/** Every fault is told with its place. */
+/** Checks that any input either loads or is rejected with at least one error message. */
 @Tag("slow")
 class ConfigurationFuzzTest {
     @FuzzTest

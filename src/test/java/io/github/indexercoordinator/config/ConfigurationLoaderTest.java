@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a valid file becomes. */
+/** Tests the configuration that a valid file produces. */
 class ConfigurationLoaderTest {
     @TempDir
     Path folder;

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The table of keys in the documentation is that of the schema. */
+/** Checks the documented keys, defaults and examples against the schema. */
 class DocumentedConfigurationTest {
     private static final Pattern ROW = Pattern.compile("(?m)^\\| `([a-zA-Z]+)` \\| `([^`]*)` \\|");
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Keys from environment variables. */
+/** Tests settings that come from environment variables. */
 class EnvironmentTest {
     @TempDir
     Path folder;

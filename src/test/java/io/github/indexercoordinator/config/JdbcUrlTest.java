@@ -8,7 +8,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** An application's own database URL is refused with the form that works. */
+/** Checks that an application's own database URL, such as a JDBC URL, is rejected with a form that works. */
 final class JdbcUrlTest {
 
     @TempDir

@@ -11,7 +11,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** A configuration file in a folder of its own, for tests: loaded, or its faults without the folder's name. */
+/**
+ * Writes a configuration file to a test directory and loads it. Error messages are returned without the directory's
+ * path.
+ */
 final class LoadedConfiguration {
     private final Path folder;
     private final Installations installations;
@@ -39,7 +42,7 @@ final class LoadedConfiguration {
         }
     }
 
-    /** One indexer of the file, which must be there. */
+    /** Loads the file and returns the given job, which must exist. */
     IndexerSettings indexer(String id, String yaml, Map<String, String> environment) {
         return requireNonNull(of(yaml, environment).indexers().get(id), id);
     }

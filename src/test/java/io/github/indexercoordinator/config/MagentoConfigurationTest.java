@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What an installation says, and what people wrote. */
+/** Tests how the settings discovered in a Magento installation combine with explicit settings. */
 final class MagentoConfigurationTest {
     private static final String ROOT = "magento: { root: shop, discover: true }\n";
 

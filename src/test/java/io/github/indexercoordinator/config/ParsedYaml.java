@@ -8,7 +8,7 @@ import io.github.indexercoordinator.config.yaml.UnfitException;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** YAML read along the schema, without an environment. */
+/** Parses YAML according to the schema, without environment variables. */
 final class ParsedYaml {
     private ParsedYaml() {}
 
@@ -20,12 +20,12 @@ final class ParsedYaml {
         return document;
     }
 
-    /** The value of a key in a document, which must give it. */
+    /** Returns the value of a key, which the document must contain. */
     static <T> T value(Key<T> key, Document document) throws UnfitException {
         return key.type().read(requireNonNull(document.values().get(key.path()), key.path()));
     }
 
-    /** What a key's value means when it is written like this. */
+    /** Parses YAML text as a value of the given key. */
     static <T> T value(Key<T> key, String written) throws ConfigurationException, UnfitException {
         String nested = "{" + key.path().replace(".", ": {") + ": " + written;
         return value(key, document(nested + "}".repeat(key.path().split("\\.", -1).length)));

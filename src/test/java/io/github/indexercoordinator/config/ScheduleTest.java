@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** When the slots of a schedule come, also where clocks are set. */
+/** Tests the slots of a schedule, including across daylight saving time changes. */
 final class ScheduleTest {
     @TempDir
     Path folder;

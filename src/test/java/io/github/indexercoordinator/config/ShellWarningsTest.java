@@ -22,7 +22,7 @@ final class ShellWarningsTest {
         load = new LoadedConfiguration(folder);
     }
 
-    /** Each line has a failing step, and really runs: it gets the warning exactly if it then succeeds. */
+    /** Runs each line, which contains a failing step. The warning must appear if and only if the line exits with 0. */
     @ParameterizedTest
     @ValueSource(
             strings = {

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The file that is shipped shows every key with its default, and no other. */
+/** Checks that the shipped file lists every key with its default, and no other keys. */
 class ShippedConfigurationTest {
     private static final Path SHIPPED = Path.of("conf", "coordinator.yaml");
     private static final String EXAMPLE = "my_indexer";

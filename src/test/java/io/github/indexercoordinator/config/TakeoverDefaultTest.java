@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which jobs have {@code earlyTakeover}. */
+/** Tests for which jobs {@code earlyTakeover} is enabled. */
 final class TakeoverDefaultTest {
     private static final String SHOP = "magento: { root: /shop, discover: true, indexCron: true }\n";
 

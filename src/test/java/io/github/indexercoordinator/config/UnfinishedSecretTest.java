@@ -8,7 +8,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A secret stays hidden however much of it has arrived. */
+/** Checks that a secret stays masked when only a part of it has been read so far. */
 final class UnfinishedSecretTest {
     @ParameterizedTest
     @CsvSource(textBlock = """

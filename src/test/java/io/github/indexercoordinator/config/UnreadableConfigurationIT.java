@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the launcher tells a user who cannot read the configuration. No node is running. */
+/** Tests the launcher's messages for a user who cannot read the configuration. No node is running. */
 @Timeout(120)
 @Tag("slow")
 final class UnreadableConfigurationIT {

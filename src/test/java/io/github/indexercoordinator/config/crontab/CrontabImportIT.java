@@ -131,7 +131,9 @@ final class CrontabImportIT {
                 arguments);
     }
 
-    /** Shows cron a time of each job and the same time on the next day, and checks which lines it starts. */
+    /**
+     * Sets cron's clock to one slot of each job and to the same time on the next day, and checks which lines it starts.
+     */
     private Map<Integer, String> runCron(List<IndexerSettings> jobs) throws Exception {
         Instant time = Instant.parse("2027-01-01T00:00:00Z");
         setClock(time);
@@ -144,7 +146,7 @@ final class CrontabImportIT {
         try {
             Eventually.eventually("cron has started", () -> isIdle(cron));
             for (int step = 0; step < 2 * LINES; step++) {
-                // After a jump of more than three hours, cron does not make up for the minutes in between.
+                // After a clock jump of more than three hours, cron does not catch up on the skipped minutes.
                 Instant tomorrow = time.plus(Duration.ofDays(1));
                 Instant now = step % 2 == 0 ? next(jobs.get(step / 2), tomorrow) : tomorrow;
                 Map<Integer, String> started = runMinute(cron, now);
@@ -177,7 +179,7 @@ final class CrontabImportIT {
                     && isIdle(cron)) {
                 return true;
             }
-            Signal.send("CHLD", cron.pid()); // Ends its sleep.
+            Signal.send("CHLD", cron.pid()); // Wakes cron from its sleep.
             return false;
         });
         return takeRecords();

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The decisions of an import. {@code CrontabImportIT} compares the jobs with the real cron. */
+/** Tests how crontab lines are converted to jobs. {@code CrontabImportIT} compares the jobs with the real cron. */
 final class CrontabImportTest {
     private static final CronHost DEBIAN = new CronHost(
             "www-data",

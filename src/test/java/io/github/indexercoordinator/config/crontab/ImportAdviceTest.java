@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What an import says about the lines that could behave differently as jobs, and how it names them. */
+/** Tests the import's comments on lines that could behave differently as jobs, and the job names that it chooses. */
 final class ImportAdviceTest {
     private static final CronHost DEBIAN = new CronHost(
             "www-data", Map.of("www-data", "/var/www"), ZoneId.of("UTC"), /* isCronie= */ false, CronEnvironment.PLAIN);
