@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The process that asked for a command goes away; the command must not outlive its lease. */
+/** Kills or suspends the process that launched a command. The command must not outlive its lease. */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
 class CoordinatorLossIT {

@@ -109,7 +109,7 @@ final class GuardArgumentsIT {
         return read("checksum");
     }
 
-    /** Each character of the result is one byte. */
+    /** Returns the arguments that the command received, with one character for each byte. */
     private List<String> received(GuardTools tools, List<String> arguments) throws Exception {
         List<String> command = new ArrayList<>(List.of("sh", "-c", "printf '\\0%s' \"$@\" >arguments", "sh"));
         command.addAll(arguments);

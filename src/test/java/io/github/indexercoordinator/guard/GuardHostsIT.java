@@ -20,7 +20,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The guard on hosts that have less than this one, or more. */
+/** Tests the guard with the tools of other hosts (Perl, BusyBox, no {@code setpriv}), and with a cgroup. */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("gate")
 class GuardHostsIT {

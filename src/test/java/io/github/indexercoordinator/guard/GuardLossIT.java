@@ -21,7 +21,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The guard itself goes away; its run must be ended and seen to be gone. */
+/** Kills or suspends the guard itself. The run's processes must still be killed, and their exit confirmed. */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("gate")
 class GuardLossIT {
@@ -129,7 +129,7 @@ class GuardLossIT {
     void runThatCannotBeEndedIsNotSaidToHaveEnded(@TempDir Path proc) throws Exception {
         GuardedShell shell = new GuardedShell(
                 new GuardLauncher(GuardTools.find(), new RunCgroups(Optional.empty()), proc, GuardedShell.CLOCK));
-        // Only the guard's death ends the command here; it must be under way when the guard is killed.
+        // Only the guard's death stops the command here, so the command must be running before the guard is killed.
         shell.term(GuardedShell.in(Duration.ofSeconds(2), Duration.ofSeconds(3)))
                 .sh("echo $$; exec sleep 600");
         Waiting.until("its session", () -> !shell.lines.isEmpty());
@@ -140,7 +140,7 @@ class GuardLossIT {
         assertInstanceOf(UnprovenEndException.class, ended.cause());
     }
 
-    /** A process of a session, that no signal reaches. */
+    /** Adds a fake process to the session. It exists only as a file, so no signal can kill it. */
     private static void immortal(Path proc, String session) throws IOException {
         Path process = Files.createDirectory(proc.resolve("999999999"));
         Files.writeString(process.resolve("stat"), "999999999 (a) b) D 1 2 " + session + " 1".repeat(40));

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a command starts and leaves behind ends with it. */
+/** Checks that the child processes of a command are stopped with it, and that unrelated processes are not. */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("gate")
 class GuardOffspringIT {
@@ -37,8 +37,8 @@ class GuardOffspringIT {
             })
     void endsWithTheCommand(String offspring) throws Exception {
         assertEquals(5, new GuardedShell().sh(offspring + " exit 5").exitCode());
-        // Without its mark it can only be known by its argument, and only one of these cases, which run side by side,
-        // has it.
+        // Without its environment, that process can be found only by its argument. The other cases run at the same
+        // time.
         assertTrue(!offspring.contains("601.5")
                 || HostProcesses.withArgument("601.5").isEmpty());
     }
@@ -84,7 +84,10 @@ class GuardOffspringIT {
         assertEquals(143, shell.exitCode());
     }
 
-    /** Anybody may choose the name of his process; it must not read like a member of the command's session. */
+    /**
+     * Any process can choose its own name. A name that imitates the fields of {@code /proc/PID/stat} must not make it a
+     * member of the command's session.
+     */
     @Test
     void aNameMakesNoMember(@TempDir Path folder) throws Exception {
         Path session = folder.resolve("session");
@@ -106,7 +109,7 @@ class GuardOffspringIT {
         }
     }
 
-    /** Everybody is told the ids of runs. */
+    /** Run ids are public, so they cannot prove that a process belongs to a run. */
     @Test
     void whoKnowsTheRunsIdIsNoMember() throws Exception {
         GuardedShell shell = new GuardedShell().sh("echo up; exec sleep 600").awaitLine("up");
@@ -122,7 +125,7 @@ class GuardOffspringIT {
         }
     }
 
-    /** As in a shell of root's in which {@code su} was typed. */
+    /** An example is a root shell in which an operator has run {@code su}. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aSessionWithAMemberInItLivesOn(boolean withoutGuard) throws Exception {

@@ -28,7 +28,9 @@ final class GuardScriptIT {
     private static final long KILL = STOP + 1_000;
     private static final long GIVE_UP = KILL + 1_000;
     private static final String EXIT_WHEN_READY = " & until [ -e ready ]; do sleep 0.02; done";
-    /** For a scan, whose session the guard leads. */
+    /**
+     * Shell code that sends TERM to the guard. It works only inside a scan, because the guard leads the scan's session.
+     */
     private static final String TERM_TO_GUARD = "kill -TERM $(cut -d ' ' -f 6 /proc/$$/stat)";
 
     private StandaloneGuard guard;
@@ -180,11 +182,11 @@ final class GuardScriptIT {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                // The mark, in another session.
+                // The worker has the run's mark, but is in another session.
                 "setsid %s",
-                // The command's session, in another process group.
+                // The worker is in the command's session, but in another process group.
                 "env -i bash -c 'set -m; %s &'",
-                // The session of a marked process, which ignores TERM.
+                // The worker is in the session of a marked process that ignores TERM.
                 "setsid sh -c 'trap : TERM; env -i %s; :'"
             })
     void childOutsideTheProcessGroupIsStoppedAndKilledAtTheDeadlines(String launcher) throws Exception {
@@ -199,7 +201,7 @@ final class GuardScriptIT {
         assertThat(guard.awaitLastWord()).isEqualTo("empty 0 ended children");
     }
 
-    /** A process shows no mark during execve, so a scan can miss it. */
+    /** During execve, a process's environment does not show the run's mark, so a scan can miss the process. */
     @Test
     void twoEmptyScansInARowDoNotEndTheRun() throws Exception {
         guard.beforeEachScan("[ $((scan % 3)) = 0 ] || exit 1");
@@ -214,7 +216,7 @@ final class GuardScriptIT {
         Path cgroup = guard.useFakeCgroup();
         guard.beforeEachScan("[ $((scan % 2)) = 0 ] || exit 1");
 
-        // Like a child that could not join the cgroup, it is not listed there.
+        // Simulates a child that could not join the cgroup and is therefore not listed in it.
         run(": >" + cgroup.resolve("cgroup.procs") + "; sleep 600 &");
 
         assertChildIsFoundAndStopped();

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-@Tag("quiet") // Its leases last less than a second.
+@Tag("quiet") // The leases in these tests last less than a second.
 @Execution(ExecutionMode.CONCURRENT)
 class GuardTimeIT {
     private static final Duration LONG = Duration.ofSeconds(60);
@@ -99,7 +99,7 @@ class GuardTimeIT {
     void commandHasNoStreamsOfTheGuard() throws Exception {
         GuardedShell shell = new GuardedShell().run("ls", "/proc/self/fd");
         assertEquals(0, shell.exitCode());
-        // The last is that of ls itself.
+        // {@code ls} itself opens descriptor 3.
         assertEquals(List.of("0", "1", "2", "3"), List.copyOf(shell.lines));
     }
 }

@@ -14,23 +14,28 @@ import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
-/** A process of its own that keeps one command under a guard, renewing ten times a second, until somebody ends it. */
+/**
+ * A separate JVM that runs one command under a guard and renews its lease ten times a second, until the command exits
+ * or the test kills the JVM.
+ */
 final class GuardedCoordinator {
-    /** What each renewal grants. */
+    /** The lease that each renewal grants. */
     static final Duration TTL = Duration.ofSeconds(5);
 
-    /** Said on standard error once the lease is no longer than that. */
+    /** Printed on standard error once the renewals have been scheduled, which shorten the lease to {@link #TTL}. */
     static final String RENEWING = "renewing";
 
     /** Covers the guard's search for processes, which precedes TERM and is slow on a busy host. */
     private static final Duration GRACE = Duration.ofSeconds(2);
 
-    /** A fresh JVM on a busy host needs seconds for its first steps. */
+    /** The first lease, which is long because a new JVM on a busy host needs seconds to start working. */
     private static final Duration STARTING = Duration.ofSeconds(20);
 
     private GuardedCoordinator() {}
 
-    /** Starts one in a session of its own, as a terminal's foreground. */
+    /**
+     * Returns a builder for a JVM in its own session, so that its process group can stand for a terminal's foreground.
+     */
     static ProcessBuilder start(String runId, Streams streams, String script) {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         List<String> line = new ArrayList<>(List.of("setsid", java, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));

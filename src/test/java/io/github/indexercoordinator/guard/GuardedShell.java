@@ -17,7 +17,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A command under a guard, as the tests start it: long to live, short to stop, unless said otherwise. */
+/** Starts a command under a guard for a test. By default, the lease is 60 seconds and the grace period is 1 second. */
 final class GuardedShell {
     static final SystemBootClock CLOCK = SystemBootClock.ofThisHost();
     private static final Duration LONG = Duration.ofSeconds(60);
@@ -98,7 +98,7 @@ final class GuardedShell {
         return run("sh", "-c", script);
     }
 
-    /** Why it is not started. */
+    /** Asserts that the script cannot be started, and returns the error message. */
     String refusal(String script) {
         return String.valueOf(
                 assertThrows(CommandStartException.class, () -> sh(script)).getMessage());
@@ -114,7 +114,7 @@ final class GuardedShell {
         return this;
     }
 
-    /** The exit code, and proof that the guard's word is true. */
+    /** Waits for the exit code, and verifies that no process of the run is still alive. */
     int exitCode() throws Exception {
         int code = process().ended().await(1, TimeUnit.MINUTES).exitCode();
         if (!alive().isEmpty()) {

@@ -8,16 +8,16 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What runs on this host, and signals to it. */
+/** Finds processes on this host through {@code /proc}. */
 final class HostProcesses {
     private HostProcesses() {}
 
-    /** The living processes that carry a run's mark. */
+    /** Returns the live processes that have the run's id in their environment. */
     static List<Long> marked(String runId) {
         return having("environ", "\0INDEXER_RUN_ID=" + runId + "\0");
     }
 
-    /** The guard of a run. */
+    /** Returns the process id of the run's guard, or 0 if there is none. */
     static long guardOf(String runId) {
         List<Long> guards = having("cmdline", "\0indexer-guard\0" + runId + "\0");
         return guards.isEmpty() ? 0 : guards.get(0);
@@ -27,7 +27,7 @@ final class HostProcesses {
         return read(Path.of("/proc/" + process + "/stat")).matches("(?s).*\\) T .*");
     }
 
-    /** The living processes started with an argument. */
+    /** Returns the live processes whose command line contains the argument. */
     static List<Long> withArgument(String argument) {
         return having("cmdline", "\0" + argument + "\0");
     }

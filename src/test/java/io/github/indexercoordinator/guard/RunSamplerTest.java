@@ -101,7 +101,7 @@ final class RunSamplerTest {
         process(OTHER, OTHER, START - 1, "");
         assertThat(ports(sample())).containsOnly(COMMAND);
 
-        // A read of either file would now make it a member.
+        // Reading either file again would now make the process a member of the run.
         stat(OTHER, COMMAND, START);
         write(OTHER + "/environ", MARK);
 

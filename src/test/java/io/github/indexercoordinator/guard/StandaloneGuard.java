@@ -64,12 +64,15 @@ final class StandaloneGuard implements AutoCloseable {
         waitForChildren = centiseconds;
     }
 
-    /** Starts the guard as the launcher does for {@code exec}. The command's standard output goes to the words. */
+    /**
+     * Makes {@link #start} run the guard as the launcher does for {@code exec}. The command's standard output then goes
+     * to the guard's, which {@link #words} returns.
+     */
     void serveExec() {
         fifos = "open";
     }
 
-    /** Passes an ordinary directory as the run's cgroup. The test does the kernel's part. */
+    /** Passes an ordinary directory as the run's cgroup. The test must update its files in place of the kernel. */
     Path useFakeCgroup() throws IOException {
         Path directory = Files.createDirectory(folder.resolve("cgroup"));
         Files.writeString(directory.resolve("cgroup.events"), "populated 0\n");
@@ -77,7 +80,7 @@ final class StandaloneGuard implements AutoCloseable {
         return directory;
     }
 
-    /** Runs shell code in place of grep, which follows unless the code exits. {@code $scan} counts from 1. */
+    /** Runs shell code before each scan's grep, which is skipped if the code exits. {@code $scan} counts from 1. */
     void beforeEachScan(String code) throws IOException {
         // Only the first grep of a scan reads environments.
         Path grep = Files.writeString(folder.resolve("bin/grep"), """
@@ -166,7 +169,9 @@ final class StandaloneGuard implements AutoCloseable {
         assertThat(process().isAlive()).as("the guard is alive").isTrue();
     }
 
-    /** Waits for the guard to exit, and asserts that no process of the run has survived. */
+    /**
+     * Waits for the guard to exit, asserts that no process of the run has survived, and returns the guard's last line.
+     */
     String awaitLastWord() {
         Waiting.until("the guard exits", () -> !process().isAlive());
         List<String> words = words();

@@ -5,13 +5,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** Waits for what comes by itself. */
+/** Polls until a condition becomes true. */
 final class Waiting {
     private static final Duration LIMIT = Duration.ofMinutes(1);
 
     private Waiting() {}
 
-    /** Returns once it holds; fails after a minute. */
+    /** Returns once the condition is true. Fails after a minute. */
     static void until(String what, BooleanSupplier condition) {
         long end = System.nanoTime() + LIMIT.toNanos();
         while (!condition.getAsBoolean()) {
