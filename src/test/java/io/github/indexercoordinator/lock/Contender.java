@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 /** One node's race and lease for one job, in virtual time and without a command. */
 final class Contender implements LockTerms.EventFactory, Lease.Listener {
     static final String JOB = "price";
-    /** A token of a node that is no contender. */
+    /** The owner token of a node that the test does not simulate. */
     static final String OTHER_NODE = "web9:1:0000000000000009";
 
     static final Duration TTL = Duration.ofSeconds(60);
@@ -104,7 +104,7 @@ final class Contender implements LockTerms.EventFactory, Lease.Listener {
         return new SilenceableStore(name, () -> time.now().toNanos() / 1000);
     }
 
-    /** Stores of which this many are enough. They are written in the opposite order. */
+    /** Combines the stores with the given quorum. The stores are written in the reverse of the given order. */
     static LockStores anyOf(int quorum, LockStore... stores) {
         return new LockStores(
                 Stream.of(stores)
@@ -121,7 +121,7 @@ final class Contender implements LockTerms.EventFactory, Lease.Listener {
         return Copy.of(store.ledger(JOB)).ledger();
     }
 
-    /** The store applies writes at once, but replies only when the result is completed. */
+    /** Makes the store apply writes at once, but delay its replies until the returned promise is completed. */
     static Promise<Void> delayReplies(SilenceableStore store) {
         Promise<Void> replies = Promise.promise();
         store.writeReplies = replies.future();
@@ -151,7 +151,7 @@ final class Contender implements LockTerms.EventFactory, Lease.Listener {
         return race.run(List::of, () -> false);
     }
 
-    /** Triggers the job, and lets a second pass, in which the race must have been won. */
+    /** Triggers the job, advances the clock by a second, and asserts that the run was granted. */
     @CanIgnoreReturnValue
     Grant granted() {
         Future<RaceOutcome> outcome = trigger();

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The rule, line by line. */
+/** Tests each rule by which {@link Decision} grants, queues or skips a run. */
 final class DecisionTest {
     private static final long SECOND = 1_000_000;
     private static final long NOW = 1_000 * SECOND;
@@ -33,7 +33,7 @@ final class DecisionTest {
         return new TriggerRequest(Optional.of(id).filter(text -> !text.isEmpty()), "test", ASKED);
     }
 
-    /** What a store shows {@code ago} seconds after a run began. */
+    /** Returns the ledger of an unfinished run that started {@code ago} seconds ago. */
     private static Ledger begun(long ago) {
         long fence = NOW - ago * SECOND;
         return Ledger.NONE.started(new LastRun(
@@ -235,7 +235,7 @@ final class DecisionTest {
                 decide(answer.ledger(), false, false, QUEUE, later()).kind());
     }
 
-    /** Heard after the run that was given up began. */
+    /** Returns a trigger that arrives after the last run has started. */
     private static TriggerRequest later() {
         return new TriggerRequest(Optional.empty(), "test", ASKED.plusSeconds(1));
     }

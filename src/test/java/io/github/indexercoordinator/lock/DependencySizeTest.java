@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** The configuration check for large dependency graphs calculates with these sizes. */
+/** The configuration check for large dependency graphs assumes these sizes. */
 class DependencySizeTest {
     private static final long FENCE = 1_800_000_000_000_000L;
 

@@ -39,7 +39,10 @@ final class HiddenHolderTest {
         redis.forget();
     }
 
-    /** A process that starts under this name takes over the first token of its predecessor. */
+    /**
+     * Simulates an {@code exec} process. Each one has the same name, so it generates the same first owner token as its
+     * predecessor.
+     */
     private Contender execProcess(LockStores stores) {
         return new Contender("exec", time, stores, job -> job.exec = true);
     }
@@ -321,7 +324,7 @@ final class HiddenHolderTest {
         assertThat(AbandonedRun.newest(ledgerIn(mysql))).map(AbandonedRun::node).contains("dead");
     }
 
-    /** Returns a node that has read another node's run, before both stores lost their data. */
+    /** Lets a node read another node's run, erases the data of both stores, and returns the reading node. */
     private Contender loseDataInBothStores(int quorum) {
         Contender holder = new Contender("web3", time, anyOf(quorum, redis, mysql));
         Contender node = new Contender("web4", time, anyOf(quorum, redis, mysql));

@@ -32,7 +32,7 @@ final class LeaseLossTest {
     private final SilenceableStore redis = Contender.store("redis", time);
     private final SilenceableStore mysql = Contender.store("mysql", time);
     private final Contender web1 = new Contender("web1", time, anyOf(1, redis, mysql));
-    /** Cannot reach MySQL. */
+    /** A node that cannot reach MySQL. */
     private final Contender web2 = new Contender("web2", time, anyOf(1, redis));
 
     private final Grant grant = grantOf(web1.trigger());

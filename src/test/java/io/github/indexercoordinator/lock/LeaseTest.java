@@ -46,7 +46,9 @@ final class LeaseTest {
         return node.lease(grantOf(node.trigger()));
     }
 
-    /** The loss must leave exactly the stop time until the end of a lease whose write was sent at this time. */
+    /**
+     * Asserts that the loss is reported exactly {@code STOP_TIME} before the end of a lease requested at {@code sent}.
+     */
     private void assertLostInTime(Contender node, Duration sent) {
         time.advanceTo(sent.plus(LEASE).minus(STOP_TIME).minusMillis(1));
         assertThat(node.losses).isEmpty();

@@ -4,7 +4,7 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Tag;
 
-/** Others may write into a store what no ledger is. */
+/** Other programs can write arbitrary text into a store. Every ledger read from such text must survive a round trip. */
 @Tag("slow")
 class LedgerFuzzTest {
     @FuzzTest

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a ledger tells people of runs that have failed. */
+/** Tests how failures and outcomes are stored in a ledger's text. */
 final class LedgerTextTest {
     private static final String WEB2 = "web2:1:0123456789abcdef";
 

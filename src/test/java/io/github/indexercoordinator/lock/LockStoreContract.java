@@ -23,7 +23,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What every lock store must do. It adds reads, application locks and contention to the rules for writes. */
+/**
+ * The tests that every lock store must pass. This class adds reads, named socket locks and contention to the tests of
+ * writes.
+ */
 public abstract class LockStoreContract extends LockWriteContract {
     protected static final List<String> NAMES = List.of("price", "group.catalog");
 
@@ -188,7 +191,9 @@ public abstract class LockStoreContract extends LockWriteContract {
         assertEquals(Integer.toString(rounds), look("price").ledgerText());
     }
 
-    /** Counts in the ledger, under the lock: a count that is lost or made by two would show. */
+    /**
+     * Increments a counter in the ledger with each acquisition, so that a lost or duplicated update changes the total.
+     */
     private static int compete(LockStore client, List<String> names, String token, AtomicInteger holders) {
         int won = 0;
         View seen = answer(client.read(names));

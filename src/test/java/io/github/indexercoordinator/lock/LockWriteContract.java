@@ -354,7 +354,7 @@ public abstract class LockWriteContract {
                         test));
     }
 
-    /** Also checks that the case leaves another job alone, which has a similar name, the same owner and ledger. */
+    /** Also checks that the case does not affect another job that has a similar name and the same owner and ledger. */
     private DynamicTest testOf(String title, List<String> names, String ledgerFormat, ThrowingConsumer<Job> test) {
         return dynamicTest(title, () -> {
             Job bystander = new Job(List.of(names.get(0).replace('_', '-')), ledgerFormat);

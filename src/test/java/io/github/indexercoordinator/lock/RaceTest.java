@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** From a trigger to a lease and its end, with two stores in hand and in virtual time. */
+/** Tests a run from its trigger to the end of its lease, with two fake stores in virtual time. */
 final class RaceTest {
     private final VirtualTime time = new VirtualTime();
     private final SilenceableStore redis = Contender.store("redis", time);
@@ -133,7 +133,7 @@ final class RaceTest {
         assertInstanceOf(RaceOutcome.Unavailable.class, web1.trigger().result());
         assertEquals(List.of("lock-won"), redis.told);
         redis.eventRepliesLost = false;
-        time.advance(TTL); // its lock has run out, and somebody else is faster
+        time.advance(TTL); // web1's lock expires, and web2 acquires it first
         web2.granted();
         Future<RaceOutcome> refused = web1.trigger();
         time.advance(Duration.ofSeconds(1));
