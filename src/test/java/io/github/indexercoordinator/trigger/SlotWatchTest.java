@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Slots by clocks that go wrong, that stop, and that are set. */
+/** Tests slot detection with clocks that are skewed, jump ahead or are set back. */
 final class SlotWatchTest {
     private static final Instant START = Instant.parse("2026-11-30T02:09:30Z");
 
@@ -71,7 +71,7 @@ final class SlotWatchTest {
         assertEquals(Optional.of(new Sight.Come(START.plusSeconds(30))), watch.look(START.plusSeconds(30)));
     }
 
-    /** Each node looks every second at a clock of its own; the ids are what the stores see. */
+    /** Each node polls its own clock every second. The map counts the trigger ids that the stores would receive. */
     @Test
     void skewedNodesAskForTheSameSlotsThroughBothChangesOfTheClock() throws Exception {
         Map<String, Integer> asked = new TreeMap<>();

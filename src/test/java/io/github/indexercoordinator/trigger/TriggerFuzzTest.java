@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 
-/** Anybody may publish triggers. */
+/** Any Redis client can publish triggers, so the parser must handle arbitrary input. */
 @Tag("slow")
 class TriggerFuzzTest {
     private final TriggerParser parser = new TriggerParser(new KnownJobs(List.of("price", "stock")));

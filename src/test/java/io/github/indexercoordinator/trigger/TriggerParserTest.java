@@ -170,7 +170,7 @@ class TriggerParserTest {
         return new Trigger(indexer, Optional.of(id), source);
     }
 
-    /** Else a run at noon would use up the one that is planned for the night. */
+    /** Otherwise, a manual run with that id would make the scheduled run a duplicate. */
     @Test
     void theIdOfASlotToComeIsRefused() {
         Instant slot = Instant.parse("2026-11-30T02:10:00Z");

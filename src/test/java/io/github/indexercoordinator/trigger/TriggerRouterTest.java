@@ -79,7 +79,7 @@ class TriggerRouterTest {
         assertEquals(true, route("price", 0, 1).get(0).failed());
     }
 
-    /** Triggers with the ids from a number on. */
+    /** Routes {@code count} triggers with consecutive ids, starting at {@code from}. */
     @CanIgnoreReturnValue
     private List<Future<JsonObject>> route(String indexer, int from, int count) {
         return answer(Future.future(routed -> context.runOnContext(hop -> {
