@@ -49,7 +49,7 @@ final class CommandLinesTest {
     }
 
     @Test
-    void versionIsThatOfTheBuild() {
+    void versionOptionPrintsTheBuildVersion() {
         Spoken spoken = runWith(nothingConfigured(), "--version");
         assertTrue(spoken.out().matches("indexer-coordinator \\d+\\.\\d+\\.\\d+\\S*\\R"), spoken.out());
     }
@@ -62,7 +62,7 @@ final class CommandLinesTest {
     }
 
     @Test
-    void everyFaultOfTheConfigurationIsToldOnALine() {
+    void eachConfigurationErrorIsPrintedOnItsOwnLine() {
         Spoken spoken = runWith(nothingConfigured(), "run");
         assertEquals(
                 List.of("first fault", "second\\u001bfault"),
@@ -71,7 +71,7 @@ final class CommandLinesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"rnu", "run --confg=x", "run surplus"})
-    void wrongUseEndsWith64AndAHint(String arguments) {
+    void usageErrorExitsWith64AndAHint(String arguments) {
         Spoken spoken = runWith(nothingConfigured(), arguments);
         assertEquals(ExitCode.USAGE.value(), spoken.exitCode());
         assertEquals(2, spoken.err().lines().count(), spoken.err());
@@ -79,7 +79,7 @@ final class CommandLinesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"statuss", "Status"})
-    void nearestCommandIsNamed(String typo) {
+    void mistypedCommandSuggestsTheClosestCommand(String typo) {
         assertTrue(runWith(nothingConfigured(), typo).err().contains("Did you mean: indexer-coordinator status"));
     }
 
@@ -150,7 +150,7 @@ final class CommandLinesTest {
     }
 
     @Test
-    void nearestOptionIsNamed() {
+    void mistypedOptionSuggestsTheClosestOption() {
         assertTrue(runWith(nothingConfigured(), "run --confg=x").err().contains("--config"));
     }
 
@@ -163,7 +163,7 @@ final class CommandLinesTest {
     }
 
     @Test
-    void unexpectedFailureShowsItsStackWhenAsked() {
+    void verboseOptionShowsTheStackTraceOfAnUnexpectedFailure() {
         assertTrue(runWith(broken(), "run -v").err().contains("\tat "));
     }
 

@@ -38,7 +38,7 @@ final class CommandScriptIT {
 
     @Tag("quiet") // The launcher builds the archive at a low priority, so parallel tests can starve it.
     @Test
-    void anArchiveIsMadeAtFirstUseAndNeverInTheWay() throws Exception {
+    void classArchiveIsCreatedOnFirstUseAndAnInvalidOneIsIgnored() throws Exception {
         CommandScript script = new CommandScript(directory, cache);
         Answer first = script.call("--version");
         assertEquals(0, first.exitCode(), first.err());
@@ -55,7 +55,7 @@ final class CommandScriptIT {
     }
 
     @Test
-    void aCacheThatCannotBeWrittenIsDoneWithout() throws Exception {
+    void launcherWorksWithoutAWritableCache() throws Exception {
         Answer answer = new CommandScript(directory, Path.of("/dev/null")).call("--version");
         assertEquals(0, answer.exitCode());
         assertEquals("", answer.err());
@@ -64,7 +64,7 @@ final class CommandScriptIT {
 
     @Tag("quiet") // The launcher builds the archive at a low priority, so parallel tests can starve it.
     @Test
-    void manyFirstCallsMakeOne() throws Exception {
+    void concurrentFirstCallsCreateOneClassArchive() throws Exception {
         CommandScript script = new CommandScript(directory, cache);
         Path nowhere = Path.of("/dev/null");
         List<Process> calls = List.of(
@@ -81,7 +81,7 @@ final class CommandScriptIT {
 
     /** After {@code sudo -E}, the home directory belongs to the calling user, who could replace root's files there. */
     @Test
-    void rootKeepsNothingInTheHomeOfAnother() throws Exception {
+    void rootKeepsNoCacheInAnotherUsersHome() throws Exception {
         assumeTrue(ThisUser.isRoot(), "only root can give a folder away");
         Path home = Files.createDirectory(cache.resolve("home"));
         assertEquals(home + "/indexer-coordinator", cacheOf(home));
@@ -103,7 +103,7 @@ final class CommandScriptIT {
     }
 
     @Test
-    void aNodeNeedsNoArchive() throws Exception {
+    void runCommandCreatesNoClassArchive() throws Exception {
         CommandScript script = new CommandScript(directory, cache);
         assertEquals(
                 ExitCode.CONFIGURATION.value(),
@@ -113,7 +113,7 @@ final class CommandScriptIT {
 
     /** A full disk has the same effect. After exit code 78, systemd would not restart the node once space is free. */
     @Test
-    void aNodeThatCannotMakeItsTokenMayBeStartedAgain() throws Exception {
+    void failureToCreateTheHttpTokenExitsWithARestartableCode() throws Exception {
         Files.writeString(directory.resolve("c.yaml"), "indexers: { price: {} }");
         Files.writeString(directory.resolve("state"), "where its folder would be");
         Answer answer = new CommandScript(directory, cache).call("-c", "c.yaml", "run");

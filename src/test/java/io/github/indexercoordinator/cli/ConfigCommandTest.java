@@ -40,7 +40,7 @@ class ConfigCommandTest {
     }
 
     @Test
-    void checkFailsIfANodeWould() throws Exception {
+    void configCheckFailsOnAConfigurationThatANodeWouldReject() throws Exception {
         assertThat(run("config check", "defaults: { env: { A: '${UNSET}' } }").exitCode())
                 .isEqualTo(78);
         assertThat(run("config", "").exitCode()).isEqualTo(64);

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ContainerAdviceIT {
     @ParameterizedTest
     @ValueSource(strings = {"status", "doctor"})
-    void remedyDoesNotNeedSystemd(String command, @TempDir Path folder) throws Exception {
+    void adviceInAContainerDoesNotMentionSystemctl(String command, @TempDir Path folder) throws Exception {
         try (RedisProcess redis = new RedisProcess().start()) {
             Path file = Files.writeString(folder.resolve("coordinator.yaml"), """
                     redis: { uris: ["%s"] }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 @Tag("gate")
 final class ContentionIT extends OneRedis {
     @Test
-    void anEmptyServerThatNoNodeHasUsedIsQuietButIncomplete() {
+    void emptyHistoryIsReportedAsQuietButIncomplete() {
         assertEquals("""
                 JOB    TRIES  WON  WAITED  SKIPPED  MID-RUN SKIPS  TYPICAL RUN  LONGEST  VERDICT
                 price  0      0    0       0        -              -            -        quiet
@@ -25,7 +25,7 @@ final class ContentionIT extends OneRedis {
     }
 
     @Test
-    void theHistoryTellsWhoWaitedForWhom() throws Exception {
+    void contentionShowsWhichNodeWasSkippedAndWhichHeldTheLock() throws Exception {
         aRunAndOneWhoWaited(Duration.ofHours(1));
 
         String text = done("contention price");
@@ -38,7 +38,7 @@ final class ContentionIT extends OneRedis {
     }
 
     @Test
-    void whatHappenedAtAMomentIsToldByItself() throws Exception {
+    void atOptionShowsOnlyTheEventsAroundThatTime() throws Exception {
         aRunAndOneWhoWaited(Duration.ofHours(1));
         String at = Instant.now().minus(Duration.ofHours(1)).toString();
         assertTrue(done("contention price --at " + at).contains(" web2: price skipped, held by web1, 59 s"), at);
@@ -46,7 +46,7 @@ final class ContentionIT extends OneRedis {
     }
 
     @Test
-    void countersReachFurtherThanTheSkipsThemselves() throws Exception {
+    void skipCountersIncludeSkipsThatTheHistoryNoLongerHas() throws Exception {
         String hour = Instant.now().toString().substring(0, "2026-11-30T16".length());
         site.probe.tell("hset", "indexer:history:skips:" + hour + "Z", "[\"price\",\"web2\",\"held\",\"web1\"]", 12);
 
@@ -68,7 +68,7 @@ final class ContentionIT extends OneRedis {
     }
 
     @Test
-    void withoutRedisAndANodeNobodyCanSay() {
+    void contentionFailsWithoutRedisAndWithoutANode() {
         site.redis.close();
         Spoken spoken = site.type("contention");
         assertEquals(ExitCode.UNAVAILABLE.value(), spoken.exitCode(), spoken.err());
@@ -77,7 +77,7 @@ final class ContentionIT extends OneRedis {
     }
 
     @Test
-    void whatIsNotConfiguredOrTooLongAgoIsWrongUse() {
+    void unknownJobOrTooLongAPeriodIsAUsageError() {
         assertEquals(ExitCode.USAGE.value(), site.type("contention nobody").exitCode());
         assertEquals(ExitCode.USAGE.value(), site.type("contention --since 32d").exitCode());
     }

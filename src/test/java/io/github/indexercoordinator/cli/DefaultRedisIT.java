@@ -32,7 +32,7 @@ final class DefaultRedisIT {
     }
 
     @Test
-    void nodeWarnsAtItsStart() throws Exception {
+    void nodeWarnsOfTheDefaultRedisAddressAtStartup() throws Exception {
         try (CoordinatorProcess node = isolated("run")) {
             eventually("the node warns", () -> node.out().contains(WARNING));
         }
@@ -40,7 +40,7 @@ final class DefaultRedisIT {
 
     @ParameterizedTest
     @CsvSource({"doctor, true", "exec a -- true, false"})
-    void doctorWarnsButACommandFromCronDoesNot(String arguments, boolean warns) throws Exception {
+    void doctorWarnsOfTheDefaultRedisAddressButExecDoesNot(String arguments, boolean warns) throws Exception {
         try (CoordinatorProcess command = isolated(arguments)) {
             assertThat(command.exitCode()).as(command::err).isEqualTo(69);
             assertThat((command.out() + command.err()).contains(WARNING)).isEqualTo(warns);

@@ -17,7 +17,7 @@ final class DoctorIT extends TwoStores {
     private static final String SHOP = "defaults: { command: [/bin/sh, -c, \"true\"], directory: / }";
 
     @Test
-    void aHealthyPlaceKeepsNothingFromWorking() throws Exception {
+    void doctorPassesOnAHealthySetup() throws Exception {
         Spoken spoken = spoken(SHOP, "doctor");
         assertEquals(0, spoken.exitCode(), spoken.out() + spoken.err());
         assertTrue(spoken.out().contains("and grants leases"), spoken.out());
@@ -27,7 +27,7 @@ final class DoctorIT extends TwoStores {
     }
 
     @Test
-    void aSilentStoreIsNamedAndTheOtherStillLookedAt() throws Exception {
+    void doctorReportsAStoreThatIsDownAndStillChecksTheOther() throws Exception {
         site.redis.kill();
         Spoken spoken = site.type("doctor");
         assertEquals(69, spoken.exitCode(), spoken.out());
@@ -36,7 +36,7 @@ final class DoctorIT extends TwoStores {
     }
 
     @Test
-    void aMissingCommandIsAProblemForPrograms() throws Exception {
+    void doctorJsonReportsAMissingProgramAsAProblem() throws Exception {
         Spoken spoken = spoken("defaults: { command: [bin/magento], directory: / }", "doctor --json");
         assertEquals(78, spoken.exitCode(), spoken.out());
         assertTrue(
@@ -50,7 +50,7 @@ final class DoctorIT extends TwoStores {
 
     @ParameterizedTest
     @CsvSource({"/bin/true, 69", "/missing, 78"})
-    void deadPeerIsUnavailableUnlessTheSetupIsWrongToo(String command, int exitCode) throws Exception {
+    void deadPeerExitsWith69UnlessTheSetupIsAlsoWrong(String command, int exitCode) throws Exception {
         try (OperationsSite shop = with("defaults: { command: [" + command + "], directory: / }")) {
             shop.probe.tell("hset", "indexer:history:nodes", "web2", System.currentTimeMillis() - 200_000);
 
@@ -62,14 +62,14 @@ final class DoctorIT extends TwoStores {
     }
 
     @Test
-    void noPasswordIsShown() throws Exception {
+    void doctorDoesNotPrintTheRedisPassword() throws Exception {
         Spoken spoken = spoken(SHOP + "\nredis: { uris: [redis://127.0.0.1:1], password: hunter2 }", "doctor");
         assertEquals(69, spoken.exitCode(), spoken.out());
         assertFalse((spoken.out() + spoken.err()).contains("hunter2"), spoken.out());
     }
 
     @Test
-    void aNodeOfAnotherShopIsNamedWithTheRemedyByStatusToo() throws Exception {
+    void doctorAndStatusReportAnotherShopInTheSameNamespace() throws Exception {
         String node = "indexer-coordinator/0.1.0/%s/" + site.configurationHash() + "/"
                 + site.configuration().names() + "/looks%s";
         try (RespConnection same = new RespConnection(site.redis.port());

@@ -27,7 +27,7 @@ final class DoctorRedisIT extends OneRedis {
     }
 
     @Test
-    void namesForScriptsIncludeTheDatabaseAndTheNamespace() throws Exception {
+    void doctorShowsTheDatabaseAndNamespacedKeyNames() throws Exception {
         String settings =
                 "redis: { uris: ['redis://127.0.0.1:%d/5'] }%nnamespace: 'shop:'".formatted(site.redis.port());
         try (OperationsSite shop = new OperationsSite(directory, "price: {}", settings)) {
@@ -39,7 +39,7 @@ final class DoctorRedisIT extends OneRedis {
     }
 
     @Test
-    void aReplicaIsAProblem() throws Exception {
+    void redisReplicaIsAProblem() throws Exception {
         try (RedisProcess primary = new RedisProcess()) {
             site.redis.follow(primary.start());
             problem("is a replica, and locks need the primary", "point redis.uris at the primary");
@@ -47,13 +47,13 @@ final class DoctorRedisIT extends OneRedis {
     }
 
     @Test
-    void aUserWhoMayRunNoScriptIsAProblem() throws Exception {
+    void redisUserWithoutEvalPermissionIsAProblem() throws Exception {
         site.probe.tell("acl", "setuser", "default", "-eval");
         problem("no permissions to run the 'eval' command", "docs/reference/redis.md");
     }
 
     @Test
-    void aDiskThatTakesNothingIsNotMistakenForAServerThatIsAway() throws Exception {
+    void failedRedisSaveIsReportedAsADiskProblem() throws Exception {
         site.probe.tell("config", "set", "dir", "/proc");
         site.probe.tell("config", "set", "save", "3600 1");
         site.probe.tell("bgsave");
@@ -65,7 +65,7 @@ final class DoctorRedisIT extends OneRedis {
     }
 
     @Test
-    void aNameThatLeadsNowhereIsToBeCorrected() throws Exception {
+    void doctorAdvisesCorrectingAnUnresolvableRedisHost() throws Exception {
         site.close();
         site = new OperationsSite(directory, "price: {}", "redis: { uris: [redis://nowhere.invalid] }");
         String out = site.type("doctor").out();
@@ -73,7 +73,7 @@ final class DoctorRedisIT extends OneRedis {
     }
 
     @Test
-    void evictionAndLostDataAreWarnedOf() throws Exception {
+    void doctorWarnsOfEvictionAndMissingPersistence() throws Exception {
         site.probe.tell("config", "set", "maxmemory-policy", "allkeys-lru");
         String out = site.type("doctor").out();
         assertTrue(out.contains("-> set maxmemory-policy noeviction"), out);
@@ -100,7 +100,7 @@ final class DoctorRedisIT extends OneRedis {
     }
 
     @Test
-    void deniedConfigGetsAdviceForBothKindsOfServer() throws Exception {
+    void deniedConfigCommandGetsAdviceForOwnAndManagedServers() throws Exception {
         site.probe.tell("acl", "setuser", "default", "-config");
 
         assertThat(site.type("doctor").out()).contains("administrator", "managed service");
@@ -113,14 +113,14 @@ final class DoctorRedisIT extends OneRedis {
     }
 
     @Test
-    void aCacheOfMagento249BesideTheLocksIsWarnedOf() throws Exception {
+    void doctorWarnsOfAMagento249CacheInTheLockDatabase() throws Exception {
         site.probe.tell("sadd", "cache:id_tags:69d_global__config", "config");
         String out = site.type("doctor").out();
         assertTrue(out.contains("this database also holds a Magento cache"), out);
     }
 
     @Test
-    void cacheIsFoundAmongManyKeysWithoutExists() throws Exception {
+    void magentoCacheIsFoundAmongManyKeysWithoutTheExistsCommand() throws Exception {
         site.probe.tell("debug", "populate", 20_000);
         site.probe.tell("sadd", "zc:tags", "config");
         site.probe.tell("acl", "setuser", "default", "-exists");
@@ -131,7 +131,7 @@ final class DoctorRedisIT extends OneRedis {
 
     @ParameterizedTest
     @ValueSource(strings = {"PSUBSCRIBE", "XADD"})
-    void missingCommandIsAProblem(String command) throws Exception {
+    void unsupportedRedisCommandIsAProblem(String command) throws Exception {
         try (RedisProcess reduced = new RedisProcess("--rename-command", command, "").start()) {
             site.close();
             site = new OperationsSite(directory, "price: {}", "redis: { uris: [" + reduced.uri() + "] }");

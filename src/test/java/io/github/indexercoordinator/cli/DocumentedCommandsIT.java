@@ -43,7 +43,7 @@ final class DocumentedCommandsIT {
             """;
 
     @Test
-    void whatTheDocsTellPeopleToTypeWorks() throws Exception {
+    void documentedCommandsSucceed() throws Exception {
         List<String> commands = commands();
         assertTrue(commands.size() > 20, commands::toString);
         try (Site site = new Site("documented")) {

@@ -20,7 +20,7 @@ final class ExecFallbackIT extends TwoStores {
     private static final Duration LONGER_THAN_THE_TTL = Duration.ofSeconds(4);
 
     @Test
-    void itHoldsBothAndGivesBothBack() throws Exception {
+    void execAcquiresAndReleasesTheLockInBothStores() throws Exception {
         CompletableFuture<Spoken> exec = site.typing("exec price -- work");
         Command command = site.launcher.next();
         assertTrue(inRedis("price").startsWith("web1:"));
@@ -35,7 +35,7 @@ final class ExecFallbackIT extends TwoStores {
     }
 
     @Test
-    void whoeverHoldsOneOfThemExcludesIt() throws Exception {
+    void lockHeldInOnlyOneStoreBlocksExec() throws Exception {
         lockInMysql("price", WEB2);
         Spoken spoken = site.type("exec price -- work");
         assertEquals(ExitCode.HELD.value(), spoken.exitCode());
@@ -45,7 +45,7 @@ final class ExecFallbackIT extends TwoStores {
     }
 
     @Test
-    void itWaitsForBoth() throws Exception {
+    void execWaitsUntilBothStoresAreFree() throws Exception {
         lockInMysql("price", WEB2);
         CompletableFuture<Spoken> exec = site.typing("exec --wait price -- work");
         eventually(
@@ -59,7 +59,7 @@ final class ExecFallbackIT extends TwoStores {
     }
 
     @Test
-    void itIsDoneUnderMysqlWhileRedisIsDown() throws Exception {
+    void execLocksInMysqlWhileRedisIsDown() throws Exception {
         site.redis.kill();
         CompletableFuture<Spoken> exec = site.typing("exec price -- work");
         Command command = site.launcher.next();
@@ -74,7 +74,7 @@ final class ExecFallbackIT extends TwoStores {
     }
 
     @Test
-    void itIsDoneUnderRedisWhileMysqlAnswersNothing() throws Exception {
+    void execLocksInRedisWhileMysqlDoesNotRespond() throws Exception {
         mariadb.freeze();
         CompletableFuture<Spoken> exec = site.typing("exec -q price -- work");
         Command command = site.launcher.next();
@@ -88,7 +88,7 @@ final class ExecFallbackIT extends TwoStores {
 
     @Test
     @Tag(Leases.EXPIRY)
-    void itOutlivesARedisThatIsAwayForLongerThanTheTtl() throws Exception {
+    void execSurvivesARedisOutageLongerThanTheTtl() throws Exception {
         CompletableFuture<Spoken> exec = site.typing("exec price -- work");
         Command command = site.launcher.next();
         site.redis.kill();
@@ -102,7 +102,7 @@ final class ExecFallbackIT extends TwoStores {
 
     @Test
     @Tag(Leases.EXPIRY)
-    void itOutlivesAMysqlThatIsAwayForLongerThanTheTtl() throws Exception {
+    void execSurvivesAMysqlOutageLongerThanTheTtl() throws Exception {
         CompletableFuture<Spoken> exec = site.typing("exec price -- work");
         Command command = site.launcher.next();
         mariadb.freeze();
@@ -114,7 +114,7 @@ final class ExecFallbackIT extends TwoStores {
 
     @Test
     @Tag(Leases.EXPIRY)
-    void itsCommandIsEndedInTimeWhenBothAreGone() throws Exception {
+    void execStopsItsCommandWhenBothStoresAreDown() throws Exception {
         CompletableFuture<Spoken> exec = site.typing("exec price -- work");
         Command command = site.launcher.next();
         site.redis.kill();
@@ -127,7 +127,7 @@ final class ExecFallbackIT extends TwoStores {
     }
 
     @Test
-    void aStoreThatIsRequiredIsNotDoneWithout() throws Exception {
+    void execFailsWhileARequiredStoreIsDown() throws Exception {
         String uri = site.redis.uri();
         site.redis.kill();
         Spoken spoken = typed("redis: { uris: [%s], required: true }".formatted(uri));
@@ -138,7 +138,7 @@ final class ExecFallbackIT extends TwoStores {
     }
 
     @Test
-    void itNeedsNoRedisWhereThereIsMysql() throws Exception {
+    void execWorksWithMysqlAsTheOnlyStore() throws Exception {
         lockInMysql("price", WEB2);
         Spoken held = typed("redis: { topology: none }");
         assertEquals(ExitCode.HELD.value(), held.exitCode(), held.err());
@@ -149,7 +149,7 @@ final class ExecFallbackIT extends TwoStores {
     }
 
     @Test
-    void withoutAnyStoreNothingIsRun() throws Exception {
+    void execRunsNothingWhileAllStoresAreDown() throws Exception {
         site.redis.kill();
         mariadb.freeze();
         Spoken spoken = site.type("exec price -- work");

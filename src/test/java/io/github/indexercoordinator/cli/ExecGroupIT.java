@@ -51,7 +51,7 @@ final class ExecGroupIT {
         "exec customer -- work, customer",
         "exec customer price stock --group=msi -- work, customer group.catalog group.msi price stock"
     })
-    void whatIsNamedIsHeldWithItsGroups(String arguments, String names) throws Exception {
+    void execLocksTheNamedJobsAndTheirGroups(String arguments, String names) throws Exception {
         CompletableFuture<Spoken> exec = begin(arguments);
         Command command = site.launcher.next();
         assertEquals(names, held());
@@ -61,7 +61,7 @@ final class ExecGroupIT {
     }
 
     @Test
-    void theCommandIsToldWhatItHolds() throws Exception {
+    void commandReceivesTheGroupLockKeyInItsEnvironment() throws Exception {
         CompletableFuture<Spoken> exec = begin("exec --group=msi -- work");
         Command command = site.launcher.next();
         assertEquals(List.of("work"), command.command().command());
@@ -77,7 +77,7 @@ final class ExecGroupIT {
         "exec --group=catalog --group=msi -- work, group.msi",
         "exec price -- work, price"
     })
-    void whatIsHeldExcludesItAndNothingElseIsKept(String arguments, String busy) throws Exception {
+    void oneHeldLockBlocksExecAndNoOtherLockIsKept(String arguments, String busy) throws Exception {
         site.probe.tell("set", "indexer_lock:" + busy, "web2:1:0123456789abcdef", "px", 60_000);
         Spoken refused = site.type(arguments);
         assertEquals(ExitCode.HELD.value(), refused.exitCode());
@@ -87,7 +87,7 @@ final class ExecGroupIT {
     }
 
     @Test
-    void itWaitsUntilAGroupIsFree() throws Exception {
+    void execWaitsUntilAGroupIsFree() throws Exception {
         site.probe.tell("set", "indexer_lock:group.catalog", "web2:1:0123456789abcdef", "px", 600_000);
         CompletableFuture<Spoken> exec = begin("exec --wait=10m --group=catalog -- work");
         eventually("it has tried", () -> site.probe.calls("evalsha") + site.probe.calls("eval") > 1);
@@ -98,7 +98,7 @@ final class ExecGroupIT {
     }
 
     @Test
-    void itsPatienceWithAGroupEnds() throws Exception {
+    void waitForAGroupTimesOut() throws Exception {
         site.probe.tell("set", "indexer_lock:group.catalog", "web2:1:0123456789abcdef", "px", 600_000);
         Spoken refused = site.type("exec --wait=200ms --group=catalog -- work");
         assertEquals(ExitCode.ELAPSED.value(), refused.exitCode());
@@ -108,7 +108,7 @@ final class ExecGroupIT {
     @ParameterizedTest
     @ValueSource(
             strings = {"exec --group=catalogue -- work", "exec --group=price -- work", "exec price --group=x -- work"})
-    void anUnknownGroupIsRefusedWithTheKnownOnes(String arguments) throws Exception {
+    void unknownGroupIsRejectedAndConfiguredGroupsAreListed(String arguments) throws Exception {
         Spoken refused = site.type(arguments);
         assertEquals(ExitCode.USAGE.value(), refused.exitCode());
         assertTrue(refused.err().contains("configured groups: catalog, msi"), refused.err());
@@ -116,7 +116,7 @@ final class ExecGroupIT {
     }
 
     @Test
-    void whoNamesNothingIsToldWhatIsMissing() {
+    void execWithoutAJobOrGroupIsAUsageError() {
         Spoken refused = site.type("exec -- work");
         assertEquals(ExitCode.USAGE.value(), refused.exitCode());
         assertTrue(refused.err().contains("Nothing to lock"), refused.err());

@@ -60,7 +60,7 @@ final class ExecIT {
     }
 
     @Test
-    void theCommandKeepsItsStreamsItsDirectoryAndItsExitCode() throws Exception {
+    void execPreservesStreamsWorkingDirectoryAndExitCode() throws Exception {
         CoordinatorProcess exec = exec("price", "--", "sh", "-c", "cat; pwd; echo trouble >&2; exit 3");
         exec.type("typed\n");
         assertEquals(3, exec.exitCode());
@@ -81,13 +81,13 @@ final class ExecIT {
     }
 
     @Test
-    void nothingIsLeftInRedisButWhatIsRemembered() throws Exception {
+    void execLeavesOnlyTheLedgerAndHistoryInRedis() throws Exception {
         assertEquals(0, exec("price", "--", "true").exitCode());
         assertEquals(Set.of("{" + KEY + "}:ledger", "indexer:history"), Set.copyOf(probe.list("keys", "*")));
     }
 
     @Test
-    void aForeignLockExcludesIt() throws Exception {
+    void lockOfAnExternalProgramBlocksExec() throws Exception {
         probe.tell("set", KEY, "wrapper on web9", "px", 60_000);
         CoordinatorProcess exec = exec("price", "stock", "--", "touch", "ran");
         assertEquals(ExitCode.HELD.value(), exec.exitCode());
@@ -97,7 +97,7 @@ final class ExecIT {
     }
 
     @Test
-    void aConflictCanHaveAnExitCodeOfItsOwnAndNoWords() throws Exception {
+    void quietConflictExitsWithTheCustomCodeAndNoMessage() throws Exception {
         probe.tell("set", KEY, "wrapper", "px", 60_000);
         CoordinatorProcess exec = exec("-q", "--conflict-exit-code", "9", "price", "--", "true");
         assertEquals(9, exec.exitCode());
@@ -105,7 +105,7 @@ final class ExecIT {
     }
 
     @Test
-    void itWaitsUntilTheLockIsFree() throws Exception {
+    void execWaitsUntilTheLockIsFree() throws Exception {
         probe.tell("set", KEY, "wrapper", "px", 600_000);
         CoordinatorProcess exec = exec("--wait", "price", "--", "echo", "done");
         eventually("it has tried", () -> probe.calls("evalsha") + probe.calls("eval") > 1);
@@ -115,7 +115,7 @@ final class ExecIT {
     }
 
     @Test
-    void itsPatienceEnds() throws Exception {
+    void waitForALockTimesOut() throws Exception {
         probe.tell("set", KEY, "wrapper", "px", 600_000);
         assertEquals(
                 ExitCode.ELAPSED.value(),
@@ -123,7 +123,7 @@ final class ExecIT {
     }
 
     @Test
-    void twoAtATimeAreNever() throws Exception {
+    void concurrentExecCallsNeverOverlap() throws Exception {
         String critical = "echo in >>log; sleep 0.2; echo out >>log";
         List<CoordinatorProcess> all = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
@@ -151,7 +151,7 @@ final class ExecIT {
     }
 
     @Test
-    void aSignalEndsTheWait() throws Exception {
+    void sigtermInterruptsTheWaitForALock() throws Exception {
         probe.tell("set", KEY, "wrapper", "px", 600_000);
         CoordinatorProcess exec = exec("--wait", "price", "--", "touch", "ran");
         eventually("it has tried", () -> probe.calls("evalsha") + probe.calls("eval") > 1);
@@ -161,7 +161,7 @@ final class ExecIT {
     }
 
     @Test
-    void aLostLockEndsTheCommand() throws Exception {
+    void lostLockStopsTheCommand() throws Exception {
         CoordinatorProcess exec = exec("price", "--", "sh", "-c", "echo ready; exec sleep 120");
         awaitReady(exec);
         probe.tell("set", KEY, "thief", "px", 600_000);
@@ -171,7 +171,7 @@ final class ExecIT {
     }
 
     @Test
-    void theCommandEndsWithItsCoordinatorAndTheLockWithItsLease() throws Exception {
+    void killingExecKillsTheCommandAndLeavesTheLockToExpire() throws Exception {
         CoordinatorProcess exec = exec("price", "--", "sh", "-c", "echo ready $$; exec sleep 120");
         awaitReady(exec);
         long command = Long.parseLong(exec.out().strip().substring("ready ".length()));
@@ -181,7 +181,7 @@ final class ExecIT {
     }
 
     @Test
-    void withoutRedisNothingIsRun() throws Exception {
+    void execRunsNothingWhileRedisIsDown() throws Exception {
         redis.kill();
         CoordinatorProcess exec = exec("price", "--", "touch", "ran");
         assertEquals(ExitCode.UNAVAILABLE.value(), exec.exitCode());
@@ -190,7 +190,7 @@ final class ExecIT {
     }
 
     @Test
-    void aProgramThatIsMissingEndsAsInAShell() throws Exception {
+    void missingProgramExitsWith127() throws Exception {
         assertEquals(127, exec("price", "--", "/no/such/program").exitCode());
         assertEquals("null", probe.tell("get", KEY));
     }

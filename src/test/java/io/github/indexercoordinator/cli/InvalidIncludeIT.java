@@ -24,7 +24,7 @@ final class InvalidIncludeIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"jobs: { feed: { comand: x } }", "jobs: { feed: { ttl: soon } }", "jobs: { feed: ["})
-    void commandsOnNamedJobsWarnAndCommandsOnAllJobsRefuse(String mistake) throws Exception {
+    void invalidIncludeWarnsOnNamedJobsButBlocksExecAndAllJobs(String mistake) throws Exception {
         Files.writeString(directory.resolve("feed.yaml"), mistake);
         try (OperationsSite site = new OperationsSite(directory, "price: { after: [feed] }", INCLUDE)) {
             for (String command : List.of(

@@ -42,7 +42,7 @@ final class MagentoCommandTest {
     }
 
     @Test
-    void itAddsTheWholeModuleAndTakesItAway() throws Exception {
+    void installCopiesTheWholeModuleAndUninstallRemovesIt() throws Exception {
         Spoken installed = run("magento install " + shop);
         assertEquals(0, installed.exitCode(), installed.err());
         assertTrue(installed.out().contains("'socket' => '/srv/door'"), installed.out());
@@ -73,7 +73,7 @@ final class MagentoCommandTest {
     }
 
     @Test
-    void onlyTheOwnerOfTheFilesMay() throws Exception {
+    void onlyTheOwnerOfTheShopFilesMayInstall() throws Exception {
         assumeTrue(ThisUser.isRoot(), "only root can give files away");
         Files.setAttribute(shop.resolve("bin/magento"), "unix:uid", 1);
         Spoken refused = run("magento install " + shop);
@@ -86,7 +86,7 @@ final class MagentoCommandTest {
     }
 
     @Test
-    void whatIsNoMagentoIsNamed() throws Exception {
+    void installRejectsADirectoryWithoutMagento() throws Exception {
         Spoken refused = run("magento install " + shop.resolve("app"));
         assertEquals(ExitCode.USAGE.value(), refused.exitCode());
         assertTrue(refused.err().startsWith(shop.resolve("app/bin/magento") + " does not exist"), refused.err());

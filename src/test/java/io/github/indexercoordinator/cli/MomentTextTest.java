@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class MomentTextTest {
     @Test
-    void theSkipsOfOneFiringAreALine() {
+    void simultaneousSkipsOnSeveralNodesShareOneLine() {
         assertEquals(
                 List.of(
                         "2026-11-30 03:10:00 web1, web3: price skipped, held by web2, 42 s of its lease left, 18 s into its run"),
@@ -28,7 +28,7 @@ final class MomentTextTest {
         "23:10, 2026-11-29T23:10:00Z",
         "2026-11-01T00:00:00Z, 2026-11-01T00:00:00Z"
     })
-    void aTimeOfDayIsTheLastThereWas(String text, Instant moment) {
+    void timeOfDayMeansItsMostRecentOccurrence(String text, Instant moment) {
         assertEquals(moment, MomentValue.read(text, ZonedDateTime.parse("2026-11-30T09:00:00Z")));
     }
 
@@ -45,7 +45,7 @@ final class MomentTextTest {
     }
 
     @Test
-    void aNodeMayBeCalledAnything() {
+    void nodeNameMayContainADollarSign() {
         assertTrue(MomentText.lines(Instant.EPOCH, List.of(skip("web1", 1).put("node", "web$9")))
                 .get(0)
                 .contains(" web$9: "));

@@ -87,12 +87,12 @@ final class MovedStoreCommandsIT {
     }
 
     @Test
-    void statusShowsTheMoveAndDoesNotAdviseStartingANode() throws Exception {
+    void statusReportsAMovedStoreAndDoesNotAdviseStartingANode() throws Exception {
         assertThat(run(2, "status --check")).contains("redis has moved").doesNotContain("No node is running");
     }
 
     @Test
-    void doctorShowsTheMove() throws Exception {
+    void doctorReportsAMovedStore() throws Exception {
         assertThat(run(78, "doctor")).contains("redis has moved", "Stop the old server");
     }
 

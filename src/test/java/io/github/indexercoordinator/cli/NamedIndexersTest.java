@@ -18,7 +18,7 @@ final class NamedIndexersTest {
                 "5m     | ; use --wait=5m (the = is required)",
                 "stick  | ''"
             })
-    void whoNamesAnotherIsToldWhatToName(String name, String hint) {
+    void unknownJobNameGetsASuitableHint(String name, String hint) {
         assertEquals(hint, NamedIndexers.hint(name, KNOWN));
     }
 }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 @Tag("gate")
 final class OperateFallbackIT extends TwoStores {
     @Test
-    void aPauseStandsInBothAndEndsInBoth() throws Exception {
+    void pauseAndResumeAreWrittenToBothStores() throws Exception {
         assertEquals("customer: paused for 1 h\n", done("pause customer"));
         assertTrue(paused(site.probe.ledger("customer")));
         assertTrue(pausedInMysql());
@@ -28,7 +28,7 @@ final class OperateFallbackIT extends TwoStores {
     }
 
     @Test
-    void aPauseIsMadeAndEndedWithoutRedisWhichIsSaid() throws Exception {
+    void pauseAndResumeWorkWithAWarningWhileRedisIsDown() throws Exception {
         site.redis.kill();
         Spoken paused = site.type("pause customer");
         assertEquals(ExitCode.DONE.value(), paused.exitCode());
@@ -42,7 +42,7 @@ final class OperateFallbackIT extends TwoStores {
     }
 
     @Test
-    void whatExecHoldsInBothIsRevokedInBoth() throws Exception {
+    void releaseRevokesAnExecLockInBothStores() throws Exception {
         CompletableFuture<Spoken> exec = site.typing("exec customer -- work");
         Command command = site.launcher.next();
         String said = done("release customer --force");
@@ -56,7 +56,7 @@ final class OperateFallbackIT extends TwoStores {
     }
 
     @Test
-    void aLockIsTakenInMysqlWhileRedisIsDown() throws Exception {
+    void releaseRevokesTheMysqlLockWhileRedisIsDown() throws Exception {
         lockInMysql("customer", WEB2);
         site.redis.kill();
         Spoken spoken = site.type("release customer --force");
@@ -69,7 +69,7 @@ final class OperateFallbackIT extends TwoStores {
     }
 
     @Test
-    void eachOfTwoHoldersLosesIt() throws Exception {
+    void releaseHandlesADifferentHolderInEachStore() throws Exception {
         lockInMysql("customer", WEB2);
         site.probe.tell("set", "indexer_lock:customer", "shell:42", "PX", 60_000);
         String said = done("release customer --force");
@@ -80,7 +80,7 @@ final class OperateFallbackIT extends TwoStores {
     }
 
     @Test
-    void aLockOfGetLockEndsOnlyWithItsConnection() throws Exception {
+    void releaseCannotFreeALockHeldWithGetLock() throws Exception {
         done("pause customer"); // creates the job's row
         String database = mysql.tell("SELECT DATABASE()");
         assertEquals("1", mysql.tell("SELECT GET_LOCK('" + database + "|indexer_lock:customer', 0)"));
@@ -93,7 +93,7 @@ final class OperateFallbackIT extends TwoStores {
     }
 
     @Test
-    void theLockOfAGroupIsTakenFromExec() throws Exception {
+    void releaseRevokesAGroupLockHeldByExec() throws Exception {
         CompletableFuture<Spoken> exec = site.typing("exec --group=catalog -- work");
         Command command = site.launcher.next();
         String said = done("release --group catalog --force");
@@ -104,7 +104,7 @@ final class OperateFallbackIT extends TwoStores {
     }
 
     @Test
-    void whoHoldsAGroupWithAnIndexerLosesTheWhole() throws Exception {
+    void releasingAGroupAlsoReleasesItsHoldersJobLock() throws Exception {
         site.probe.tell("set", "indexer_lock:stock", WEB2, "PX", 60_000);
         site.probe.tell("set", "indexer_lock:group.catalog", WEB2, "PX", 60_000);
         site.probe.remember(
@@ -116,7 +116,7 @@ final class OperateFallbackIT extends TwoStores {
     }
 
     @Test
-    void whatIsWrongWithAGroupIsSaid() {
+    void releaseRejectsAnUnknownAmbiguousOrMissingTarget() {
         assertEquals(
                 ExitCode.USAGE.value(),
                 site.type("release --group nobody --force").exitCode());
@@ -127,7 +127,7 @@ final class OperateFallbackIT extends TwoStores {
     }
 
     @Test
-    void whatTheStoresAgreeInIsShownOnce() throws Exception {
+    void statusShowsOneRowWhenTheStoresAgree() throws Exception {
         assertThat(done("status customer")).endsWith("""
                 JOB       STATE  LAST RUN
                 customer  idle   no run recorded
@@ -137,7 +137,7 @@ final class OperateFallbackIT extends TwoStores {
     }
 
     @Test
-    void whatTheStoresDifferInIsSaid() throws Exception {
+    void statusShowsWhereTheStoresDisagree() throws Exception {
         lockInMysql("customer", WEB2);
         String text = done("status -v");
         assertTrue(text.contains("\ncustomer: free in redis, held by web2 in mysql\n"), text);
@@ -149,7 +149,7 @@ final class OperateFallbackIT extends TwoStores {
     }
 
     @Test
-    void whatAnotherProgramHasWrittenReachesNoTerminal() throws Exception {
+    void statusEscapesControlCharactersInAnExternalLockValue() throws Exception {
         site.probe.tell("set", "indexer_lock:customer", "x\u001b[2J", "PX", 60_000);
         String text = done("status -v");
         assertTrue(text.contains("\ncustomer: held by 'x\\u001b[2J'"), text);
@@ -157,7 +157,7 @@ final class OperateFallbackIT extends TwoStores {
     }
 
     @Test
-    void withoutRedisTheLocksAreShownAndTheRestIsUnknown() throws Exception {
+    void statusWithoutRedisShowsLocksAndMarksTheRestUnknown() throws Exception {
         lockInMysql("customer", WEB2);
         site.redis.kill();
         String text = unwrapped(done("status customer"));
@@ -171,7 +171,7 @@ final class OperateFallbackIT extends TwoStores {
     }
 
     @Test
-    void neitherAStoreNorANodeIsSaidInOneLine() throws Exception {
+    void statusWithoutAStoreOrNodeFailsWithOneLine() throws Exception {
         site.redis.kill();
         mariadb.freeze();
         Spoken spoken = site.type("status --node http://127.0.0.1:1");

@@ -30,7 +30,7 @@ final class OptionsTest {
                 "exec price --wait=5s -- true --wait=x -- -c y",
                 "exec -q --conflict-exit-code 3 price stock -- true"
             })
-    void execParsesItsOwnWordsOnly(String arguments) throws Exception {
+    void execParsesOnlyTheArgumentsBeforeTheDoubleDash(String arguments) throws Exception {
         Spoken spoken = run(arguments);
         assertEquals(ExitCode.CONFIGURATION.value(), spoken.exitCode());
         assertTrue(spoken.err().contains("redis.topology is none"), spoken.err());
@@ -57,20 +57,20 @@ final class OptionsTest {
                 "runs --since=unlimited",
             })
     @Tag("gate")
-    void wrongWordsAreUsage(String arguments) throws Exception {
+    void invalidArgumentsAreUsageErrors(String arguments) throws Exception {
         Spoken spoken = run(arguments);
         assertEquals(ExitCode.USAGE.value(), spoken.exitCode(), spoken.err());
     }
 
     @Test
-    void theNearestIndexerIsNamed() throws Exception {
+    void mistypedJobSuggestsTheClosestJob() throws Exception {
         assertEquals(
                 "unknown job \"prise\"; did you mean \"price\"?\n",
                 run("trigger prise").err());
     }
 
     @Test
-    void aDurationWithoutItsUnitIsToldHowToHaveOne() throws Exception {
+    void durationWithoutAUnitGetsAHint() throws Exception {
         String err = run("exec --wait=5 price -- true").err();
         assertTrue(err.contains("write 5s for seconds"), err);
     }

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** {@code pause} and {@code resume} on a real Redis. */
 final class PauseIT extends OneRedis {
     @Test
-    void whatIsPausedStandsInRedisWithAnEnd() throws Exception {
+    void pauseIsStoredWithItsReasonUserAndExpiry() throws Exception {
         assertEquals("price: paused for 30 min\n", done("pause price --for 30m --reason deploy"));
         JsonObject ledger = site.probe.ledger("price");
         assertEquals("deploy", ledger.getString("pauseReason"));
@@ -27,7 +27,7 @@ final class PauseIT extends OneRedis {
     }
 
     @Test
-    void allIsEveryIndexer() throws Exception {
+    void allOptionPausesAndResumesEveryJob() throws Exception {
         assertEquals("price: paused for 1 h\nstock: paused for 1 h\n", done("pause --all"));
         assertEquals("price: resumed\n", done("resume price"));
         assertEquals("stock: resumed\n", done("resume --all"));
@@ -36,7 +36,7 @@ final class PauseIT extends OneRedis {
     }
 
     @Test
-    void allReachesTheJobsOfEveryBatch() throws Exception {
+    void allOptionCoversTheJobsOfEveryBatch() throws Exception {
         List<String> jobs =
                 IntStream.rangeClosed(1, 20).mapToObj(i -> "job" + i).toList();
         site.close();
@@ -54,7 +54,7 @@ final class PauseIT extends OneRedis {
     }
 
     @Test
-    void whoStillRunsIsNamed() throws Exception {
+    void pauseNamesTheNodeThatStillHoldsTheLock() throws Exception {
         site.probe.tell("set", "indexer_lock:stock", "web2:1:0123456789abcdef", "PX", 60_000);
         assertEquals("stock: paused for 1 h; web2 keeps the lock\n", done("pause stock"));
 
@@ -71,7 +71,7 @@ final class PauseIT extends OneRedis {
     }
 
     @Test
-    void aTriggerSaysThatItStartsNothing() throws Exception {
+    void triggerOfAPausedJobReportsThatNothingStarts() throws Exception {
         assertEquals("price: paused for 30 min\n", done("pause price --for 30m --reason deploy"));
         ScriptedNode web2 = new ScriptedNode(
                 site.vertx,
@@ -98,13 +98,13 @@ final class PauseIT extends OneRedis {
     @ParameterizedTest
     @ValueSource(
             strings = {"pause", "pause price --all", "pause price --for 8d", "pause price --for 0s", "pause nobody"})
-    void wrongUseEndsWith64(String arguments) throws Exception {
+    void invalidPauseArgumentsExitWith64(String arguments) throws Exception {
         assertEquals(ExitCode.USAGE.value(), site.type(arguments).exitCode());
         assertEquals("0", site.probe.tell("dbsize"));
     }
 
     @Test
-    void aSilentStoreIsSaid() throws Exception {
+    void pauseFailsWhileTheStoreIsDown() throws Exception {
         site.redis.kill();
         Spoken spoken = site.type("pause price");
         assertEquals(ExitCode.UNAVAILABLE.value(), spoken.exitCode());

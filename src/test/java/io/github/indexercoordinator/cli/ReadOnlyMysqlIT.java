@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ReadOnlyMysqlIT {
     @ParameterizedTest
     @ValueSource(strings = {"read_only", "super_read_only"})
-    void commandsNameTheCauseAndWriteNothing(String variable, @TempDir Path folder) throws Exception {
+    void commandsReportAReadOnlyMysqlAndWriteNothing(String variable, @TempDir Path folder) throws Exception {
         try (MariadbProcess server = MariadbProcess.mysql80().start();
                 OperationsSite site = new OperationsSite(
                         folder,

@@ -19,7 +19,7 @@ final class ReleaseIT extends OneRedis {
     private static final String WEB2 = "web2:7:0123456789abcdef";
 
     @Test
-    void theHolderIsShownAndItsTokenReplacedForTheTimeLeft() throws Exception {
+    void releaseShowsTheHolderAndRevokesTheLockForItsRemainingTtl() throws Exception {
         site.probe.tell("set", KEY, WEB2, "PX", 60_000);
         String said = done("release price --force");
         assertTrue(said.startsWith("price is held by web2; its lease expires in "), said);
@@ -35,7 +35,7 @@ final class ReleaseIT extends OneRedis {
     }
 
     @Test
-    void theHistorySaysWhoDidIt() throws Exception {
+    void historyRecordsWhoRevokedALock() throws Exception {
         site.probe.tell("set", KEY, WEB2, "PX", 60_000);
         done("release price --force");
         String history = site.probe.tell("xrange", "indexer:history", "-", "+");
@@ -45,7 +45,7 @@ final class ReleaseIT extends OneRedis {
     }
 
     @Test
-    void aRevokedLockIsShownAndLeft() throws Exception {
+    void alreadyRevokedLockIsDeletedOnlyWithNow() throws Exception {
         site.probe.tell("set", KEY, "revoked:" + WEB2, "PX", 60_000);
         String said = done("release price --force");
         assertTrue(said.startsWith("price was revoked; it is free in "), said);
@@ -55,7 +55,7 @@ final class ReleaseIT extends OneRedis {
     }
 
     @Test
-    void nowSaysThatALivingHolderOverlapsAndDeletes() throws Exception {
+    void releaseNowWarnsOfOverlapAndDeletesTheLock() throws Exception {
         site.probe.tell("set", KEY, WEB2, "PX", 60_000);
         String said = done("release price --force --now");
         assertTrue(said.contains("two runs may overlap"), said);
@@ -64,7 +64,7 @@ final class ReleaseIT extends OneRedis {
     }
 
     @Test
-    void theLockOfAnotherProgramIsDeletedWithoutAnEndOrOfAnyType() throws Exception {
+    void releaseDeletesAnExternalLockWithoutTtlOrOfAnyType() throws Exception {
         site.probe.tell("set", KEY, "shell:42:9981");
         assertTrue(done("release price --force").contains("(an external program)"));
         assertEquals("0", site.probe.tell("exists", KEY));
@@ -75,7 +75,7 @@ final class ReleaseIT extends OneRedis {
 
     @Test
     @Tag("slow")
-    void whatExecRunsIsEnded() throws Exception {
+    void releaseStopsTheCommandOfExec() throws Exception {
         CompletableFuture<Spoken> exec = CompletableFuture.supplyAsync(() -> site.type("exec price -- true"));
         var command = site.launcher.next();
         done("release price --force");
@@ -88,12 +88,12 @@ final class ReleaseIT extends OneRedis {
     }
 
     @Test
-    void aFreeLockNeedsNothing() throws Exception {
+    void releaseOfAFreeLockDoesNothing() throws Exception {
         assertEquals("price is free; nothing to release\n", done("release price --force"));
     }
 
     @Test
-    void withoutForceTheHolderIsNamedAndNothingDone() throws Exception {
+    void releaseWithoutForceOnlyNamesTheHolder() throws Exception {
         site.probe.tell("set", KEY, WEB2, "PX", 60_000);
         Spoken spoken = site.type("release price");
         assertEquals(ExitCode.USAGE.value(), spoken.exitCode());

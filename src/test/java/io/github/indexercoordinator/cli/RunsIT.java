@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 final class RunsIT extends OneRedis {
     @Test
-    void eachRunIsListedOnceTheNewestFirst() throws Exception {
+    void eachRunIsListedOnceNewestFirst() throws Exception {
         Instant now = Instant.now();
         run("aaaa", now.minus(Duration.ofMinutes(20)), "succeeded", "");
         run("bbbb", now.minus(Duration.ofMinutes(10)), "failed", "connecting\nSQLSTATE[HY000] gone away\n\nusage\n");
@@ -39,7 +39,7 @@ final class RunsIT extends OneRedis {
     }
 
     @Test
-    void aRunThatDiedWithItsNodeIsToldByTheNextOne() throws Exception {
+    void runOfADeadNodeIsListedAsTakenOver() throws Exception {
         Instant now = Instant.now();
         append("indexer:history", event("lock-won", now.minusSeconds(60)).put("runId", "aaaa"));
         append(
@@ -50,13 +50,13 @@ final class RunsIT extends OneRedis {
     }
 
     @Test
-    void whatARunPrintedBeforeItWasCutShortIsNoReason() throws Exception {
+    void outputOfARunThatLostItsLockIsNotShownAsTheReason() throws Exception {
         run("aaaa", Instant.now().minusSeconds(60), "lock-lost", "image 120 of 300\n");
         assertTrue(done("runs").endsWith("aaaa  lock-lost\n"), done("runs"));
     }
 
     @Test
-    void itSaysWhyARunLostItsLock() throws Exception {
+    void runsShowsWhyARunLostItsLock() throws Exception {
         Instant at = Instant.now().minusSeconds(60);
         append(
                 "indexer:history",
@@ -74,7 +74,7 @@ final class RunsIT extends OneRedis {
     }
 
     @Test
-    void historyThatWasNotReadToItsEndIsCalledIncomplete() throws Exception {
+    void partlyReadHistoryIsReportedAsIncomplete() throws Exception {
         hideUptime();
         run("aaaa", Instant.now().minus(Duration.ofDays(2)), "succeeded", "");
         assertThat(site.type("runs price").err()).isEmpty();
@@ -134,7 +134,7 @@ final class RunsIT extends OneRedis {
     }
 
     @Test
-    void aRunThatNoNodeKnowsMayHaveBeenDeletedByRetention() {
+    void logsOfAnUnknownRunPointsToTheRetentionSettings() {
         Spoken logs = site.type("logs price --run=0h3kq9c1m2t7v5ab");
 
         assertThat(logs.exitCode()).isEqualTo(ExitCode.USAGE.value());
@@ -171,7 +171,7 @@ final class RunsIT extends OneRedis {
     }
 
     @Test
-    void theOutputOfAFailedRunIsReadAnywhere() throws Exception {
+    void logsReadsTheOutputOfAFailedRunFromRedis() throws Exception {
         output("aaaa", "the first\n");
         output("bbbb", "the second\n\u001b[31mred\n");
         run("bbbb", Instant.now().minusSeconds(60), "failed", "");
@@ -184,7 +184,7 @@ final class RunsIT extends OneRedis {
     }
 
     @Test
-    void failedListsFailuresAndLostRunsOnly() throws Exception {
+    void failedOptionListsOnlyFailedAndLostRuns() throws Exception {
         Instant now = Instant.now();
         run("aaaa", now.minusSeconds(300), "timed-out", "");
         append("indexer:history", event("lock-won", now.minusSeconds(200)).put("runId", "bbbb"));
@@ -195,7 +195,7 @@ final class RunsIT extends OneRedis {
     }
 
     @Test
-    void theOutputOfAnExecIsMissingWithItsReason() throws Exception {
+    void logsExplainsWhyAnExecRunHasNoOutput() throws Exception {
         append(
                 "indexer:history",
                 event("lock-won", Instant.now()).put("runId", "aaaa").put("source", "exec"));
@@ -245,7 +245,7 @@ final class RunsIT extends OneRedis {
     }
 
     @Test
-    void withoutRedisAndANodeNobodyCanSay() {
+    void runsAndLogsFailWithoutRedisAndWithoutANode() {
         site.redis.close();
         assertEquals(ExitCode.UNAVAILABLE.value(), site.type("logs price").exitCode());
         Spoken runs = site.type("runs");
@@ -292,7 +292,7 @@ final class RunsIT extends OneRedis {
     }
 
     @Test
-    void logsOfARunOnADeadServerSaysThatItIsGone() throws Exception {
+    void logsOfARunOnADeadNodeReportsThatTheNodeIsGone() throws Exception {
         append("indexer:history", event("lock-won", Instant.now()).put("runId", "aaaa"));
         site.probe.tell("set", site.configuration().lockKey("price"), "web1:7:aaaa", "px", "600000");
         try (CommandLoop loop = new CommandLoop()) {

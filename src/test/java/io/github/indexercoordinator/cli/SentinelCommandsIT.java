@@ -51,7 +51,7 @@ final class SentinelCommandsIT {
     }
 
     @Test
-    void commandsReachThePrimary() throws Exception {
+    void commandsReachThePrimaryThroughTheSentinels() throws Exception {
         try (OperationsSite site = new OperationsSite(folder, "price: {}", settings(RedisGroup.NAME))) {
             assertEquals(0, site.type("pause price").exitCode());
             assertTrue(redis.first()
@@ -71,7 +71,7 @@ final class SentinelCommandsIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"status", "trigger price", "trigger price --wait", "exec price -- true", "doctor", "watch"})
-    void aGroupThatNoSentinelKnowsIsAFaultOfTheConfiguration(String command) throws Exception {
+    void unknownSentinelMasterIsAConfigurationError(String command) throws Exception {
         try (OperationsSite site = new OperationsSite(folder, "price: {}", settings("shopp"))) {
             Spoken spoken = site.type(command);
             assertEquals(78, spoken.exitCode(), spoken.err());
@@ -80,20 +80,20 @@ final class SentinelCommandsIT {
     }
 
     @Test
-    void aNodeEndsForThatToo() throws Exception {
+    void nodeExitsOnAnUnknownSentinelMaster() throws Exception {
         nodeEnds(settings("shopp"), "does not monitor a master with this name");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "/5"})
-    void aSentinelIsNotTakenForAServer(String database) throws Exception {
+    void sentinelConfiguredAsAServerIsRejected(String database) throws Exception {
         String settings = "redis: { uris: [\"%s%s\"], username: watcher, password: pw }"
                 .formatted(redis.firstSentinel(), database);
         refused(settings, "is a sentinel, which needs redis.topology: sentinel");
     }
 
     @Test
-    void aServerIsNotTakenForASentinel() throws Exception {
+    void serverConfiguredAsASentinelIsRejected() throws Exception {
         String settings = "redis: { topology: sentinel, sentinelMaster: shop, uris: [\"%s\"] }"
                 .formatted(redis.first().uri());
         refused(settings, "is not a sentinel");

@@ -34,7 +34,7 @@ final class StatusIT extends OneRedis {
     private int releases;
 
     @Test
-    void anUntouchedFleetIsIdle() throws Exception {
+    void unusedFleetShowsIdleJobsAndNoNodes() throws Exception {
         assertEquals("""
                 critical  No node is running, so triggers and schedules start no jobs [no-nodes]
                           -> Start a node (with the plain jar, use run): systemctl start indexer-coordinator
@@ -48,7 +48,7 @@ final class StatusIT extends OneRedis {
     }
 
     @Test
-    void aRunIsShownWithItsHolderAndItsTimeLeft() throws Exception {
+    void statusShowsTheHolderAndRemainingLeaseOfARun() throws Exception {
         begun(Duration.ofSeconds(30));
         lock("price", OWNER);
         JsonObject price = status("price");
@@ -74,14 +74,14 @@ final class StatusIT extends OneRedis {
     }
 
     @Test
-    void anotherProgramsLockIsShownWithItsToken() throws Exception {
+    void externalLockIsShownWithItsEscapedToken() throws Exception {
         lock("price", "shell\u001b[31m:42");
         assertEquals("running", status("price").getString("state"));
         assertTrue(done("status").contains("'shell\\u001b[31m:42'"), done("status"));
     }
 
     @Test
-    void anotherProgramsLockWithoutAnEndIsNamedWithWhatRemovesIt() throws Exception {
+    void externalLockWithoutExpiryIsReportedWithTheReleaseCommand() throws Exception {
         connect("web3", site.configurationHash());
         site.probe.tell("set", "indexer_lock:price", "legacy-reindex.sh");
         String text = done("status");
@@ -94,14 +94,14 @@ final class StatusIT extends OneRedis {
     }
 
     @Test
-    void aRunWhoseNodeIsGoneIsWaitedFor() throws Exception {
+    void unfinishedRunWithoutALockIsShownAsWaiting() throws Exception {
         begun(Duration.ofMinutes(5));
         assertEquals("waiting", status("price").getString("state"));
         assertTrue(done("status").contains("started on web2 5 min"), done("status"));
     }
 
     @Test
-    void theLastRunIsTold() throws Exception {
+    void statusShowsTheLastRun() throws Exception {
         begun(Duration.ofMinutes(5));
         ended("succeeded", Duration.ofMinutes(3));
         assertEquals("idle", status("price").getString("state"));
@@ -110,7 +110,7 @@ final class StatusIT extends OneRedis {
     }
 
     @Test
-    void whatFailsComesFirstWithWhy() throws Exception {
+    void failingJobIsListedFirstWithItsError() throws Exception {
         connect("web3", site.configurationHash());
         begun(Duration.ofMinutes(5));
         ended("failed", Duration.ofMinutes(3));
@@ -143,7 +143,7 @@ final class StatusIT extends OneRedis {
     }
 
     @Test
-    void whereItFailedIsToldWhileAnotherServerRunsIt() throws Exception {
+    void failingNodeIsNamedWhileAnotherNodeRunsTheJob() throws Exception {
         connect("web3", site.configurationHash());
         JsonObject run = run(Duration.ofSeconds(5)).put("failures", 7).put("failingSince", 1);
         remember(1, run.put("failingNode", "web3").put("failingRun", "fedcba9876543210"));
@@ -156,7 +156,7 @@ final class StatusIT extends OneRedis {
     }
 
     @Test
-    void aServerOnWhichAnIndexerAlwaysFailsIsNamed() throws Exception {
+    void nodeOnWhichAJobAlwaysFailsIsNamed() throws Exception {
         connect("web3", site.configurationHash());
         released("web3", "failed", "The directory /var/www/html does not exist");
         released("web1", "succeeded", "");
@@ -170,7 +170,7 @@ final class StatusIT extends OneRedis {
     }
 
     @Test
-    void whatFailsInARowOnOneServerAloneIsSaidToBeOnlyThere() throws Exception {
+    void statusShowsWhetherConsecutiveFailuresWereAllOnOneNode() throws Exception {
         connect("web3", site.configurationHash());
         released("web1", "succeeded", "");
         released("web3", "failed", "The directory does not exist");
@@ -187,7 +187,7 @@ final class StatusIT extends OneRedis {
     }
 
     @Test
-    void aRunThatHangsIsNamedWithWhatToDo() throws Exception {
+    void hangingRunIsReportedWithTheCancelCommand() throws Exception {
         connect("web3", site.configurationHash());
         released("web1", "succeeded", "");
         begun(Duration.ofMinutes(30));
@@ -198,7 +198,7 @@ final class StatusIT extends OneRedis {
     }
 
     @Test
-    void aFirstRunIsLeftInPeaceForHalfOfItsTimeout() throws Exception {
+    void firstRunIsReportedAsLongOnlyAfterHalfItsTimeout() throws Exception {
         connect("web3", site.configurationHash());
         begun(Duration.ofHours(5));
         lock("price", OWNER);
@@ -209,7 +209,7 @@ final class StatusIT extends OneRedis {
     }
 
     @Test
-    void whatRedisHasMissedInTheNightIsNamedUntilItRuns() throws Exception {
+    void runMissedDuringAnOutageIsReportedUntilTheJobRuns() throws Exception {
         connect("web3", site.configurationHash());
         JsonObject skip = new JsonObject()
                 .put("event", "skipped")
@@ -254,7 +254,7 @@ final class StatusIT extends OneRedis {
     }
 
     @Test
-    void aPauseIsShownWithWhoAndWhy() throws Exception {
+    void pauseIsShownWithItsUserAndReason() throws Exception {
         assertEquals(0, site.type("pause price --for 2900m --reason deploy").exitCode());
         JsonObject price = status("price");
         assertEquals("paused", price.getString("state"));
@@ -263,7 +263,7 @@ final class StatusIT extends OneRedis {
     }
 
     @Test
-    void aPauseThatMayBeForgottenStandsAtTheTop() throws Exception {
+    void pauseLongerThanADayIsReportedAsAProblem() throws Exception {
         connect("web3", site.configurationHash());
         assertEquals(0, site.type("pause price --for 2d --reason import").exitCode());
         assertTrue(done("status").startsWith("No problems.\n"), done("status"));
@@ -287,7 +287,7 @@ final class StatusIT extends OneRedis {
     }
 
     @Test
-    void aNodeWithAnotherConfigurationIsFlagged() throws Exception {
+    void nodeWithADifferentConfigurationIsFlagged() throws Exception {
         connect("web1", site.configurationHash());
         connect("web2", "00000000");
         String text = done("status");
@@ -299,7 +299,7 @@ final class StatusIT extends OneRedis {
     }
 
     @Test
-    void aRedisThatIsFullIsNamed() throws Exception {
+    void statusReportsARedisThatIsOutOfMemory() throws Exception {
         connect("web3", site.configurationHash());
         site.probe.tell("config", "set", "maxmemory", 1);
         try {
@@ -313,14 +313,14 @@ final class StatusIT extends OneRedis {
     }
 
     @Test
-    void twoNodesOfOneNameAreNamed() throws Exception {
+    void duplicateNodeNamesAreReported() throws Exception {
         connect("web2", "cafebabe");
         connect("web2", "cafebabe");
         assertTrue(done("status").startsWith("2 nodes are called web2: "), done("status"));
     }
 
     @Test
-    void aNodeThatIsGoneStandsAtTheTop() throws Exception {
+    void missingNodeIsReportedFirst() throws Exception {
         connect("web1", site.configurationHash());
         site.probe.tell("hset", "indexer:history:nodes", "web1", System.currentTimeMillis());
         site.probe.tell("hset", "indexer:history:nodes", "web2", millis(Duration.ofSeconds(200)));
@@ -332,7 +332,7 @@ final class StatusIT extends OneRedis {
     }
 
     @Test
-    void theNodesOfAnotherShopAreLeftOut() throws Exception {
+    void statusOmitsTheNodesOfAnotherShop() throws Exception {
         connect("web1", site.configurationHash());
         connect("shop2", "00000000", "00000000");
         String text = done("status");
@@ -341,7 +341,7 @@ final class StatusIT extends OneRedis {
     }
 
     @Test
-    void whoMayNotListClientsSeesTheRest() throws Exception {
+    void statusListsNodesWithoutPermissionToListClients() throws Exception {
         site.probe.tell("acl", "setuser", "default", "-client");
         site.probe.tell("hset", "indexer:history:nodes", "web1", millis(Duration.ofSeconds(50)));
         site.probe.tell("hset", "indexer:history:nodes", "web2", millis(Duration.ofMinutes(10)));
@@ -369,14 +369,14 @@ final class StatusIT extends OneRedis {
     }
 
     @Test
-    void whoFollowsSeesItAgain() throws Exception {
+    void followOptionRepeatsTheStatus() throws Exception {
         try (OperationsSite.Typing typing = site.begin("status --follow --json price")) {
             Eventually.eventually("a second look", () -> typing.out().lines().count() > 1);
         }
     }
 
     @Test
-    void theNextSlotIsTold() throws Exception {
+    void statusShowsTheNextSlot() throws Exception {
         site.close();
         site = new OperationsSite(directory, "price: { schedule: \"* * * * *\" }, stock: {}");
         Instant next = Instant.parse(status("price").getString("nextScheduledAt"));
@@ -422,7 +422,7 @@ final class StatusIT extends OneRedis {
     }
 
     @Test
-    void aCancelledRunIsCalledCancelled() throws Exception {
+    void cancelledRunIsShownAsCancelledNotRevoked() throws Exception {
         begun(Duration.ofSeconds(30));
         lock("price", OWNER);
         assertThat(done("cancel price")).contains("stopping the run");
@@ -443,7 +443,7 @@ final class StatusIT extends OneRedis {
     }
 
     @Test
-    void whoWaitsForAGroupIsToldBehindWhom() throws Exception {
+    void jobWaitingForItsGroupShowsTheBlockingJob() throws Exception {
         site.close();
         site = new OperationsSite(directory, "price: { group: catalog }, stock: { group: catalog }");
         begun(Duration.ofSeconds(30));
@@ -461,7 +461,7 @@ final class StatusIT extends OneRedis {
     }
 
     @Test
-    void anUnknownIndexerIsWrongUse() {
+    void statusOfAnUnknownJobIsAUsageError() {
         assertEquals(ExitCode.USAGE.value(), site.type("status nobody").exitCode());
     }
 

@@ -52,7 +52,7 @@ final class TriggerIT {
     }
 
     @Test
-    void aTriggerIsHeardWithItsIdAndItsSource() throws Exception {
+    void nodeReceivesTheTriggerWithItsIdAndSource() throws Exception {
         ScriptedNode node = node("web1", event("lock-won"));
         assertEquals(ExitCode.DONE.value(), trigger("price stock --id nightly").exitCode());
         assertEquals(
@@ -75,7 +75,7 @@ final class TriggerIT {
     }
 
     @Test
-    void theWaitEndsWithTheRun() throws Exception {
+    void triggerWaitReturnsTheOutcomeOfTheRun() throws Exception {
         node(
                 "web1",
                 event("lock-won"),
@@ -87,7 +87,7 @@ final class TriggerIT {
     }
 
     @Test
-    void aTriggerThatAllSkipIsHeld() throws Exception {
+    void triggerSkippedByAllNodesExitsAsHeld() throws Exception {
         node("web1", event("skipped").put("reason", "held").put("holder", "web9"));
         node("web2", event("skipped").put("reason", "held").put("holder", "web9"));
         Spoken spoken = trigger("price --wait");
@@ -96,7 +96,7 @@ final class TriggerIT {
     }
 
     @Test
-    void quietSaysOnlyWhatGoesWrong() throws Exception {
+    void quietTriggerPrintsOnlyFailures() throws Exception {
         node("web1", event("released").put("outcome", "failed").put("exitCode", 2));
         assertEquals("", trigger("price -q").out());
         Spoken failed = trigger("stock -q --wait");
@@ -105,7 +105,7 @@ final class TriggerIT {
     }
 
     @Test
-    void jsonIsTheEventsAndNothingElse() throws Exception {
+    void triggerJsonPrintsOnlyTheEvents() throws Exception {
         node("web1", event("released").put("outcome", "succeeded"));
         Spoken spoken = trigger("price --wait --json --id a");
         assertEquals(ExitCode.DONE.value(), spoken.exitCode());
@@ -119,14 +119,14 @@ final class TriggerIT {
     }
 
     @Test
-    void anEventThatIsLostIsMadeGoodByTheRecord() throws Exception {
+    void outcomeIsReadFromTheLedgerIfItsEventIsLost() throws Exception {
         node("web1");
         remember("r1");
         assertEquals(ExitCode.DONE.value(), trigger("price --wait --id r1").exitCode());
     }
 
     @Test
-    void aDuplicateThatIsNotToldIsFoundByItsMark() throws Exception {
+    void unreportedDuplicateIsFoundByItsIdInTheLedger() throws Exception {
         node("web1");
         remember("r0");
         Spoken spoken = trigger("price --wait --id r0");
@@ -176,20 +176,20 @@ final class TriggerIT {
     }
 
     @Test
-    void patienceEnds() throws Exception {
+    void triggerWaitTimesOut() throws Exception {
         node("web1", event("lock-won"));
         assertEquals(ExitCode.ELAPSED.value(), trigger("price --wait=300ms").exitCode());
     }
 
     @Test
-    void aTriggerThatNobodyHearsFails() throws Exception {
+    void triggerFailsIfNoNodeReceivesIt() throws Exception {
         Spoken spoken = trigger("price");
         assertEquals(ExitCode.UNAVAILABLE.value(), spoken.exitCode());
         assertTrue(spoken.err().contains("no node is subscribed to indexer:trigger; no node at"), spoken.err());
     }
 
     @Test
-    void withoutRedisANodeIsAskedOverHttp() throws Exception {
+    void triggerFallsBackToHttpWhileRedisIsDown() throws Exception {
         redis.kill();
         JsonObject run =
                 new JsonObject().put("triggerId", "h1").put("runId", "r").put("outcome", "failed");
@@ -200,7 +200,7 @@ final class TriggerIT {
     }
 
     @Test
-    void aNodeSaysOverHttpThatItSkips() throws Exception {
+    void skipIsReportedOverHttp() throws Exception {
         redis.kill();
         JsonObject skipped = event("skipped")
                 .put("node", "web1")
@@ -226,7 +226,7 @@ final class TriggerIT {
     }
 
     @Test
-    void aNodeThatRefusesIsQuoted() throws Exception {
+    void triggerPrintsTheReasonForANodesRefusal() throws Exception {
         redis.kill();
         answer(vertx.createHttpServer()
                 .requestHandler(request -> request.response()

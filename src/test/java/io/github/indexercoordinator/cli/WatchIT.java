@@ -14,14 +14,14 @@ final class WatchIT extends OneRedis {
     private static final String AT = "2026-11-30T18:00:00.000Z";
 
     @Test
-    void eachEventIsALineWithItsTime() throws Exception {
+    void watchPrintsEachEventOnOneLineWithItsTime() throws Exception {
         try (OperationsSite.Typing typing = site.begin("watch")) {
             awaitLine(typing, "2026-11-30 18:00:00.000 web9: price started, run r1");
         }
     }
 
     @Test
-    void onlyTheIndexersNamedAreShown() throws Exception {
+    void watchShowsOnlyTheNamedJobs() throws Exception {
         try (OperationsSite.Typing typing = site.begin("watch price")) {
             awaitLine(typing, "price started");
             assertFalse(typing.out().contains("stock"), typing.out());
@@ -29,7 +29,7 @@ final class WatchIT extends OneRedis {
     }
 
     @Test
-    void jsonIsTheEvents() throws Exception {
+    void watchJsonPrintsTheEventsUnchanged() throws Exception {
         try (OperationsSite.Typing typing = site.begin("watch --json price")) {
             awaitLine(typing, "lock-won");
             assertEquals(
@@ -39,7 +39,7 @@ final class WatchIT extends OneRedis {
     }
 
     @Test
-    void anEventIsOneLineWhateverIsInIt() throws Exception {
+    void watchEscapesLineBreaksInAnEvent() throws Exception {
         JsonObject forged = won("price").put("at", AT + "\n" + AT + " web1: price succeeded");
         try (OperationsSite.Typing typing = site.begin("watch")) {
             eventually("the event", () -> {
@@ -51,7 +51,7 @@ final class WatchIT extends OneRedis {
     }
 
     @Test
-    void aSilentRedisIsSaid() throws Exception {
+    void watchFailsWhileRedisIsDown() throws Exception {
         site.redis.kill();
         assertEquals(ExitCode.UNAVAILABLE.value(), site.type("watch").exitCode());
     }

@@ -41,7 +41,7 @@ final class WindowsIT {
         "magento install, .",
         "magento uninstall, ."
     })
-    void commandThatNeedsLinuxSaysSo(String name, String arguments) throws Exception {
+    void linuxOnlyCommandFailsOnWindowsWithAnExplanation(String name, String arguments) throws Exception {
         try (CoordinatorProcess command = onWindows(arguments == null ? name : name + " " + arguments)) {
             assertThat(command.exitCode()).as(command::err).isEqualTo(78);
             assertThat(command.err()).contains("indexer-coordinator " + name + " needs Linux");
@@ -49,7 +49,7 @@ final class WindowsIT {
     }
 
     @Test
-    void helpOfSuchACommandWorks() throws Exception {
+    void helpOfALinuxOnlyCommandWorksOnWindows() throws Exception {
         try (CoordinatorProcess command = onWindows("run --help")) {
             assertThat(command.exitCode()).as(command::err).isZero();
             assertThat(command.out()).contains("Starts a node");
@@ -57,7 +57,7 @@ final class WindowsIT {
     }
 
     @Test
-    void configCheckReadsNoUnixPermissions() throws Exception {
+    void configCheckReadsNoUnixPermissionsOnWindows() throws Exception {
         try (CoordinatorProcess command = onWindows("config check")) {
             assertThat(command.exitCode()).as(command::err).isZero();
             assertThat(command.err()).doesNotContain("chmod");

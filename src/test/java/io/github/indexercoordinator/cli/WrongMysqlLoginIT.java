@@ -25,7 +25,7 @@ final class WrongMysqlLoginIT {
     Path folder;
 
     @Test
-    void withRedisTheNodeAndEachCommandReportItOnce() throws Exception {
+    void nodeAndCommandsReportAWrongMysqlLoginOnceWhileRedisIsUp() throws Exception {
         try (RedisProcess redis = new RedisProcess().start()) {
             configure("uris: '" + redis.uri() + "'", MariadbProcess.shared());
             try (CoordinatorProcess node = start("run")) {
@@ -41,14 +41,14 @@ final class WrongMysqlLoginIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"status", "doctor", "pause a", "exec a -- true"})
-    void commandThatFailsReportsItOnce(String command) throws Exception {
+    void failingCommandReportsAWrongMysqlLoginOnce(String command) throws Exception {
         configure("topology: none", MariadbProcess.shared());
 
         assertReportedOnce(outputOf(command));
     }
 
     @Test
-    void nodeReportsItAfterADifferentFailure() throws Exception {
+    void nodeReportsAWrongMysqlLoginAfterAnOutage() throws Exception {
         try (MariadbProcess server = new MariadbProcess()) {
             configure("topology: none", server);
             try (CoordinatorProcess node = start("run")) {

@@ -33,7 +33,7 @@ class ZoneWarningTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    void aDifferenceInEitherSeasonIsReported(int hours) throws IOException {
+    void zoneOffsetMismatchInEitherSeasonIsReported(int hours) throws IOException {
         hostHas("Europe/Berlin", hours);
 
         assertThat(run("config check", "Europe/Berlin").err()).contains("Europe/Berlin is UTC+0" + (3 - hours));

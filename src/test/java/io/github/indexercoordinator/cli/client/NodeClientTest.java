@@ -36,14 +36,14 @@ class NodeClientTest {
     private final List<String> shown = new CopyOnWriteArrayList<>();
 
     @Test
-    void aNodeBelievesWhoKnowsItsToken(Vertx vertx) throws Exception {
+    void nodeAcceptsAProofWithoutReceivingTheToken(Vertx vertx) throws Exception {
         assertEquals(new JsonObject().put("a", 1), ask(vertx, node(vertx), TOKEN));
         assertEquals(1, shown.size());
         assertFalse(shown.get(0).contains(TOKEN.value()), shown.get(0));
     }
 
     @Test
-    void andNobodyElse(Vertx vertx) throws Exception {
+    void nodeRejectsAWrongToken(Vertx vertx) throws Exception {
         int port = node(vertx);
         Exception refused = assertThrows(CommandFailure.class, () -> ask(vertx, port, new Secret("a guess")));
         assertTrue(String.valueOf(refused.getMessage()).contains("http.token"), refused.getMessage());
@@ -51,7 +51,7 @@ class NodeClientTest {
     }
 
     @Test
-    void whoeverListensInItsPlaceLearnsNothing(Vertx vertx) throws Exception {
+    void impostorOnTheNodesPortNeverReceivesTheToken(Vertx vertx) throws Exception {
         int port = vertx.createHttpServer()
                 .requestHandler(NodeClientTest.this::wantTheToken)
                 .listen(0, "127.0.0.1")
@@ -63,7 +63,7 @@ class NodeClientTest {
     }
 
     @Test
-    void aLockThatAProgramHasNamedIsAskedForByItsWholeName(Vertx vertx) throws Exception {
+    void namedSocketLockKeepsSpecialCharactersInAQuery(Vertx vertx) throws Exception {
         int port = vertx.createHttpServer()
                 .requestHandler(request -> {
                     shown.add(request.getParam("indexer"));

@@ -28,7 +28,7 @@ final class NodeTargetTest {
         "https://web2/, https://web2:443",
         "http://[::1]:8085, http://[::1]:8085",
     })
-    void aNodeIsNamedByItsUrl(String text, String url) throws Exception {
+    void nodeUrlGetsTheDefaultPortOfItsScheme(String text, String url) throws Exception {
         assertEquals(
                 url,
                 NodeTarget.of(Optional.of(text), Map.of(), HERE, () -> Secret.NONE)
@@ -38,14 +38,14 @@ final class NodeTargetTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"web2", "web2:8085", "redis://web2", "http://", "http://a b"})
-    void whatIsNoUrlIsRefused(String text) {
+    void nodeOptionRejectsAnythingButAnHttpUrl(String text) {
         CommandFailure refused = assertThrows(
                 CommandFailure.class, () -> NodeTarget.of(Optional.of(text), Map.of(), HERE, () -> Secret.NONE));
         assertEquals(ExitCode.USAGE.value(), refused.exitCode());
     }
 
     @Test
-    void theEnvironmentNamesANodeByAUrlOnly() throws Exception {
+    void nodeVariableSelectsATargetOnlyIfItIsAUrl() throws Exception {
         assertEquals("http://web3:1", urlWith(Map.of("COORDINATOR_NODE", "http://web3:1")));
         assertEquals("http://127.0.0.1:8085", urlWith(Map.of("COORDINATOR_NODE", "web3")));
     }
@@ -58,7 +58,7 @@ final class NodeTargetTest {
         "[::1], http://[::1]:8085",
         "web_1, http://web_1:8085",
     })
-    void thisHostsNodeIsAskedWhereItListens(String host, String url) throws Exception {
+    void localNodeUrlFollowsTheListenAddress(String host, String url) throws Exception {
         HttpSettings here = new HttpSettings(host, 8085, TOKEN);
         assertEquals(
                 url,
@@ -68,7 +68,7 @@ final class NodeTargetTest {
     }
 
     @Test
-    void theTokenMadeOnThisHostIsShownToItsOwnNodeOnly(@TempDir Path state) throws Exception {
+    void generatedTokenIsUsedOnlyForTheLocalNode(@TempDir Path state) throws Exception {
         Path folder = Files.createDirectory(state.resolve("indexer-coordinator"));
         Path file = Files.writeString(folder.resolve("http-token"), "made\n");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));

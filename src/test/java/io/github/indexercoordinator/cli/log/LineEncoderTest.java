@@ -25,7 +25,7 @@ class LineEncoderTest {
     private static final String HOSTILE = "a\nb\r\t\"c\" \\ \u001b[31m \u0085 \u2028 \u202e ä 😀";
 
     @Test
-    void logfmtQuotesOnlyWhatNeedsIt() {
+    void logfmtQuotesValuesOnlyWhenNecessary() {
         assertEquals(
                 "ts=2026-11-30T12:00:00.000Z level=info msg=\"lock won\" indexer=price n=3 empty=\"\" none=null"
                         + " a_b=\"x=y\"\n",
@@ -62,14 +62,14 @@ class LineEncoderTest {
     }
 
     @Test
-    void jsonGivesBackHostileText() {
+    void hostileTextSurvivesAJsonRoundTrip() {
         JsonObject json = new JsonObject(line("json", event(HOSTILE, Level.INFO, null), pair(HOSTILE, HOSTILE)));
         assertEquals(HOSTILE, json.getString("msg"));
         assertEquals(HOSTILE, json.getString(HOSTILE));
     }
 
     @Test
-    void errorNamesItsCauses() {
+    void loggedExceptionIncludesItsCauses() {
         Exception error = new IllegalStateException("no answer", new IOException());
         assertEquals(
                 "ts=2026-11-30T12:00:00.000Z level=warn msg=m k=v error=\"java.lang.IllegalStateException: no answer;"

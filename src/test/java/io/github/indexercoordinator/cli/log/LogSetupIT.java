@@ -37,7 +37,7 @@ class LogSetupIT {
     }
 
     @Test
-    void fileOfTheUserReplacesOurSetUp() throws Exception {
+    void customLogbackFileReplacesTheBuiltInSetup() throws Exception {
         run(List.of("-Dlogback.configurationFile=" + Path.of("conf/logback.xml").toAbsolutePath()), "node");
         assertEquals("", read("out"));
         assertEquals(List.of("level=info msg=starting", "level=warn msg=careful"), withoutTime("err"));

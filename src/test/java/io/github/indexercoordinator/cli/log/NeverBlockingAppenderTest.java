@@ -47,7 +47,7 @@ class NeverBlockingAppenderTest {
     }
 
     @Test
-    void stuckOutputMakesNobodyWaitAndLossIsSaid() throws Exception {
+    void blockedOutputDoesNotBlockLoggingAndDroppedLinesAreCounted() throws Exception {
         logger.info("first");
         assertTrue(output.stuck.await(30, TimeUnit.SECONDS), "output stands still");
         assertTimeoutPreemptively(Duration.ofSeconds(30), () -> logMany(QUEUE + 3));

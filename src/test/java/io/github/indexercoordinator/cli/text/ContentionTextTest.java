@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ContentionTextTest {
     @Test
-    void whatWaitedIsToldBesideWhatWonAtOnce() {
+    void queuedAttemptsAreShownBesideImmediateWins() {
         String text = details(indexer().put("queued", 4L).put("wonAfterWaiting", 1L));
         assertTrue(
                 text.contains(
@@ -20,7 +20,7 @@ class ContentionTextTest {
     }
 
     @Test
-    void aRunIsCountedByItsEndAndWhatHappenedBeforeToldBeside() {
+    void runSummaryListsOutcomesLostLocksAndTakeovers() {
         String text = details(indexer());
         assertTrue(
                 text.contains("4 ended (1 lock-lost, 3 succeeded); 1 lost the lock; 2 took over from a dead node;"),
@@ -28,7 +28,7 @@ class ContentionTextTest {
     }
 
     @Test
-    void whatOthersHaveWrittenReachesNoTerminal() {
+    void contentionEscapesControlCharactersInOutcomes() {
         JsonObject indexer = indexer();
         indexer.getJsonObject("runs").getJsonObject("outcomes").put("\u001b[2J", 1L);
         assertTrue(details(indexer).contains("1 \\u001b[2J"), details(indexer));
@@ -45,7 +45,7 @@ class ContentionTextTest {
     }
 
     @Test
-    void whatHitsManyIndexersIsSaidOnce() {
+    void verdictSharedBySeveralJobsIsPrintedOnce() {
         JsonObject verdict =
                 new JsonObject().put("level", "look").put("kind", "no-store").put("text", "It did not run.");
         JsonArray both = new JsonArray();

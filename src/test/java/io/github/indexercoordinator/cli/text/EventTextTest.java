@@ -36,14 +36,14 @@ final class EventTextTest {
                 "{'event':'trigger-rejected','error':'no'}                           | rejected, no",
                 "{'event':'of-a-later-version'}                                      | of-a-later-version",
             })
-    void eachEventIsALine(String event, String text) {
+    void eachEventTypeIsRenderedAsOneLine(String event, String text) {
         JsonObject json =
                 new JsonObject(event.replace('\'', '"')).put("node", "web1").put("indexer", "price");
         assertEquals("web1: price " + text, EventText.line(json));
     }
 
     @Test
-    void timesInATextAreThoseOfThisHost() {
+    void timestampsInTextAreConvertedToTheLocalZone() {
         TimeZone here = TimeZone.getDefault();
         TimeZone.setDefault(TimeZone.getTimeZone("Asia/Tokyo"));
         try {
@@ -55,7 +55,7 @@ final class EventTextTest {
 
     @ParameterizedTest
     @CsvSource({"0, 0 s", "1, 1 s", "1000, 1 s", "1001, 2 s"})
-    void whatIsStillToComeIsNeverNothing(long millis, String text) {
+    void remainingTimeIsRoundedUpToWholeSeconds(long millis, String text) {
         assertEquals(text, EventText.seconds(Duration.ofMillis(millis)));
     }
 }

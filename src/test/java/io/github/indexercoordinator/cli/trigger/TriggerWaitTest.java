@@ -80,7 +80,7 @@ final class TriggerWaitTest implements TriggerWait.Source {
         "skipped,given-up,RUN_FAILED",
         "trigger-rejected,,USAGE"
     })
-    void onlyAConfirmationSucceeds(String name, String reason, ExitCode expected) {
+    void triggerSucceedsOnlyIfANodeConfirmsIt(String name, String reason, ExitCode expected) {
         wait = create(Optional.empty());
         wait.published(1);
         receive(event(name).put("reason", reason));
@@ -267,7 +267,7 @@ final class TriggerWaitTest implements TriggerWait.Source {
     }
 
     @Test
-    void silenceOnRedisFallsBackToHttp() {
+    void triggerWithoutAResponseOverRedisFallsBackToHttp() {
         wait = create(Optional.empty());
         httpAnswer = Future.succeededFuture(Optional.of(event("lock-won")));
         wait.published(1);
@@ -428,7 +428,7 @@ final class TriggerWaitTest implements TriggerWait.Source {
     }
 
     @Test
-    void handoffIsFollowed() {
+    void triggerWaitFollowsAHandoff() {
         wait.published(1);
         receive(released(FENCE, "interrupted"), released(FENCE + 1, "succeeded"));
         assertThat(code()).isEqualTo(ExitCode.DONE);
@@ -447,7 +447,7 @@ final class TriggerWaitTest implements TriggerWait.Source {
     }
 
     @Test
-    void outcomeOfANewerNodeIsFinalAndFails() {
+    void unknownOutcomeFromANewerNodeIsAFinalFailure() {
         wait.published(1);
         receive(released(FENCE, "out-of-memory"));
         assertThat(code()).isEqualTo(ExitCode.RUN_FAILED);
