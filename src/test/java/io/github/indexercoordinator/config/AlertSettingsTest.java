@@ -73,7 +73,7 @@ final class AlertSettingsTest {
         webhook: "https://example.com", severity: high                | be warning or critical
         webhook: "https://example.com", jobs: []                      | name a job
         """)
-    void invalidOptionIsExplained(String target, String error) {
+    void invalidNotificationTargetOptionIsExplained(String target, String error) {
         assertThatThrownBy(() -> load("notify: { targets: [{ " + target + " }] }"))
                 .hasMessageContaining(error)
                 .hasMessageNotContaining("s3cret");

@@ -27,7 +27,7 @@ final class CodeSettingsTest {
     private Path folder;
 
     @Test
-    void codeHasTheHashOfTheEquivalentFile() throws Exception {
+    void settingsInCodeHaveTheHashOfTheEquivalentFile() throws Exception {
         Path file = Files.writeString(folder.resolve("main.yaml"), """
                 redis: { topology: none }
                 mysql: { uri: '%s' }
@@ -45,7 +45,7 @@ final class CodeSettingsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"${HOME}", "$${", "null", "[a, b]", "x\"\nnode: other", "*alias # text"})
-    void textIsLiteral(String text) throws Exception {
+    void stringSetInCodeIsTakenLiterally(String text) throws Exception {
         Configuration loaded = load(REPORT.with("jobs.report.env", Map.of("TEXT", text)));
         assertThat(report(loaded).environment()).containsEntry("TEXT", text);
     }

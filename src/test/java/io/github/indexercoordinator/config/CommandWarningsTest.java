@@ -54,7 +54,7 @@ final class CommandWarningsTest {
         [MODE=live, job]                                                     => the name of a program
         ["job --all > log"]                                                  => the name of a program
         """)
-    void lineThatBreaksIsAWarningWithARemedy(String command, String warning) {
+    void problematicCommandCausesAWarningWithARemedy(String command, String warning) {
         assertThat(warningsOf("command: " + command))
                 .singleElement()
                 .asString()
@@ -100,7 +100,7 @@ final class CommandWarningsTest {
                 "[sh, -c, 'for i in 1 2; do job $i & done; wait']",
                 "[sh, -c, 'tunnel & job; kill $!'], shell: sh",
             })
-    void similarCommandIsNoWarning(String command) {
+    void harmlessCommandCausesNoWarning(String command) {
         assertThat(warningsOf("command: " + command)).isEmpty();
     }
 
@@ -127,12 +127,12 @@ final class CommandWarningsTest {
         job, env: { RANDOM_DELAY: "30" }        => the delay counts toward timeout
         [], directory: /srv                     => put cd DIRECTORY && before the prefix
         """)
-    void remedyKeepsTheRunsAndTheirResults(String command, String remedy) {
+    void commandWarningSuggestsASafeRemedy(String command, String remedy) {
         assertThat(warningsOf("command: " + command)).singleElement().asString().contains(remedy);
     }
 
     @Test
-    void jobIsPausedBeforeItIsRenamed() {
+    void renameAdviceSaysToPauseTheJobFirst() {
         assertThat(new LoadedConfiguration(folder)
                         .of("jobs: { redis: { command: job } }")
                         .warnings())

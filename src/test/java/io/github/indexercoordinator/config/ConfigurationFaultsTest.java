@@ -19,7 +19,7 @@ class ConfigurationFaultsTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource({"keys", "syntax", "durations", "values", "lists", "leases", "contradictions", "indexers", "mysql"})
-    void isSaidInOneLine(String yaml, String fault) {
+    void eachConfigurationMistakeIsReportedOnOneLine(String yaml, String fault) {
         assertEquals(List.of("c.yaml:" + fault), new LoadedConfiguration(folder).faultsOf(yaml));
     }
 
@@ -223,7 +223,7 @@ class ConfigurationFaultsTest {
     }
 
     @Test
-    void allAreSaidAtOnceInTheOrderOfTheFile() {
+    void allMistakesAreReportedTogetherInFileOrder() {
         String yaml = """
                 indexers:
                   a: { ttl: 5 }

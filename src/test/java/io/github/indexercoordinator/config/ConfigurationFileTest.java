@@ -31,7 +31,7 @@ class ConfigurationFileTest {
     }
 
     @Test
-    void namedFileComesFirst() throws Exception {
+    void fileNamedOnTheCommandLineTakesPrecedence() throws Exception {
         write("conf/coordinator.yaml", "");
         write("variable.yaml", "");
         Path named = write("named.yaml", "");
@@ -39,25 +39,25 @@ class ConfigurationFileTest {
     }
 
     @Test
-    void thenThatOfTheEnvironment() throws Exception {
+    void environmentVariableNamesTheFileIfNoOptionDoes() throws Exception {
         write("conf/coordinator.yaml", "");
         assertEquals(write("variable.yaml", ""), find(null, Map.of("COORDINATOR_CONFIG", "variable.yaml")));
     }
 
     @Test
-    void neverThatOfTheWorkingDirectory() throws Exception {
+    void fileUnderTheWorkingDirectoryIsNeverUsedImplicitly() throws Exception {
         write("conf/coordinator.yaml", "");
         Path installed = write("etc/coordinator.yaml", "");
         assertEquals(installed, find(null, Map.of("COORDINATOR_CONFIG", "")));
     }
 
     @Test
-    void thenThoseElsewhere() throws Exception {
+    void defaultLocationIsUsedIfNoFileIsNamed() throws Exception {
         assertEquals(write("etc/coordinator.yaml", ""), find(null, Map.of()));
     }
 
     @Test
-    void noneNamesThePlaces() {
+    void missingConfigurationErrorListsTheSearchLocations() {
         assertEquals(
                 "no configuration file; pass -c FILE, set $COORDINATOR_CONFIG, or create one of " + elsewhere,
                 fault(null));
@@ -72,7 +72,7 @@ class ConfigurationFileTest {
     }
 
     @Test
-    void whatCannotBeReadIsSaid() throws Exception {
+    void unreadableConfigurationFileIsReportedWithTheCause() throws Exception {
         assertEquals(folder + "/gone.yaml: does not exist", fault("gone.yaml"));
         assertEquals(folder + ": is a directory, not a file", fault(""));
         Files.write(folder.resolve("latin1.yaml"), new byte[] {'a', (byte) 0xe4});
@@ -82,7 +82,7 @@ class ConfigurationFileTest {
     }
 
     @Test
-    void whoCanReadItIsNamed() throws Exception {
+    void permissionErrorNamesTheOwnerOfTheFile() throws Exception {
         assumeFalse(ThisUser.isRoot(), "root can read everything");
         Files.setPosixFilePermissions(write("secret.yaml", ""), Set.of());
         assertThat(fault("secret.yaml"))

@@ -62,7 +62,7 @@ class ConfigurationLoaderTest {
     }
 
     @Test
-    void whoIsInTheGroupAllSharesOneWithEveryOther() {
+    void jobInGroupAllSharesAGroupWithEveryOtherJob() {
         Map<String, IndexerSettings> read = load.of(
                         "indexers: { cron: { group: all }, price: { group: catalog }, grid: {}, night: { group: all } }")
                 .indexers();
@@ -73,7 +73,7 @@ class ConfigurationLoaderTest {
     }
 
     @Test
-    void indexerInheritsAndItsCommandNamesIt() {
+    void jobInheritsDefaultsAndItsNameIsSubstitutedInTheCommand() {
         IndexerSettings price = load.indexer("price", """
                 defaults: { command: [run, "--id={indexer}"], directory: /srv, timeout: 1h }
                 indexers: { price: }
@@ -101,13 +101,13 @@ class ConfigurationLoaderTest {
         "heartbeat: 7s, ttl: 90s, 7",
         "heartbeat: 7s, heartbeat: 9s, 9"
     })
-    void heartbeatFitsAnIndexersTtl(String ofAll, String own, long seconds) {
+    void heartbeatIsAdjustedToTheJobsTtl(String ofAll, String own, long seconds) {
         String yaml = "lock: { " + ofAll + " }\nindexers: { a: { " + own + " } }";
         assertEquals(Duration.ofSeconds(seconds), load.indexer("a", yaml).heartbeat());
     }
 
     @Test
-    void textStaysAsWritten() {
+    void yamlScalarsKeepTheirOriginalText() {
         String yaml = "indexers: { a: { env: { A: 010, B: yes, C: 1.0 } } }";
         assertEquals(
                 Map.of("A", "010", "B", "yes", "C", "1.0"),
@@ -115,7 +115,7 @@ class ConfigurationLoaderTest {
     }
 
     @Test
-    void referencesAreReplaced() {
+    void environmentVariableReferencesAreSubstituted() {
         Map<String, String> environment = Map.of("A", "a", "EMPTY", "", "PORT", "81");
         assertEquals(
                 "a-b-c", load.of("node: ${A}-${B:-b}-${EMPTY:-c}", environment).node());
@@ -125,7 +125,7 @@ class ConfigurationLoaderTest {
     }
 
     @Test
-    void aliasesOfYamlWork() {
+    void yamlAliasesAreResolved() {
         String yaml = "indexers: { a: { command: &run [x, \"{indexer}\"] }, b: { command: *run } }";
         assertEquals(List.of("x", "b"), load.indexer("b", yaml).command());
     }
@@ -149,7 +149,7 @@ class ConfigurationLoaderTest {
     }
 
     @Test
-    void hashIsOfWhatMustBeEqualOnAllNodes() {
+    void hashCoversOnlySettingsThatMustMatchOnAllNodes() {
         String hash = load.of("").hash();
         assertEquals(8, hash.length());
         assertEquals(hash, load.of("""

@@ -17,7 +17,7 @@ final class CrontabFormTest {
     Path folder;
 
     @Test
-    void bothFormsGiveTheSameJobsAndHash() {
+    void shellLineAndEquivalentListGiveTheSameJobsAndHash() {
         Configuration line = load().of("jobs:\n  feed:\n    command: php bin/feed.php >> var/feed.log");
         Configuration list =
                 load().of("indexers: { feed: { command: [/bin/sh, -c, 'php bin/feed.php >> var/feed.log'] } }");
@@ -38,7 +38,7 @@ final class CrontabFormTest {
     }
 
     @Test
-    void bothSectionsAndIncludedFilesShareTheirNames() {
+    void jobNamesAreUniqueAcrossBothSectionsAndIncludedFiles() {
         load().write("more.yaml", "jobs: { c: {} }");
 
         assertThat(load().of("include: more.yaml\njobs: { a: {} }\nindexers: { b: {} }")
@@ -66,7 +66,7 @@ final class CrontabFormTest {
             bin/notify --channel #ops     ¦ write command: 'bin/notify --channel \\#ops'
             >⏎cd /srv⏎bin/feed            ¦ write command: 'cd /srv && bin/feed'
             """)
-    void theChecksForShellLinesApply(String line, String warning) {
+    void shellLineWarningsApplyToACommandWrittenAsALine(String line, String warning) {
         String yaml = "jobs:\n  a:\n    command: " + line.replace("⏎", "\n      ") + "\n";
 
         assertThat(load().of(yaml, Map.of("STORE", "de")).warnings())

@@ -12,7 +12,7 @@ final class DefaultDirectoryTest {
     private Path folder;
 
     @Test
-    void namesOnlyTheJobsThatWouldStartThereOnThisServer() throws Exception {
+    void defaultDirectoryWarningNamesOnlyAffectedJobsOfThisNode() throws Exception {
         Configuration configuration = Fleet.configuration("web1", """
                 jobs:
                   feed: { command: date }
@@ -31,7 +31,7 @@ final class DefaultDirectoryTest {
     }
 
     @Test
-    void aDirectoryUnderDefaultsIsAChoice() throws Exception {
+    void explicitDirectoryUnderDefaultsCausesNoWarning() throws Exception {
         Configuration configuration = Fleet.configuration(
                 "web1", "defaults: { directory: /var/www/html }\njobs: { feed: { command: date } }");
 

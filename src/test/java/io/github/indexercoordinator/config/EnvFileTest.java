@@ -30,7 +30,7 @@ final class EnvFileTest {
         A="say \\"$(id)\\" \\n"    ¦ say "$(id)" \\n
         A="one⏎⏎# B=two⏎"          ¦ one⏎⏎# B=two⏎
         """)
-    void valueIsLiteral(String text, String value) throws Exception {
+    void envFileValueIsReadLiterally(String text, String value) throws Exception {
         Map<String, String> expected = Map.of("A", value.replace('⏎', '\n'));
 
         assertThat(read(text.replace('⏎', '\n'))).isEqualTo(expected);
@@ -51,14 +51,14 @@ final class EnvFileTest {
                 "A=hunter2\0",
                 "A=“hunter2”"
             })
-    void errorNamesTheLineWithoutShowingIt(String line) {
+    void envFileErrorNamesTheLineWithoutShowingItsContent(String line) {
         assertThatThrownBy(() -> read("OK='1\n2'\n" + line))
                 .hasMessageStartingWith(folder.resolve(".env") + ":3: ")
                 .hasMessageNotContaining("hunter2");
     }
 
     @Test
-    void sizeIsLimited() throws Exception {
+    void envFileAndValueSizesAreLimited() throws Exception {
         assertThat(read("A=" + "a ".repeat(50_000) + "\nB=\"" + "\\\"a".repeat(50_000) + '"'))
                 .containsOnlyKeys("A", "B");
         assertThatThrownBy(() -> read("A=" + "a".repeat(200_000))).hasMessageContaining(".env:1: ");

@@ -83,7 +83,7 @@ final class EnvPhpFollowerIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"second-word", ""})
-    void passwordIsFollowedInBothDirections(String password) throws Exception {
+    void passwordChangeInEnvPhpIsAppliedAndCanBeReverted(String password) throws Exception {
         Running node = start("");
         node.see(ORIGINAL.replace("first-word", password));
         assertThat(node.password()).isEqualTo(password);
@@ -113,7 +113,7 @@ final class EnvPhpFollowerIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"'table_prefix' => 'm2_',", "'table_prefix' => '',", ""})
-    void newPrefixIsReportedDespiteExplicitSettings(String entry) throws Exception {
+    void newTablePrefixIsReportedDespiteExplicitSettings(String entry) throws Exception {
         for (Running node : List.of(start(""), start("mysql: { uri: 'mysql://me@db1/shop1', table: locks }"))) {
             node.see(ORIGINAL.replace("'table_prefix' => 'm1_',", entry));
             assertThat(node.changes()).containsExactly("table_prefix");
@@ -161,7 +161,7 @@ final class EnvPhpFollowerIT {
     }
 
     @Test
-    void otherEditsAndIncompleteFilesCauseNothing() throws Exception {
+    void unrelatedEditsAndIncompleteEnvPhpFilesAreIgnored() throws Exception {
         Running node = start("");
         node.see(ORIGINAL.replace("'config' => 1", "'config' => 0"));
         Files.delete(file);
@@ -184,7 +184,7 @@ final class EnvPhpFollowerIT {
                 "trim(@file_get_contents('missing'))",
                 "'part' . (include 'missing.php')"
             })
-    void valueThatCannotBeEvaluatedCausesNothing(String expression) throws Exception {
+    void envPhpValueThatCannotBeEvaluatedIsIgnored(String expression) throws Exception {
         for (Running node : List.of(start(""), startWithPhp())) {
             for (String value : List.of("'db1'", "'shop1'", "'user1'", "'first-word'", "'m1_'")) {
                 node.see(ORIGINAL.replace(value, expression));
@@ -201,7 +201,7 @@ final class EnvPhpFollowerIT {
     }
 
     @Test
-    void passwordThatWasNeverKnownCausesNothing() throws Exception {
+    void passwordThatWasNeverKnownIsNotReportedAsAChange() throws Exception {
         Files.writeString(file, ORIGINAL.replace("'first-word'", "getenv('PASSWORD')"));
         Running node = start("");
         node.follower().check();
@@ -219,14 +219,14 @@ final class EnvPhpFollowerIT {
     }
 
     @Test
-    void portWithoutAHostCausesNothing() throws Exception {
+    void databasePortWithoutAHostIsIgnored() throws Exception {
         Running node = startWithPhp();
         node.see(ORIGINAL.replace("'db1'", "getenv('UNSET') . ':3306'"));
         node.assertUnaffected();
     }
 
     @Test
-    void includedFileIsFollowed() throws Exception {
+    void fileIncludedByEnvPhpIsFollowed() throws Exception {
         Running node = startWithPhp();
         Files.writeString(file.resolveSibling("real.php"), ROTATED.replace("m1_", ""));
         node.see("<?php @include 'optional.php'; return require __DIR__ . '/real.php';");

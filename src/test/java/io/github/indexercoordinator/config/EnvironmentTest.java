@@ -28,7 +28,7 @@ class EnvironmentTest {
     }
 
     @Test
-    void variablesAreStrongerThanTheFile() {
+    void environmentVariablesOverrideTheFile() {
         Configuration configuration = load.of(
                 "lock: { keyPrefix: \"a:\" }\nredis: { uris: [\"redis://a\"] }",
                 Map.of("COORDINATOR_LOCK_KEY_PREFIX", "b:", "COORDINATOR_REDIS_URIS", "redis://b"));
@@ -38,7 +38,7 @@ class EnvironmentTest {
     }
 
     @Test
-    void commandsAndMapsAreJson() {
+    void commandsAndMapsInVariablesAreParsedAsJson() {
         Map<String, String> environment = Map.of(
                 "COORDINATOR_DEFAULTS_COMMAND", "[\"sh\", \"-c\", \"a, b\"]",
                 "COORDINATOR_INDEXERS_CATALOG_PRICE_ENV", "{\"N\": 4}");
@@ -48,7 +48,7 @@ class EnvironmentTest {
     }
 
     @Test
-    void indexersAreMatchedAgainstTheFile() {
+    void variableNamesAreMatchedAgainstTheConfiguredJobs() {
         IndexerSettings price = load.indexer(
                 "catalog_product_price",
                 "indexers: { catalog_product_price: {} }",
@@ -57,7 +57,7 @@ class EnvironmentTest {
     }
 
     @Test
-    void nodeIsANameUnlessItIsAUrl() {
+    void nodeVariableSetsTheNodeNameUnlessItIsAUrl() {
         assertEquals("web1", load.of("", Map.of("COORDINATOR_NODE", "web1")).node());
         Configuration configuration = load.of("node: web2", Map.of("COORDINATOR_NODE", "http://web1:8085"));
         assertEquals("web2", configuration.node());
@@ -111,7 +111,7 @@ class EnvironmentTest {
     }
 
     @Test
-    void variablesOfKubernetesServicesAreToldApart() {
+    void kubernetesServiceVariablesAreIgnoredWithAWarning() {
         Configuration configuration = load.of(
                 "", Map.of("COORDINATOR_HTTP_PORT", "tcp://10.0.0.1:80", "COORDINATOR_PORT", "tcp://10.0.0.1:80"));
         assertEquals(8085, configuration.http().port());

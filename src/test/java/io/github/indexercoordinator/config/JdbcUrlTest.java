@@ -35,7 +35,7 @@ final class JdbcUrlTest {
         jdbc:postgresql://db/shop?password=hunter2              | PostgreSQL is not | mysql://USER@HOST:3306/DATABASE
         jdbc:sqlserver://db;password=hunter2                    | database is not   | mysql://USER@HOST:3306/DATABASE
         """)
-    void errorNamesTheFaultAndAFormThatLoads(String url, String fault, String form) {
+    void unsupportedDatabaseUrlErrorSuggestsAFormThatLoads(String url, String fault, String form) {
         LoadedConfiguration loader = new LoadedConfiguration(folder);
 
         assertThat(loader.faultsOf("mysql: { uri: '%s' }".formatted(url)))

@@ -24,13 +24,13 @@ class JobDependenciesTest {
 
     @Test
     @Tag("slow")
-    void aLongChainLoads() {
+    void longDependencyChainLoads() {
         assertThat(new LoadedConfiguration(folder).of(chain("{}")).indexers()).hasSize(6001);
     }
 
     @Test
     @Tag("slow")
-    void aLongCycleGetsAShortError() {
+    void longDependencyCycleGetsAShortError() {
         assertThat(new LoadedConfiguration(folder).faultsOf(chain("{ after: j0 }")))
                 .singleElement()
                 .asString()
@@ -68,7 +68,7 @@ class JobDependenciesTest {
     }
 
     @Test
-    void anIndexNeedsMagento() {
+    void dependencyOnAnIndexRequiresMagento() {
         assertThat(new LoadedConfiguration(folder).faultsOf("indexers: { warm: { after: ['index:price'] } }"))
                 .singleElement()
                 .asString()
@@ -90,7 +90,7 @@ class JobDependenciesTest {
     }
 
     @Test
-    void anIndexNeedsNoJobOfItsOwn() {
+    void jobMayDependOnAnIndexThatHasNoJob() {
         String yaml = SHOP + "  warm: { command: [warm], after: ['index:search'] }";
 
         assertThat(shop().indexer("warm", yaml).policy().after()).containsExactly("index:search");

@@ -26,7 +26,7 @@ final class JobKeysTest {
         schedule: '0,30 6 * * *', shell: bash                      | false
         schedule: '0,30 6 * * *', enabled: false                   | false
         """)
-    void hashChangesOnlyWithTheMeaning(String keys, boolean same) {
+    void hashChangesOnlyIfTheJobsBehaviorChanges(String keys, boolean same) {
         String job = "jobs: { a: { command: dump all, %s } }";
 
         assertThat(load.of(job.formatted(keys))
@@ -37,7 +37,7 @@ final class JobKeysTest {
     }
 
     @Test
-    void shellAppliesToLinesOnly() {
+    void shellSettingAppliesOnlyToShellLines() {
         String yaml =
                 "defaults: { shell: bash }\njobs: { a: { command: 'x | y' }, b: { command: [sh, -c, 'x | y'] }, c: { command: x } }";
 
@@ -72,7 +72,7 @@ final class JobKeysTest {
                 "whenBusy: queue",
                 "nodes: db1"
             })
-    void onlyAPrefixedLinesOwnUselessSettingIsAWarning(String setting) {
+    void ineffectiveKeyOfAPrefixedLineWarnsUnlessInherited(String setting) {
         String job = "jobs: { backup: { command: [], expectSchedule: '@hourly', %s } }\n";
         Configuration own = load.of(job.formatted(setting));
 

@@ -24,7 +24,7 @@ class LimitsTest {
     private static final Pattern ROW = Pattern.compile("\\| [^|]+ \\| ([^|]+) \\| [^|]+ \\| `([A-Z_]+)` \\|");
 
     @Test
-    void theTableInTheDocumentationHasThemAll() throws Exception {
+    void documentationListsEveryLimitWithItsValue() throws Exception {
         Map<String, String> documented = new TreeMap<>();
         for (String line : Files.readAllLines(DOCUMENTED)) {
             Matcher row = ROW.matcher(line);
@@ -36,7 +36,7 @@ class LimitsTest {
     }
 
     @Test
-    void eachHasATestThatNamesIt() throws Exception {
+    void everyLimitIsReferencedByATest() throws Exception {
         String tests = sources();
         assertEquals(
                 List.of(),
@@ -46,7 +46,7 @@ class LimitsTest {
     }
 
     @Test
-    void redisAndMysqlHaveTheSame() throws IOException {
+    void luaScriptsAndSqlSchemaUseTheDeclaredLimits() throws IOException {
         String lua = Files.readString(Path.of("src", "main", "resources", "lua", "read-owner.lua"));
         assertTrue(Files.readString(Path.of("src/main/resources/lua/read-ledger.lua"))
                 .contains("#ledger > " + Limits.LEDGER_BYTES + " then"));

@@ -50,7 +50,7 @@ final class MagentoConfigurationTest {
     }
 
     @Test
-    void whatNobodyWroteIsFilledIn() {
+    void missingSettingsAreFilledInFromMagento() {
         Configuration configuration = load().of(ROOT);
         MysqlSettings mysql = configuration.mysql().orElseThrow();
         assertEquals("mysql://ma%40gento@db1:3307/the%20shop", mysql.uri());
@@ -120,7 +120,7 @@ final class MagentoConfigurationTest {
     }
 
     @Test
-    void whatIsWrittenIsStronger() {
+    void explicitSettingsOverrideDiscoveredOnes() {
         Configuration configuration = load().of(ROOT + """
                 mysql: { uri: "mysql://other@db2/locks", table: ours }
                 defaults: { directory: /elsewhere, command: [run] }
@@ -160,12 +160,12 @@ final class MagentoConfigurationTest {
                 "mysql: { uri: 'mysql://other@db2/locks' }",
                 "redis: { topology: redlock, uris: ['redis://r1', 'redis://r2', 'redis://r3'] }"
             })
-    void explicitSettingsTreatAllJobsAlike(String yaml) {
+    void explicitStoreSettingsDisableThePerJobMysqlRequirement(String yaml) {
         assertThat(requiringMysql(load().of(ROOT + yaml))).isEmpty();
     }
 
     @Test
-    void requiredFromTheEnvironmentCountsAsSet() {
+    void mysqlRequiredFromTheEnvironmentCountsAsExplicit() {
         assertThat(requiringMysql(load().of(ROOT, Map.of("COORDINATOR_MYSQL_REQUIRED", "false"))))
                 .isEmpty();
     }
@@ -199,14 +199,14 @@ final class MagentoConfigurationTest {
     }
 
     @Test
-    void aGroupIsAddedToAnIndexerThatIsWrittenWithoutOne() {
+    void configuredIndexerWithoutAGroupGetsTheDiscoveredOne() {
         assertEquals(
                 List.of("catalog"),
                 indexer(load().of(ROOT + "indexers: { price: {} }"), "price").groups());
     }
 
     @Test
-    void variablesReachIndexersThatWereFound() {
+    void environmentVariablesApplyToDiscoveredIndexers() {
         Configuration configuration =
                 load().of(ROOT, Map.of("COORDINATOR_INDEXERS_PRICE_TTL", "75s", "COORDINATOR_MAGENTO_ROOT", "other"));
         assertEquals(Duration.ofSeconds(75), indexer(configuration, "price").ttl());
@@ -217,7 +217,7 @@ final class MagentoConfigurationTest {
     }
 
     @Test
-    void aProgramThatIsNoneIsStartedByPhp() {
+    void indexerCommandKeepsTheDiscoveredPhpInterpreter() {
         program = List.of("php", "bin/magento");
         assertEquals(
                 List.of("php", "bin/magento", "indexer:reindex", "price"),
@@ -225,7 +225,7 @@ final class MagentoConfigurationTest {
     }
 
     @Test
-    void anIndexerThatMagentoDoesNotHaveIsWarnedOf() {
+    void indexerUnknownToMagentoCausesAWarning() {
         assertEquals(
                 List.of(
                         "mind this",
@@ -236,7 +236,7 @@ final class MagentoConfigurationTest {
     }
 
     @Test
-    void whatReplacesMagentosCronRunsEveryMinuteBesideAnything() {
+    void indexCronRunsEveryMinuteAndBelongsToNoGroup() {
         Configuration configuration = load().of("""
                 magento: { root: shop, discover: true, indexCron: true }
                 indexers: { nightly: { command: [x], group: all }, mine: { command: [y] } }
@@ -279,7 +279,7 @@ final class MagentoConfigurationTest {
     }
 
     @Test
-    void costSettingsSayWhatTheyNeed() {
+    void performanceSettingsReportTheirPrerequisites() {
         assertThat(load().faultsOf("magento: { root: shop, opcache: true }"))
                 .containsExactly("c.yaml:1: magento.opcache: requires magento.indexCron: true");
         assertThat(load().faultsOf("magento: { root: shop, keepUnchangedListings: true }"))
@@ -297,7 +297,7 @@ final class MagentoConfigurationTest {
     }
 
     @Test
-    void costSettingsAreReloadedAndOnlyKeptListingsChangeTheHash() throws Exception {
+    void performanceSettingsReloadAndOnlyKeptListingsChangeTheHash() throws Exception {
         String shop = "magento: { root: shop, indexCron: true, watch: 1s%s }";
         Configuration plain = load().of(shop.formatted(""));
         Configuration spaced =
@@ -313,7 +313,7 @@ final class MagentoConfigurationTest {
     }
 
     @Test
-    void anEntryOfTheOldKindStaysAndIsWarnedOf() {
+    void legacyIndexCronEntryIsKeptWithAWarning() {
         Configuration configuration = load().of("""
                 magento: { root: shop, discover: true, indexCron: true }
                 indexers: { index_cron: { command: [bin/magento, "cron:run"], group: all } }
@@ -339,7 +339,7 @@ final class MagentoConfigurationTest {
     }
 
     @Test
-    void locksAmongWhatMagentoThrowsAwayAreWarnedOf() {
+    void sharingRedisWithMagentosCacheOrSessionsCausesAWarning() {
         redis = List.of(
                 new RedisUse("cache", "localhost", 6379, 0),
                 new RedisUse("sessions", "127.0.0.1", 6379, 2),
@@ -359,7 +359,7 @@ final class MagentoConfigurationTest {
     }
 
     @Test
-    void whatCannotBeReadIsAFault() {
+    void unreadableOrMissingMagentoRootIsAnError() {
         LoadedConfiguration load = new LoadedConfiguration(folder, (root, discover) -> {
             throw new InstallationException("nothing there");
         });

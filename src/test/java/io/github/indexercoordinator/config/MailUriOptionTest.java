@@ -30,7 +30,7 @@ final class MailUriOptionTest {
         smtp://cron:123456?x@relay.test?x=1&from=a@shop.test,           relay.test, 123456?x
         smtp://relay.test:587/?password=hunter2&username=a@shop.test,   relay.test, ''
         """)
-    void optionIsNotTakenForTheHost(String uri, String host, String password) {
+    void mailUriOptionIsNotMistakenForTheHost(String uri, String host, String password) {
         Configuration configuration = load(uri);
 
         assertThat(configuration.warnings())

@@ -28,7 +28,7 @@ final class PartialSecretTest {
         https://shop.test/contact?to=a@b         ¦ https://shop.test/contact?to=a@b
         incorrect... and the correct-horse barn  ¦ incorrect... and the correct-horse barn
         """)
-    void isMasked(String printed, String shown) {
+    void partialSecretsAreMaskedAndOrdinaryTextIsNot(String printed, String shown) {
         assertThat(redactor.redact(printed)).isEqualTo(shown);
     }
 

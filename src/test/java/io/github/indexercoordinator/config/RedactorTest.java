@@ -23,7 +23,7 @@ class RedactorTest {
     }
 
     @Test
-    void thePasswordInAnAddressIsHiddenAsWrittenAndAsMeant() throws Exception {
+    void passwordInAUriIsHiddenEncodedAndDecoded() throws Exception {
         Redactor mask = mask("redis: { uris: [\"redis://magento:hunter%2F2+2@127.0.0.1:6379/0\"] }");
         assertEquals("*** or *** of magento", mask.redact("hunter%2F2+2 or hunter/2+2 of magento"));
     }
@@ -37,7 +37,7 @@ class RedactorTest {
     }
 
     @Test
-    void passwordsAmongTheVariablesOfCommandsAreHidden() throws Exception {
+    void passwordsInAJobsEnvironmentAreHidden() throws Exception {
         Redactor mask = mask("indexers: { a: { env: { SHOP_PASSWORD: hunter22, LEVEL: debug } } }");
         assertEquals("debug: login with ***", mask.redact("debug: login with hunter22"));
     }
@@ -53,7 +53,7 @@ class RedactorTest {
     }
 
     @Test
-    void withoutSecretsNothingIs() throws Exception {
+    void lineIsUnchangedWithoutSecrets() throws Exception {
         assertEquals("a line", mask("node: web1").redact("a line"));
     }
 
@@ -100,7 +100,7 @@ class RedactorTest {
                 "command: [bin/magento, 'oauth:token:shop']",
                 "command: [dump, --no-password, shop, --disable-keys, shop]"
             })
-    void ordinaryWordsStay(String setting) throws Exception {
+    void ordinaryWordsAreNotMasked(String setting) throws Exception {
         String line = "true: shop is 3600 s behind; print http://h:80/a@b";
 
         assertThat(mask("indexers: { a: { " + setting + " } }").redact(line)).isEqualTo(line);

@@ -16,7 +16,7 @@ class ReloadPlanTest {
     }
 
     @Test
-    void appliesJobsAndNamesWhatNeedsARestart() throws Exception {
+    void reloadAppliesJobsAndListsTheKeysThatNeedARestart() throws Exception {
         String reloadable = "maxRuns: 2\nnotify: { failures: 3 }\nlog: { level: warn }\nindexers: { a: {} }\n";
         ReloadPlan plan = ReloadPlan.of(
                 load().of("redis: { password: old }"),
@@ -35,14 +35,14 @@ class ReloadPlanTest {
     }
 
     @Test
-    void rejectsALeaseThatIsTooShortForTheActiveTimeout() {
+    void reloadRejectsATtlTooShortForTheActiveCommandTimeout() {
         assertThatThrownBy(() -> ReloadPlan.of(
                         load().of("redis: { commandTimeout: 20s }"), load().of("indexers: { a: { ttl: 15s } }")))
                 .hasMessageContaining("redis.commandTimeout of 20s");
     }
 
     @Test
-    void rejectsATruncatedFile() {
+    void reloadRejectsAnEmptiedFile() {
         assertThatThrownBy(() -> ReloadPlan.of(load().of("indexers: { a: {} }"), load().of("")))
                 .hasMessageContaining("is empty");
     }

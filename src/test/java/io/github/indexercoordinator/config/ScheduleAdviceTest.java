@@ -87,7 +87,7 @@ final class ScheduleAdviceTest {
         0 0 */73 * *            | 12   | @every 73d          | 5
         """)
     @Tag("gate")
-    void scheduleKeepsItsMeaningAndGetsTheRightForm(String written, long slots, String suggested, long meant)
+    void misleadingScheduleKeepsItsMeaningAndWarnsWithTheIntendedForm(String written, long slots, String suggested, long meant)
             throws Exception {
         assertThat(warningsOf(written)).singleElement().asString().contains('"' + suggested + '"');
         assertThat(slotsIn2027(written)).isEqualTo(slots);
@@ -106,7 +106,7 @@ final class ScheduleAdviceTest {
         0 0 1 */18 *        | test the date in the job
         0 3 1-7 * */7       | cron would require both
         """)
-    void warningSaysIfNoFormIsExact(String written, String advice) {
+    void scheduleWarningExplainsWhenNoExactFormExists(String written, String advice) {
         assertThat(warningsOf(written)).singleElement().asString().contains(advice);
     }
 
@@ -139,7 +139,7 @@ final class ScheduleAdviceTest {
     }
 
     @Test
-    void expectationOnOtherDaysThanCronGetsAWarning() {
+    void expectScheduleThatCronReadsDifferentlyCausesAWarning() {
         assertThat(new LoadedConfiguration(folder)
                         .of("jobs: { feed: { command: [], scheduleZone: UTC, expectSchedule: '0 9 1-7 * */7' } }")
                         .warnings())

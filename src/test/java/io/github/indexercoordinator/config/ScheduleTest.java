@@ -37,7 +37,7 @@ final class ScheduleTest {
             0 0 13 * 5   | UTC              | 2026-03-06T00:00Z | 2026-03-13T00:00Z 2026-03-20T00:00Z
             0 0 29 2 *   | UTC              | 2026-03-01T00:00Z | 2028-02-29T00:00Z
             """)
-    void slotsFollow(String expression, String zone, String after, String slots) {
+    void cronScheduleYieldsTheExpectedSlotsAcrossClockChanges(String expression, String zone, String after, String slots) {
         Schedule schedule = schedule(expression, zone);
         List<Instant> expected =
                 Arrays.stream(slots.split(" ")).map(ScheduleTest::instant).toList();
@@ -53,7 +53,7 @@ final class ScheduleTest {
     }
 
     @Test
-    void aSlotIsNotItsOwnNext() {
+    void nextSlotIsStrictlyAfterTheGivenTime() {
         Schedule schedule = schedule("* * * * *", "UTC");
         Instant minute = Instant.parse("2026-11-30T02:10:00Z");
         assertEquals(minute, schedule.next(minute.minusMillis(1)));
@@ -62,7 +62,7 @@ final class ScheduleTest {
     }
 
     @Test
-    void anIndexerInheritsAndCanDoWithout() {
+    void jobInheritsOverridesOrClearsTheDefaultSchedule() {
         String yaml = """
                 defaults: { schedule: "*/10 * * * *", scheduleZone: Europe/Berlin }
                 indexers: { inherits: {}, own: { schedule: "0  3 * * *", scheduleZone: UTC }, none: { schedule: "" } }
@@ -85,14 +85,14 @@ final class ScheduleTest {
             {a: b}        | must be one value, not a map
             [0,5 * * * *] | each item needs five fields, and quotes if it contains a comma, as in ["0,30 6 * * *", "@daily"]
             """)
-    void whatNeverComesIsAFaultWithItsLine(String written, String fault) {
+    void invalidScheduleIsReportedWithItsLine(String written, String fault) {
         assertEquals(
                 List.of("c.yaml:2: indexers.a.schedule: " + fault),
                 new LoadedConfiguration(folder).faultsOf("indexers:\n  a: { schedule: " + written + " }"));
     }
 
     @Test
-    void anUnknownZoneIsAFault() {
+    void unknownScheduleZoneIsAnError() {
         assertEquals(
                 List.of(
                         "c.yaml:1: defaults.scheduleZone: must be a time zone such as UTC or Europe/Berlin, not \"Berlin\""),

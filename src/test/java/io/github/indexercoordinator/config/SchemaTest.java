@@ -12,7 +12,7 @@ final class SchemaTest {
     Path folder;
 
     @Test
-    void configurationGainsNoComponent() {
+    void configurationRecordGainsNoNewComponent() {
         assertThat(Configuration.class.getRecordComponents().length)
                 .as("components of Configuration; add a method that calls settings.get(KEY) instead")
                 .isEqualTo(22);

@@ -66,7 +66,7 @@ class SecretsInErrorsTest {
     }
 
     @Test
-    void aMissingSpaceIsPointedOut() {
+    void missingSpaceAfterAColonIsPointedOut() {
         assertThat(new LoadedConfiguration(folder).faultsOf("http: {token:hunter2}"))
                 .containsExactly("c.yaml:1: http.token:…: unknown key; add a space after the colon");
     }

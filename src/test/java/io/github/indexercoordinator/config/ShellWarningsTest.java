@@ -96,7 +96,7 @@ final class ShellWarningsTest {
                 "[ -f stop ] && exit 0; dump",
                 "awk '{a,b}' \"{c,d}\" '$RANDOM' source"
             })
-    void deliberateLineCausesNoWarning(String line) {
+    void deliberateErrorHandlingOrQuotingCausesNoWarning(String line) {
         assertThat(load.of(job(line, "")).warnings()).isEmpty();
     }
 
@@ -122,7 +122,7 @@ final class ShellWarningsTest {
                 "echo -ne a",
                 "work $(<file)"
             })
-    void bashSyntaxNeedsBash(String line) {
+    void bashSyntaxCausesAWarningUnlessTheShellIsBash(String line) {
         assertThat(load.of(job(line, "shell: sh")).warnings())
                 .singleElement()
                 .asString()
@@ -148,7 +148,7 @@ final class ShellWarningsTest {
         work                  ¦ env: { APP: /srv, LOG: $APP/log }                ¦ write LOG: /srv/log
         work                  ¦ env: { DAY: $(date +%F) }                        ¦ export DAY=
         """)
-    void habitFromCronIsCorrected(String line, String keys, String correction) {
+    void crontabHabitCausesAWarningWithACorrection(String line, String keys, String correction) {
         assertThat(load.of(job(line, keys)).warnings())
                 .singleElement()
                 .asString()
@@ -172,7 +172,7 @@ final class ShellWarningsTest {
     @ParameterizedTest
     @ValueSource(strings = {"${HOME} ", "$(", "( ", "a() ", "if ", "a&", "{a,", "read ", "<<a "})
     @Tag("slow")
-    void hugeLineLoads(String part) {
+    void hugeShellLineLoads(String part) {
         assertThat(load.of(job("x " + part.repeat(30_000), ""), Map.of("HOME", "/home"))
                         .indexers())
                 .containsOnlyKeys("a");

@@ -63,7 +63,7 @@ class ShippedConfigurationTest {
     }
 
     @Test
-    void itLoadsWithAndWithoutItsExamples() throws Exception {
+    void shippedFileLoadsWithAndWithoutItsExamples() throws Exception {
         LoadedConfiguration load = new LoadedConfiguration(folder);
         Configuration shipped = load.of(Files.readString(SHIPPED));
         assertEquals(11, shipped.indexers().size());

@@ -46,7 +46,7 @@ final class TakeoverDefaultTest {
     }
 
     @Test
-    void isOffWithoutMagento() {
+    void earlyTakeoverIsOffWithoutMagento() {
         assertThat(enabled("""
                 mysql: { uri: 'mysql://app@db1/shop' }
                 jobs: { report: { command: bin/report }, price: {}, index_cron: { command: [php, update-views.php] } }
@@ -55,7 +55,7 @@ final class TakeoverDefaultTest {
     }
 
     @Test
-    void isOnOnlyForIndexersAndIndexCron() {
+    void earlyTakeoverIsOnOnlyForIndexersAndIndexCron() {
         assertThat(enabled(SHOP + """
                 jobs:
                   report: { command: bin/report }
@@ -67,7 +67,7 @@ final class TakeoverDefaultTest {
     }
 
     @Test
-    void isOnWithTheGuidesOpcacheOptions() throws Exception {
+    void earlyTakeoverIsOnWithTheDocumentedOpcacheOptions() throws Exception {
         List<String> examples = MarkdownPage.read(Path.of("docs/magento.md")).codeBlocks("yaml");
         assertThat(examples.get(0)).contains("opcache: true");
         assertThat(enabled(examples.get(0))).containsExactly("index_cron", "price");
@@ -83,7 +83,7 @@ final class TakeoverDefaultTest {
                 "jobs: { index_cron: { command: [php, -dopcache.enable_cli=1, -dopcache.file_cache=/cache, update-views.php] } }",
                 "mysql: { required: false }"
             })
-    void staysOnWithAnotherPhpOrItsOptions(String yaml) {
+    void earlyTakeoverStaysOnWithADifferentPhpBinaryOrOptions(String yaml) {
         assertThat(enabled(SHOP + yaml)).containsExactly("index_cron", "price");
     }
 
@@ -99,13 +99,13 @@ final class TakeoverDefaultTest {
                 "command: 'bin/magento indexer:reindex {indexer} && curl http://localhost/warm'",
                 "command: [bin/reindex]"
             })
-    void isOffForAWrappedIndexer(String command) {
+    void earlyTakeoverIsOffForAWrappedIndexer(String command) {
         assertThat(enabled(SHOP + "jobs: { price: { " + command + " } }")).containsExactly("index_cron");
         assertThat(enabled(SHOP + "defaults: { " + command + " }")).containsExactly("index_cron");
     }
 
     @Test
-    void wrappedIndexCronAlsoWrapsTheScriptsOfTheIndexers() {
+    void wrappedIndexCronAlsoDisablesEarlyTakeoverForIndexers() {
         assertThat(enabled(SHOP + "jobs: { index_cron: { command: [sudo, php, update-views.php] } }"))
                 .isEmpty();
         assertThat(enabled(load.of(
@@ -117,7 +117,7 @@ final class TakeoverDefaultTest {
     }
 
     @Test
-    void isOffForAnIndexCronThatAlsoRunsTheJobsOfExtensions() {
+    void earlyTakeoverIsOffForAnIndexCronThatRunsExtensionJobs() {
         assertThat(enabled(SHOP + "jobs: { index_cron: { command: [bin/magento, 'cron:run', --group=index] } }"))
                 .containsExactly("price");
     }
@@ -131,12 +131,12 @@ final class TakeoverDefaultTest {
                 "defaults: { env: { MAGENTO_DC_DB__CONNECTION__DEFAULT__HOST: db2 } }",
                 "defaults: { envFile: .env }"
             })
-    void isOffIfTheJobsMayUseAnotherDatabase(String yaml) {
+    void earlyTakeoverIsOffIfJobsMayUseADifferentDatabase(String yaml) {
         assertThat(enabled(SHOP + yaml)).isEmpty();
     }
 
     @Test
-    void jobsKeyOverridesTheLockSectionWhichOverridesTheDefault() {
+    void earlyTakeoverOfAJobOverridesTheLockSectionAndTheDefault() {
         String jobs =
                 "jobs: { a: { command: x }, b: { command: x, earlyTakeover: true }, price: { earlyTakeover: false } }\n";
         assertThat(enabled(SHOP + jobs)).containsExactly("b", "index_cron");
@@ -148,7 +148,7 @@ final class TakeoverDefaultTest {
     }
 
     @Test
-    void reloadAppliesTheKeyWithoutChangingTheHash() throws Exception {
+    void reloadAppliesEarlyTakeoverWithoutChangingTheHash() throws Exception {
         Configuration active = load.of(SHOP);
         ReloadPlan plan = ReloadPlan.of(active, load.of(SHOP + "lock: { earlyTakeover: false }"));
         assertThat(plan.restartRequired()).isEmpty();
@@ -159,7 +159,7 @@ final class TakeoverDefaultTest {
     }
 
     @Test
-    void configShowPrintsEachJobsValueAndTheLockSectionsOnlyIfItIsSet() {
+    void configShowPrintsEarlyTakeoverPerJobAndUnderLockOnlyIfSet() {
         assertThat(shown(SHOP))
                 .containsExactly("    earlyTakeover: true", "    earlyTakeover: false", "    earlyTakeover: true");
         assertThat(shown("lock: { earlyTakeover: false }")).containsExactly("  earlyTakeover: false");

@@ -44,7 +44,7 @@ final class UnreadableConfigurationIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"exec --all -- x", "trigger a", "status --json", "logs a", "doctor"})
-    void refusalIsOneLineThatNamesTheGroup(String arguments) throws Exception {
+    void unreadableConfigurationErrorIsOneLineThatNamesTheGroup(String arguments) throws Exception {
         Path file = folder.resolve("conf/coordinator.yaml");
         Files.setAttribute(file, "unix:gid", 1);
         chmod(file, "rw-r-----");
@@ -66,7 +66,7 @@ final class UnreadableConfigurationIT {
                 "trigger a -q",
                 "exec a --wait=0s --slot -q -- x"
             })
-    void socketFormsTakeTheirOptionsInAnyOrder(String arguments) throws Exception {
+    void localSocketCommandsAcceptOptionsInAnyOrder(String arguments) throws Exception {
         Exit exit = call(arguments);
 
         assertThat(exit.output()).contains("cannot reach the local node at " + folder);

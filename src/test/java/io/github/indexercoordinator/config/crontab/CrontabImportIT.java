@@ -55,7 +55,7 @@ final class CrontabImportIT {
     Path base;
 
     @Test
-    void programsGetTheSameAtTheSameTimes() throws Exception {
+    void importedJobsMatchCronInTimesArgumentsAndEnvironment() throws Exception {
         assumeTrue(ThisUser.isRoot(), "only root can start cron");
         assumeTrue(
                 Files.exists(Path.of("/usr/sbin/cron")) && Files.exists(Path.of("/usr/bin/faketime")),

@@ -70,7 +70,7 @@ final class CrontabImportTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"0 4 * * * 2027", "0 4 * * * 2027-2030", "0 4 * * * *", "*/5 * * * * * *"})
-    void furtherTimeFieldDoesNotBecomeTheCommand(String times) throws Exception {
+    void extraTimeFieldDoesNotBecomeTheCommand(String times) throws Exception {
         assertThat(load(imported(times + " php x.php", DEBIAN)).indexers()).isEmpty();
     }
 
@@ -143,7 +143,7 @@ final class CrontabImportTest {
         @every 10s work                              ¦ INVALID
         export A=b                                   ¦ INVALID
         """)
-    void otherLineBecomesACommentWithTheReason(String crontab, String reason) throws Exception {
+    void lineThatCannotBeImportedBecomesACommentWithTheReason(String crontab, String reason) throws Exception {
         String yaml = imported(crontab.replace('⏎', '\n'), DEBIAN);
 
         assertThat(yaml).contains(reason).contains(crontab.split("⏎"));

@@ -74,7 +74,7 @@ final class IgnoredCrontabsIT {
     }
 
     @Test
-    void cronieHasItsOwnRules() throws Exception {
+    void importFollowsCroniesRulesForIgnoredFiles() throws Exception {
         assertThat(imported("mount -t tmpfs none /etc/pam.d; touch /etc/pam.d/crond; rm /etc/cron.d/README.txt\n"))
                 .containsExactlyInAnyOrder("shop", "shop.dpkg-old", "shop.cron", "invalid", "stranger", "comment");
     }

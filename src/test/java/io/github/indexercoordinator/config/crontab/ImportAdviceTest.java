@@ -153,7 +153,7 @@ final class ImportAdviceTest {
     }
 
     @Test
-    void conditionCommentExplainsBothTraps() throws Exception {
+    void conditionCommentSuggestsSettingNodesAndExitingWithZero() throws Exception {
         assertThat(text(imported("@daily [ -d /mnt/x ] && bin/work"))).contains("set nodes", "TEST || exit 0; WORK");
     }
 
@@ -182,12 +182,12 @@ final class ImportAdviceTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "MAILTO=\"\"", "MAILTO=ops\nMAILTO="})
-    void withoutARecipientOutputIsNoProblem(String variables) throws Exception {
+    void warnOnOutputIsNotSetWithoutAMailRecipient(String variables) throws Exception {
         assertThat(text(imported(variables + "\n@daily bin/a"))).doesNotContain("warnOnOutput: true");
     }
 
     @Test
-    void exampleTargetCanBeCopied() throws Exception {
+    void exampleMailTargetInTheImportIsValid() throws Exception {
         String yaml = text(imported("MAILTO=ops@example.com, root\n@daily bin/a"));
         String example = yaml.lines()
                 .filter(line -> line.startsWith("#   "))
@@ -228,7 +228,7 @@ final class ImportAdviceTest {
                 "# Uses admin / Horse2024!\n@daily mongodump",
                 "# Passwort ist horse\n@daily mongodump"
             })
-    void possiblePasswordIsNoNameOrDescription(String entry) throws Exception {
+    void possiblePasswordIsNotUsedInAJobNameOrDescription(String entry) throws Exception {
         assertThat(load(text(imported(entry + "\n@hourly mongodump -u backup")), "")
                         .indexers()
                         .values())
@@ -239,7 +239,7 @@ final class ImportAdviceTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"--auth %s", "--login=%s", "shop %s.staple"})
-    void possiblePasswordDoesNotTellJobsApart(String arguments) throws Exception {
+    void possiblePasswordIsNotUsedToDistinguishJobNames(String arguments) throws Exception {
         String line = "@daily bin/sync " + arguments + "\n";
 
         assertThat(load(text(imported(line.formatted("horse") + line.formatted("tiger"))), "")
@@ -301,7 +301,7 @@ final class ImportAdviceTest {
         "4000, @daily cd /srv/shop/current && bin/a%1$d --store=de >> var/log/a.log"
     })
     @Tag("gate")
-    void resultThatNoNodeWouldReadIsRefused(int lines, String line) {
+    void importTooLargeForANodeToLoadIsRefused(int lines, String line) {
         String crontab = IntStream.range(0, lines)
                 .mapToObj(number -> line.formatted(number).replace('⏎', '\n'))
                 .collect(Collectors.joining("\n"));
@@ -341,7 +341,7 @@ final class ImportAdviceTest {
         curl -f https://shop.test/cron && curl https://m.test/a       ¦ false
         bin/fetch --with curl https://shop.test/                      ¦ false
         """)
-    void curlThatDoesTheWorkShouldFailOnHttpErrors(String line, boolean warns) throws Exception {
+    void curlWithoutTheFailOptionWarnsIfItDoesTheJobsWork(String line, boolean warns) throws Exception {
         String yaml = text(imported("@daily " + line));
 
         assertThat(yaml.contains("HIDES FAILURES: curl")).isEqualTo(warns);
@@ -370,7 +370,7 @@ final class ImportAdviceTest {
         bin/work && echo done                          ¦ false
         bin/work '|| echo'                             ¦ false
         """)
-    void messageAfterAFailureHidesThatFailure(String line, boolean hides) throws Exception {
+    void importFlagsAFallbackMessageThatHidesAFailure(String line, boolean hides) throws Exception {
         for (String settings : List.of("", "MAILTO=ops@example.com\n")) {
             CrontabImport result = imported(settings + "@daily " + line);
 

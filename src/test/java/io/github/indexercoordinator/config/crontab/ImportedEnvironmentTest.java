@@ -125,14 +125,14 @@ final class ImportedEnvironmentTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"PATH=\"$PATH:/opt/bin\"", "source /etc/profile", "PASSWORD=ab#cd", "PRICE=\"\\$5\""})
-    void fileThatAJobWouldReadDifferentlyIsNotSuggested(String line) throws Exception {
+    void envFileIsNotSuggestedIfAJobWouldReadItDifferently(String line) throws Exception {
         write("etc/environment", "APP_ENV=production⏎" + line);
 
         assertThat(summary(LINE)).contains("APP_ENV", "copy them").doesNotContain("envFile: /etc/environment");
     }
 
     @Test
-    void noPartOfAKeyWithSeveralLinesIsTakenForAName() throws Exception {
+    void multilineValueIsNotMistakenForVariableNames() throws Exception {
         write("etc/environment", "KEY=\"-----BEGIN KEY-----⏎aHVudGVyMg==⏎-----END KEY-----\"⏎OPEN='a⏎NEXT='b'");
 
         assertThat(summary(LINE)).contains("do not need KEY, OPEN, NEXT, which");
@@ -205,7 +205,7 @@ final class ImportedEnvironmentTest {
         Asia/Tokyo       ¦ <+10>-10                     ¦ false
         Etc/GMT          ¦ GMT0BST,M3.5.0/1,M10.5.0     ¦ false
         """)
-    void linkCountsOnlyIfItsTargetStillHasThatZone(String zone, String rule, boolean counts) throws Exception {
+    void localtimeLinkIsUsedOnlyIfItsTargetContainsThatZone(String zone, String rule, boolean counts) throws Exception {
         write("usr/share/zoneinfo/" + zone, "TZif2⏎" + rule);
         Files.createSymbolicLink(root.resolve("etc/localtime"), Path.of("../usr/share/zoneinfo/" + zone));
 
@@ -239,7 +239,7 @@ final class ImportedEnvironmentTest {
     }
 
     @Test
-    void javasZoneAppliesIfNoLinkNamesOne() throws Exception {
+    void jvmZoneAppliesIfNoLocaltimeLinkNamesAZone() throws Exception {
         assertThat(zoneOf(LINE)).isEqualTo(ZoneId.systemDefault());
 
         Files.createSymbolicLink(root.resolve("etc/localtime"), Path.of("localtime"));

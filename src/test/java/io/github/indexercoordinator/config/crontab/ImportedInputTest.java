@@ -28,7 +28,7 @@ final class ImportedInputTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"text", "END", "Eé%Ié"})
-    void stepsRunWithoutASubshell(String input) throws Exception {
+    void importedLineWithInputRunsWithoutASubshell(String input) throws Exception {
         String output = run("/bin/sh", "sh -c 'echo $PPID'; echo $$%" + input);
 
         List<String> parentAndShell = output.lines().toList();

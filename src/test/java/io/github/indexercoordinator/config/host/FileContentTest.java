@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class FileContentTest {
     @Test
-    void noFileIsCutShort(@TempDir Path folder) throws Exception {
+    void oversizedFileIsRejectedRatherThanTruncated(@TempDir Path folder) throws Exception {
         Path file = Files.write(folder.resolve("ca.pem"), new byte[1 << 20]);
         assertEquals(1 << 20, FileContent.read(file).length);
         Files.write(file, new byte[(1 << 20) + 1]);

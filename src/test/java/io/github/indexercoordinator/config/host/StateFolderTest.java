@@ -9,7 +9,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class StateFolderTest {
     @Test
-    void neverUsesARelativePath(@TempDir Path folder) {
+    void stateFolderIsNeverARelativePath(@TempDir Path folder) {
         Path unwritable = folder.resolve("missing");
         Path noPasswdEntry = Path.of("?");
         assertThat(StateFolder.usual(Map.of("HOME", "/home/app"), noPasswdEntry, unwritable))

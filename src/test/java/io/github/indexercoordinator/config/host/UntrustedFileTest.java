@@ -15,7 +15,7 @@ class UntrustedFileTest {
     Path folder;
 
     @Test
-    void itIsReadUpToALimit() throws IOException {
+    void untrustedFileIsReadOnlyUpToTheSizeLimit() throws IOException {
         Path file = folder.resolve("env.php");
         Files.write(file, new byte[Limits.FILE_BYTES]);
         assertEquals(Limits.FILE_BYTES, UntrustedFile.read(file).length());
@@ -25,14 +25,14 @@ class UntrustedFileTest {
     }
 
     @Test
-    void aLinkToTheKernelHoldsNobodyUp() throws IOException {
+    void symlinkToAProcFileIsReadAsEmpty() throws IOException {
         Path link = Files.createSymbolicLink(folder.resolve("env.php"), Path.of("/proc/self/status"));
 
         assertEquals("", UntrustedFile.read(link));
     }
 
     @Test
-    void aPipeInItsPlaceHoldsNobodyUp() throws Exception {
+    void namedPipeIsRejectedWithoutBlocking() throws Exception {
         Path pipe = folder.resolve("env.php");
         assertEquals(0, new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor());
 
