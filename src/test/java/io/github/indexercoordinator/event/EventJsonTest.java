@@ -28,7 +28,7 @@ class EventJsonTest {
 
     @ParameterizedTest
     @MethodSource("events")
-    void writesEveryFieldInOrder(CoordinatorEvent event, String expected) {
+    void eventJsonContainsEveryFieldInOrder(CoordinatorEvent event, String expected) {
         assertEquals(expected, json.write(event).encode());
     }
 
@@ -75,14 +75,14 @@ class EventJsonTest {
     }
 
     @Test
-    void timesHaveThreeDigitsOfASecond() {
+    void timestampsHaveMillisecondPrecision() {
         CoordinatorEvent event = new CoordinatorEvent.StoreUp(Instant.parse("2026-11-30T16:05:00.123456789Z"), "redis");
 
         assertEquals("2026-11-30T16:05:00.123Z", json.write(event).getString("at"));
     }
 
     @Test
-    void aRunThatNeverHadAnExitCodeHasNoneAndOneThatRepairedSaysWhat() {
+    void releasedEventHasNoExitCodeIfUnknownAndListsRepairedIndexes() {
         Released stopped = new Released(
                 "price",
                 SampleEvents.AT,

@@ -42,7 +42,7 @@ class LogPublisherTest {
     }
 
     @Test
-    void aLostRaceIsOneLineThatSaysWhoHoldsAndForHowLong() {
+    void skipIsLoggedOnOneLineWithTheHolderAndRemainingLease() {
         ILoggingEvent line = log(SampleEvents.skipped());
 
         assertEquals("price skipped: held by web2 (trigger t-1)", line.getFormattedMessage());
@@ -67,7 +67,7 @@ class LogPublisherTest {
         "exec php, locked through the local socket, unlocked",
         "exec (all jobs), locked by exec --all, exec --all succeeded"
     })
-    void onlyARunOfTheJobIsSaidToStartAndSucceed(String source, String start, String end) {
+    void logDistinguishesJobRunsFromSocketLocksAndDeployments(String source, String start, String end) {
         Run run = new Run("1", SampleEvents.TOKEN, 1, Optional.empty(), source, List.of("price"), List.of("redis"));
         Duration second = Duration.ofSeconds(1);
 
@@ -92,12 +92,12 @@ class LogPublisherTest {
     }
 
     @Test
-    void aRunIsNamedByItsId() {
+    void logLineContainsTheRunId() {
         assertEquals("0123456789abcdef", fields(log(SampleEvents.won())).get("run"));
     }
 
     @Test
-    void aForeignHolderIsCalledForeign() {
+    void externalHolderIsLoggedAsForeign() {
         ILoggingEvent line = log(SampleEvents.skipped(Optional.empty(), "secret-of-a-script"));
 
         assertEquals("foreign", fields(line).get("holder"));
@@ -137,7 +137,7 @@ class LogPublisherTest {
         "schedule, 2027-01-01T02:10:05Z, INFO",
         "cli, 2027-01-01T02:10:05Z, WARN"
     })
-    void outageIsNoWarningForEachSlotOfSeconds(String source, String id, String level) {
+    void skipOfASubMinuteSlotDuringAnOutageIsNotAWarning(String source, String id, String level) {
         CoordinatorEvent skipped = new CoordinatorEvent.Skipped(
                 "price",
                 SampleEvents.AT,
@@ -155,7 +155,7 @@ class LogPublisherTest {
     }
 
     @Test
-    void whatIsDegradedIsAWarning() {
+    void lostLockIsLoggedAsAWarning() {
         assertEquals(Level.WARN, log(SampleEvents.lost()).getLevel());
     }
 

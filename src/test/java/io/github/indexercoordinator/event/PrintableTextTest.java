@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class PrintableTextTest {
     @ParameterizedTest
     @MethodSource("texts")
-    void nothingBreaksOrTurnsTheLine(String text, String expected) {
+    void controlAndDirectionalCharactersAreEscaped(String text, String expected) {
         assertEquals(expected, PrintableText.escaped(text));
     }
 
@@ -27,7 +27,7 @@ class PrintableTextTest {
     }
 
     @Test
-    void excerptsAreCutAndSaySo() {
+    void longExcerptIsTruncatedWithAnEllipsis() {
         assertEquals("x".repeat(64), PrintableText.excerpt("x".repeat(64)));
         assertEquals("x".repeat(64) + "…", PrintableText.excerpt("x".repeat(8 << 20)));
     }

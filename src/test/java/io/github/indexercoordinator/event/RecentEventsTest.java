@@ -32,7 +32,7 @@ class RecentEventsTest {
     }
 
     @Test
-    void heartbeatsPushNothingOutAndAreFollowedWithoutAnId() {
+    void heartbeatsReachSubscribersButAreNotStored() {
         Runnable leave = recent.subscribe(followed::add);
         recent.publish(SampleEvents.heartbeat(), false);
         leave.run();
@@ -44,7 +44,7 @@ class RecentEventsTest {
     }
 
     @Test
-    void itsOwnEventsHeardAgainAreNoNewOnes() {
+    void ownEventsReceivedBackAreNotStoredTwice() {
         recent.addReceived(JSON.write(SampleEvents.won()));
         recent.publish(SampleEvents.won(), true);
         recent.publish(SampleEvents.released(), false);
@@ -54,7 +54,7 @@ class RecentEventsTest {
     }
 
     @Test
-    void twoSkipsOfOneMomentAreTwo() {
+    void identicalSkipsAtTheSameTimeAreBothKept() {
         recent.publish(SampleEvents.skipped(), false);
         recent.publish(SampleEvents.skipped(), false);
 
@@ -62,7 +62,7 @@ class RecentEventsTest {
     }
 
     @Test
-    void eventsOfALaterVersionArePassedOnAndStrangeOnesAreNot() {
+    void eventsOfANewerVersionAreKeptAndMalformedOnesDropped() {
         JsonObject later = new JsonObject().put("event", "split").put("v", 2).put("indexer", 7);
         recent.addReceived(later);
         recent.addReceived(new JsonObject());
@@ -74,7 +74,7 @@ class RecentEventsTest {
     }
 
     @Test
-    void aReaderGoesOnAfterWhatItHasSeen() {
+    void readerResumesAfterItsLastEvent() {
         recent.publish(SampleEvents.won(), false);
         recent.publish(SampleEvents.lost(), false);
         EventId seen = recent.resumePosition(EventId.parse("5-0"));
@@ -88,7 +88,7 @@ class RecentEventsTest {
     }
 
     @Test
-    void whoFallsBehindCanSeeIt() {
+    void readerThatFallsBehindDetectsTheGap() {
         EventId seen = recent.resumePosition(Optional.empty());
         for (int second = 0; second <= Limits.EVENTS; second++) {
             recent.publish(new CoordinatorEvent.StoreUp(Instant.ofEpochSecond(second), "redis"), false);
@@ -103,7 +103,7 @@ class RecentEventsTest {
     }
 
     @Test
-    void largeEventsTakeThePlaceOfMany() {
+    void totalSizeLimitsTheNumberOfLargeEventsKept() {
         for (int i = 0; i < 100; i++) {
             recent.addReceived(
                     new JsonObject().put("event", "split").put("n", i).put("text", "x".repeat(16_000)));

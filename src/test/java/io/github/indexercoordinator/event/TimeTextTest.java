@@ -24,7 +24,7 @@ class TimeTextTest {
         "273600000, 3 d 4 h, 3 d 4 h, 3 d 4 h",
         "-5, 0 s, 0 s, 0 ms"
     })
-    void whatHasPassedIsRoundedDownAndWhatIsToComeUp(long millis, String passed, String left, String fine) {
+    void elapsedTimeIsRoundedDownAndRemainingTimeUp(long millis, String passed, String left, String fine) {
         Duration time = Duration.ofMillis(millis);
         assertEquals(passed, TimeText.of(time));
         assertEquals(left, TimeText.atMost(time));
