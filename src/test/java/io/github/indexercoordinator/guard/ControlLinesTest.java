@@ -15,13 +15,13 @@ class ControlLinesTest {
     private final ControlLines control = new ControlLines(guard, waiting::add);
 
     @Test
-    void momentsAreCentisecondsRoundedDownAndTheKillComesInTime() {
+    void deadlinesAreRoundedDownToCentisecondsWithAKillMargin() {
         control.until(term(12_349, 20_009));
         assertEquals("until 1234 1980\n", sent());
     }
 
     @Test
-    void callerNeverWrites() {
+    void controlLinesAreNotWrittenOnTheCallersThread() {
         control.until(term(1_000, 2_000));
         control.signal("INT");
         assertEquals(0, guard.size());
@@ -29,7 +29,7 @@ class ControlLinesTest {
     }
 
     @Test
-    void ofTermsThatWaitOnlyTheLastIsSent() {
+    void onlyTheLatestPendingDeadlinesAreSent() {
         for (long i = 1; i <= 1000; i++) {
             control.until(term(i * 1_000, i * 2_000));
         }
@@ -37,7 +37,7 @@ class ControlLinesTest {
     }
 
     @Test
-    void afterAStopEachLineSaysStop() {
+    void everyRenewalAfterAStopRepeatsTheStop() {
         control.stop(term(1_000, 2_000));
         assertEquals("until 0 180\n", sent());
         control.until(term(3_000, 4_000));
@@ -45,7 +45,7 @@ class ControlLinesTest {
     }
 
     @Test
-    void signalsAreSentInTheirOrderAndNotWithoutEnd() {
+    void pendingSignalsAreSentInOrderAndLimitedInNumber() {
         control.signal("INT");
         control.signal("TERM");
         for (int i = 0; i < 1000; i++) {

@@ -44,7 +44,7 @@ class CoordinatorLossIT {
     @ParameterizedTest
     @CsvSource({"KILL,CAPTURED", "STOP,CAPTURED", "TERM,CAPTURED", "KILL,INHERITED", "STOP,INHERITED", "TERM,INHERITED"
     })
-    void nothingOutlivesTheLease(String signal, Streams streams) throws IOException {
+    void noProcessOutlivesTheLeaseOfAKilledOrSuspendedNode(String signal, Streams streams) throws IOException {
         start(GuardedCoordinator.start(runId, streams, STUBBORN));
         Signal.send(signal, coordinator().pid());
         assertNothingAfterTheLease();
@@ -61,7 +61,7 @@ class CoordinatorLossIT {
     }
 
     @Test
-    void terminalsStopOfTheForegroundGroupStopsNeitherGuardNorTheEnd() throws IOException {
+    void suspendingTheForegroundGroupDoesNotDisableTheGuard() throws IOException {
         start(GuardedCoordinator.start(runId, Streams.INHERITED, STUBBORN));
         for (String signal : List.of("TSTP", "TTIN", "STOP", "HUP")) {
             Signal.send(signal, -coordinator().pid());
@@ -71,7 +71,7 @@ class CoordinatorLossIT {
 
     @ParameterizedTest
     @EnumSource(Streams.class)
-    void outputThatNobodyReadsHoldsNothingUp(Streams streams) throws IOException {
+    void unreadOutputDoesNotDelayTheKill(Streams streams) throws IOException {
         start(GuardedCoordinator.start(
                         runId, streams, "trap '' TERM; while :; do echo 0123456789012345678901234567890; done")
                 .redirectOutput(ProcessBuilder.Redirect.PIPE));
@@ -81,7 +81,7 @@ class CoordinatorLossIT {
 
     @ParameterizedTest
     @EnumSource(Streams.class)
-    void closedOutputHoldsNothingUp(Streams streams) throws IOException {
+    void closedOutputDoesNotDelayTheKill(Streams streams) throws IOException {
         start(GuardedCoordinator.start(runId, streams, "trap '' TERM PIPE; while :; do echo x; sleep 0.01; done")
                 .redirectOutput(ProcessBuilder.Redirect.PIPE));
         coordinator().getInputStream().close();

@@ -42,7 +42,7 @@ final class GuardArgumentsIT {
 
     @ParameterizedTest(name = "{index}")
     @MethodSource("commands")
-    void scriptFindsItselfAsOftenAsWithoutAGuard(List<String> command) throws Exception {
+    void guardAddsNoCopyOfTheCommandToTheProcessList(List<String> command) throws Exception {
         Files.writeString(folder.resolve(SCRIPT), "cat /proc/[0-9]*/cmdline >processes; exit 0");
         assertThat(new ProcessBuilder(command)
                         .directory(folder.toFile())

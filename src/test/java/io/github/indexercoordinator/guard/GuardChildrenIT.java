@@ -20,7 +20,7 @@ final class GuardChildrenIT {
 
     @ParameterizedTest
     @MethodSource("io.github.indexercoordinator.guard.GuardHostsIT#hosts")
-    void mayFinishTheirWork(GuardTools tools) throws Exception {
+    void childrenMayFinishTheirWorkAfterTheCommandExits(GuardTools tools) throws Exception {
         GuardedShell shell = new GuardedShell(new GuardLauncher(tools, GuardedShell.CLOCK))
                 .waitForChildren(LONG)
                 .sh(AFTER_PARENT.formatted("sleep 0.5; echo done"));
@@ -29,7 +29,7 @@ final class GuardChildrenIT {
     }
 
     @Test
-    void areKilledAndReportedAfterTheWait() throws Exception {
+    void remainingChildrenAreKilledAndReportedAfterTheWait() throws Exception {
         GuardedShell shell =
                 new GuardedShell().waitForChildren(Duration.ofMillis(300)).sh("setsid sleep 600 & exit 3");
         assertThat(shell.ending()).isEqualTo(new Ending(3, true, /* killedChildren= */ true));
@@ -38,7 +38,7 @@ final class GuardChildrenIT {
 
     @ParameterizedTest
     @CsvSource({"HUP, 129", "INT, 130", "TERM, 143"})
-    void signalEndsTheWaitAndFailsTheCommand(String signal, int exitCode) throws Exception {
+    void signalEndsTheWaitForChildrenAndFailsTheCommand(String signal, int exitCode) throws Exception {
         GuardedShell shell = new GuardedShell()
                 .waitForChildren(LONG)
                 .sh(AFTER_PARENT.formatted("echo alone; sleep 600"))
@@ -49,7 +49,7 @@ final class GuardChildrenIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void stopAndLeaseDeadlineEndTheWait(boolean byStop) throws Exception {
+    void stopAndLeaseDeadlineEndTheWaitForChildren(boolean byStop) throws Exception {
         GuardedShell shell = new GuardedShell()
                 .waitForChildren(LONG)
                 .sh(AFTER_PARENT.formatted("echo alone; sleep 600"))

@@ -21,19 +21,19 @@ import org.junit.jupiter.params.provider.CsvSource;
 class GuardExitIT {
     @ParameterizedTest
     @CsvSource({"exit 0,0", "exit 3,3", "exit 255,255", "kill -KILL $$,137", "kill -TERM $$,143"})
-    void exitCodeIsTheCommandsOwn(String script, int code) throws Exception {
+    void guardReturnsTheExitCodeOfTheCommand(String script, int code) throws Exception {
         assertEquals(code, new GuardedShell().sh(script).exitCode());
     }
 
     @Test
-    void missingProgramEndsLikeInAShell() throws Exception {
+    void missingProgramExitsWith127() throws Exception {
         GuardedShell shell = new GuardedShell().run("no-such-program");
         assertEquals(127, shell.exitCode());
         assertTrue(shell.lines.toString().contains("no-such-program: No such file"), shell.lines::toString);
     }
 
     @Test
-    void programThatMayNotBeExecutedEndsLikeInAShell(@TempDir Path directory) throws Exception {
+    void nonExecutableProgramExitsWith126(@TempDir Path directory) throws Exception {
         Path file = Files.writeString(directory.resolve("text"), "no program");
         GuardedShell shell = new GuardedShell().run(file.toString());
         assertEquals(126, shell.exitCode());
@@ -63,14 +63,14 @@ class GuardExitIT {
     }
 
     @Test
-    void runsInItsDirectory(@TempDir Path directory) throws Exception {
+    void commandRunsInItsWorkingDirectory(@TempDir Path directory) throws Exception {
         GuardedShell shell = new GuardedShell().directory(directory).sh("pwd -P");
         assertEquals(0, shell.exitCode());
         assertEquals(directory.toRealPath().toString(), shell.lines.peek());
     }
 
     @Test
-    void missingDirectoryIsNamed(@TempDir Path directory) {
+    void missingWorkingDirectoryIsReported(@TempDir Path directory) {
         Path missing = directory.resolve("gone");
         GuardedShell shell = new GuardedShell().directory(missing);
         String message = shell.refusal("true");
@@ -78,14 +78,14 @@ class GuardExitIT {
     }
 
     @Test
-    void fileIsNoDirectory(@TempDir Path directory) throws Exception {
+    void fileAsWorkingDirectoryIsRejected(@TempDir Path directory) throws Exception {
         GuardedShell shell = new GuardedShell().directory(Files.createFile(directory.resolve("file")));
         String message = shell.refusal("true");
         assertTrue(message.contains("is not a directory"), message);
     }
 
     @Test
-    void environmentIsHandedOverWithTheMark() throws Exception {
+    void commandGetsItsEnvironmentAndRunIdButNoGuardVariables() throws Exception {
         GuardedShell shell = new GuardedShell().environment(Map.of("INDEXER_ID", "a b", "g_run", "kept"));
         shell.sh("echo \"$INDEXER_ID,$INDEXER_RUN_ID,$INDEXER_GUARD,${HOME:+home},${g_stop-none}\"");
         assertEquals(0, shell.exitCode());
@@ -93,7 +93,7 @@ class GuardExitIT {
     }
 
     @Test
-    void termThatHasPassedStartsNothing(@TempDir Path directory) {
+    void commandIsNotStartedAfterItsStopDeadline(@TempDir Path directory) {
         GuardedShell shell = new GuardedShell().term(GuardedShell.in(Duration.ZERO, Duration.ofSeconds(5)));
         Path trace = directory.resolve("trace");
         assertTrue(shell.refusal("touch " + trace).contains("lease was about to expire"));

@@ -37,7 +37,7 @@ class GuardHostsIT {
 
     @ParameterizedTest
     @MethodSource("hosts")
-    void exitCodeIsTheCommandsOwn(GuardTools tools) throws Exception {
+    void exitCodeIsPreservedWithEveryToolSet(GuardTools tools) throws Exception {
         assertEquals(
                 5, without(tools).sh("sleep 600 & setsid sleep 600 & exit 5").exitCode());
     }
@@ -60,7 +60,7 @@ class GuardHostsIT {
 
     @ParameterizedTest
     @MethodSource("hosts")
-    void stubbornCommandIsKilled(GuardTools tools) throws Exception {
+    void commandThatIgnoresSigtermIsKilled(GuardTools tools) throws Exception {
         GuardedShell shell =
                 without(tools).grace(Duration.ofMillis(300)).sh(STUBBORN).awaitLine("up");
         shell.process().stop();
@@ -69,7 +69,7 @@ class GuardHostsIT {
 
     @ParameterizedTest
     @MethodSource("hosts")
-    void killedGuardTakesAllWithIt(GuardTools tools) throws Exception {
+    void killingTheGuardKillsTheRunWithEveryToolSet(GuardTools tools) throws Exception {
         GuardedShell shell = without(tools).sh(STUBBORN).awaitLine("up");
         Signal.send("KILL", HostProcesses.guardOf(shell.runId));
         assertEquals(137, shell.exitCode());

@@ -35,7 +35,7 @@ class GuardLossIT {
                 "setsid sleep 600 & sleep 600",
                 "set -m; env -i sleep 602.5 & sleep 600"
             })
-    void killedGuardTakesAllWithIt(String script) throws Exception {
+    void killingTheGuardKillsAllProcessesOfTheRun(String script) throws Exception {
         GuardedShell shell = new GuardedShell().sh("echo up; " + script).awaitLine("up");
         Signal.send("KILL", HostProcesses.guardOf(shell.runId));
         assertEquals(137, shell.exitCode());
@@ -48,7 +48,7 @@ class GuardLossIT {
     }
 
     @Test
-    void termToTheGuardIsTheEndOfTheLease() throws Exception {
+    void sigtermToTheGuardStopsTheCommand() throws Exception {
         GuardedShell shell = new GuardedShell().sh("echo up; sleep 600").awaitLine("up");
         Signal.send("TERM", HostProcesses.guardOf(shell.runId));
         assertEquals(143, shell.exitCode());
@@ -56,7 +56,7 @@ class GuardLossIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"INT", "HUP", "TSTP", "TTIN", "TTOU", "PIPE"})
-    void terminalsSignalsDoNotReachTheGuard(String signal, @TempDir Path folder) throws Exception {
+    void guardIgnoresTerminalSignals(String signal, @TempDir Path folder) throws Exception {
         Path end = folder.resolve("end");
         GuardedShell shell = new GuardedShell()
                 .sh("echo up; until [ -e %s ]; do sleep 0.05; done; exit 4".formatted(end))
@@ -68,7 +68,7 @@ class GuardLossIT {
 
     @Test
     @Tag("quiet") // The command must start within its short lease.
-    void stoppedGuardIsReplacedAtTheLeasesEnd() throws Exception {
+    void nodeKillsTheRunAtTheDeadlineIfTheGuardIsSuspended() throws Exception {
         GuardTerm term = GuardedShell.in(Duration.ofSeconds(1), Duration.ofMillis(1500));
         GuardedShell shell = new GuardedShell().term(term).sh("sleep 600 & setsid sleep 600");
         suspendGuard(shell);
@@ -78,7 +78,7 @@ class GuardLossIT {
     }
 
     @Test
-    void stopWorksWithoutTheGuardToo() throws Exception {
+    void stopWorksWhileTheGuardIsSuspended() throws Exception {
         GuardedShell shell = new GuardedShell()
                 .grace(Duration.ofMillis(300))
                 .sh("echo up; sleep 600")
@@ -117,7 +117,7 @@ class GuardLossIT {
     }
 
     @Test
-    void endThatCannotBeSeenIsNoEnd() throws Exception {
+    void endOfARunIsUnconfirmedIfProcIsUnreadable() throws Exception {
         RunProcesses blind = new RunProcesses(Path.of("/no-such-proc"), "run", Optional.empty(), GuardedShell.CLOCK);
         Process guard = new ProcessBuilder("true").start();
         var end = blind.end(guard, "run", GuardedShell.CLOCK.now());
@@ -126,7 +126,7 @@ class GuardLossIT {
 
     @Test
     @Tag("quiet") // The command must start within its short lease.
-    void runThatCannotBeEndedIsNotSaidToHaveEnded(@TempDir Path proc) throws Exception {
+    void runWithAnUnkillableProcessIsNotReportedAsEnded(@TempDir Path proc) throws Exception {
         GuardedShell shell = new GuardedShell(
                 new GuardLauncher(GuardTools.find(), new RunCgroups(Optional.empty()), proc, GuardedShell.CLOCK));
         // Only the guard's death stops the command here, so the command must be running before the guard is killed.

@@ -16,7 +16,7 @@ class GuardManyIT {
     private static final int MANY = 200;
 
     @Test
-    void twoHundredAtOnceEndEachWithItsOwnCode() throws Exception {
+    void twoHundredConcurrentCommandsAllStopOnSigterm() throws Exception {
         GuardLauncher launcher = GuardedShell.launcher();
         List<GuardedShell> shells = new ArrayList<>();
         for (int i = 0; i < MANY; i++) {

@@ -35,7 +35,7 @@ class GuardOffspringIT {
                 "env -i sleep 601.5 & sleep 0.2;",
                 "kill -STOP $(sh -c 'sleep 600 >/dev/null & echo $!');"
             })
-    void endsWithTheCommand(String offspring) throws Exception {
+    void leftoverChildrenAreKilledWhenTheCommandExits(String offspring) throws Exception {
         assertEquals(5, new GuardedShell().sh(offspring + " exit 5").exitCode());
         // Without its environment, that process can be found only by its argument. The other cases run at the same
         // time.
@@ -45,7 +45,7 @@ class GuardOffspringIT {
 
     @ParameterizedTest
     @MethodSource("scripts")
-    void endsWhenStopped(String script) throws Exception {
+    void stopTerminatesEvenAnUncooperativeCommand(String script) throws Exception {
         GuardedShell shell = new GuardedShell().sh("echo up; " + script).awaitLine("up");
         shell.process().stop();
         shell.process().stop();
@@ -57,7 +57,7 @@ class GuardOffspringIT {
     }
 
     @Test
-    void termComesFirst() throws Exception {
+    void stopSendsSigtermFirst() throws Exception {
         GuardedShell shell =
                 new GuardedShell().sh("trap 'echo bye; exit 9' TERM; echo up; while :; do sleep 0.05; done");
         shell.awaitLine("up").process().stop();
@@ -66,7 +66,7 @@ class GuardOffspringIT {
     }
 
     @Test
-    void termReachesTheCommandsChildren() throws Exception {
+    void sigtermReachesTheCommandsChildren() throws Exception {
         GuardedShell shell = new GuardedShell().grace(Duration.ofSeconds(20)).sh("""
                 trap : TERM
                 sh -c 'trap "echo bye; exit" TERM; echo up; while :; do sleep 0.05; done' &
@@ -78,7 +78,7 @@ class GuardOffspringIT {
     }
 
     @Test
-    void stopRightAfterTheStartEndsItToo() throws Exception {
+    void stopImmediatelyAfterTheStartTerminatesTheCommand() throws Exception {
         GuardedShell shell = new GuardedShell().grace(Duration.ofSeconds(30)).run("sleep", "600");
         shell.process().stop();
         assertEquals(143, shell.exitCode());
@@ -89,7 +89,7 @@ class GuardOffspringIT {
      * member of the command's session.
      */
     @Test
-    void aNameMakesNoMember(@TempDir Path folder) throws Exception {
+    void processWhoseNameImitatesTheSessionIsNotKilled(@TempDir Path folder) throws Exception {
         Path session = folder.resolve("session");
         Path end = folder.resolve("end");
         GuardedShell shell = new GuardedShell()
@@ -111,7 +111,7 @@ class GuardOffspringIT {
 
     /** Run ids are public, so they cannot prove that a process belongs to a run. */
     @Test
-    void whoKnowsTheRunsIdIsNoMember() throws Exception {
+    void unrelatedProcessWithTheRunIdIsNotKilled() throws Exception {
         GuardedShell shell = new GuardedShell().sh("echo up; exec sleep 600").awaitLine("up");
         ProcessBuilder stranger = new ProcessBuilder("sleep", "600");
         stranger.environment().put("INDEXER_RUN_ID", shell.runId);
@@ -128,7 +128,7 @@ class GuardOffspringIT {
     /** An example is a root shell in which an operator has run {@code su}. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aSessionWithAMemberInItLivesOn(boolean withoutGuard) throws Exception {
+    void markedProcessIsKilledButItsUnmarkedSessionLeaderSurvives(boolean withoutGuard) throws Exception {
         GuardedShell shell = new GuardedShell().sh("echo $INDEXER_MARK; exec sleep 600");
         Waiting.until("the mark", () -> !shell.lines.isEmpty());
         ProcessBuilder session = new ProcessBuilder("setsid", "sh", "-c", "INDEXER_MARK=$MARK sleep 600; read end");

@@ -18,7 +18,7 @@ class GuardOutputIT {
     private static final int MEBI = 1 << 20;
 
     @Test
-    void outputAndErrorsComeLineByLine() throws Exception {
+    void stdoutAndStderrAreDeliveredLineByLine() throws Exception {
         GuardedShell shell = new GuardedShell().sh("echo one; echo two >&2; echo; printf 'thr\\303\\251\\377'");
         assertEquals(0, shell.exitCode());
         assertEquals(List.of("one", "two", "", "thr\u00e9\ufffd"), new ArrayList<>(shell.lines));
@@ -47,7 +47,7 @@ class GuardOutputIT {
     }
 
     @Test
-    void tenMegabytesWithoutALineAreReadInPieces() throws Exception {
+    void tenMegabytesWithoutALineBreakAreReadInPieces() throws Exception {
         GuardedShell shell = new GuardedShell().sh("head -c 10485760 /dev/zero | tr '\\0' x; exit 3");
         assertEquals(3, shell.exitCode());
         assertTrue(shell.lines.stream().allMatch(line -> line.length() <= Limits.LINE_CHARACTERS));
@@ -55,14 +55,14 @@ class GuardOutputIT {
     }
 
     @Test
-    void inputIsEmpty() throws Exception {
+    void standardInputOfTheCommandIsEmpty() throws Exception {
         GuardedShell shell = new GuardedShell().sh("read line || echo none");
         assertEquals(0, shell.exitCode());
         assertEquals("none", shell.lines.peek());
     }
 
     @Test
-    void closedOutputIsNoEnd() throws Exception {
+    void closingItsOutputDoesNotEndTheCommand() throws Exception {
         assertEquals(
                 6, new GuardedShell().sh("exec >&- 2>&-; sleep 0.5; exit 6").exitCode());
     }

@@ -29,7 +29,7 @@ final class GuardProcessLimitIT {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 3})
-    void exitCodeSurvivesTheGuard(int code) throws Exception {
+    void exitCodeIsPreservedIfTheGuardDiesAfterTheCommand(int code) throws Exception {
         GuardedShell shell = withGrep(KILL_GUARD).sh("exit " + code);
 
         assertThat(shell.ending()).isEqualTo(new Ending(code, /* byItself= */ true));

@@ -80,7 +80,7 @@ final class GuardScriptIT {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 143})
-    void termAfterTheCommandHasExitedInterruptsTheRun(int code) throws Exception {
+    void sigtermAfterTheCommandHasExitedInterruptsTheRun(int code) throws Exception {
         guard.beforeEachScan(TERM_TO_GUARD);
 
         run("exit " + code);
@@ -89,7 +89,7 @@ final class GuardScriptIT {
     }
 
     @Test
-    void termThatKillsTheAwaitedChildrenInterruptsTheRun() throws Exception {
+    void sigtermThatKillsTheAwaitedChildrenInterruptsTheRun() throws Exception {
         guard.setWaitForChildren(NEVER);
         guard.beforeEachScan("[ $scan != 2 ] || { kill -KILL $(cat child); " + TERM_TO_GUARD + "; }");
 
@@ -99,7 +99,7 @@ final class GuardScriptIT {
     }
 
     @Test
-    void termAfterTheCommandOfExecHasExitedKeepsItsResult() throws Exception {
+    void sigtermAfterTheCommandOfExecHasExitedKeepsItsResult() throws Exception {
         guard.serveExec();
         guard.beforeEachScan(TERM_TO_GUARD);
 

@@ -75,7 +75,7 @@ final class GuardStartIT {
     }
 
     @Test
-    void commandIsRepeatedIfItsStartGetsNoThread() {
+    void failureToCreateTheStartThreadIsRetryable() {
         threads = task -> {
             throw new OutOfMemoryError("unable to create native thread");
         };

@@ -17,7 +17,7 @@ class GuardTimeIT {
     private static final String STUBBORN = "trap '' TERM; while :; do sleep 0.05; done";
 
     @Test
-    void endsAtItsTime() throws Exception {
+    void commandIsStoppedAtItsStopDeadline() throws Exception {
         GuardTerm term = GuardedShell.in(Duration.ofMillis(700), LONG);
         assertEquals(143, new GuardedShell().term(term).run("sleep", "600").exitCode());
         assertFalse(GuardedShell.CLOCK.now().compareTo(term.stopAt()) < 0, "ended too early");
@@ -33,7 +33,7 @@ class GuardTimeIT {
     }
 
     @Test
-    void ignoredTermIsFollowedByKillAfterTheGrace() throws Exception {
+    void ignoredSigtermIsFollowedBySigkillAfterTheGracePeriod() throws Exception {
         GuardedShell shell = new GuardedShell()
                 .grace(Duration.ofMillis(300))
                 .sh("trap '' TERM; echo up; while :; do sleep 0.05; done")
@@ -43,7 +43,7 @@ class GuardTimeIT {
     }
 
     @Test
-    void renewalMovesTheEnd() throws Exception {
+    void renewalExtendsTheDeadlines() throws Exception {
         GuardTerm term = GuardedShell.in(Duration.ofMillis(800), Duration.ofMillis(1200));
         GuardedShell shell = new GuardedShell().term(term).sh("while ! [ -e /proc/$PPID/gone ]; do sleep 0.05; done");
         shell.process().extend(GuardedShell.in(LONG, LONG));
@@ -55,14 +55,14 @@ class GuardTimeIT {
     }
 
     @Test
-    void renewalThatComesAfterItsTimeEndsTheCommand() throws Exception {
+    void renewalWithAPastStopDeadlineStopsTheCommand() throws Exception {
         GuardedShell shell = new GuardedShell().run("sleep", "600");
         shell.process().extend(GuardedShell.in(Duration.ofSeconds(-1), LONG));
         assertEquals(143, shell.exitCode());
     }
 
     @Test
-    void renewalWhileStoppingLeavesTheGraceAsItIs() throws Exception {
+    void renewalWhileStoppingDoesNotExtendTheGracePeriod() throws Exception {
         GuardedShell shell = new GuardedShell()
                 .grace(Duration.ofMillis(500))
                 .sh("trap '' TERM; echo up; while :; do sleep 0.05; done")
@@ -73,14 +73,14 @@ class GuardTimeIT {
     }
 
     @Test
-    void signalIsPassedOn() throws Exception {
+    void signalIsForwardedToTheCommand() throws Exception {
         GuardedShell shell = new GuardedShell().sh("trap 'exit 9' INT; echo up; while :; do sleep 0.05; done");
         shell.awaitLine("up").process().signal("INT");
         assertEquals(9, shell.exitCode());
     }
 
     @Test
-    void commandIgnoresNoSignal() throws Exception {
+    void commandStartsWithNoSignalIgnored() throws Exception {
         GuardedShell shell = new GuardedShell().run("sed", "-n", "s/^SigIgn:.//p", "/proc/self/status");
         assertEquals(0, shell.exitCode());
         long classic = (1L << 31) - 1;
@@ -96,7 +96,7 @@ class GuardTimeIT {
     }
 
     @Test
-    void commandHasNoStreamsOfTheGuard() throws Exception {
+    void commandInheritsNoFileDescriptorsOfTheGuard() throws Exception {
         GuardedShell shell = new GuardedShell().run("ls", "/proc/self/fd");
         assertEquals(0, shell.exitCode());
         // {@code ls} itself opens descriptor 3.

@@ -12,25 +12,25 @@ import org.junit.jupiter.api.Test;
 
 class OutputLinesTest {
     @Test
-    void lastLineNeedsNoEnd() {
+    void lastLineNeedsNoLineBreak() {
         assertEquals(List.of("a", "", "b"), lines("a\n\nb"));
     }
 
     @Test
-    void longLineComesInPieces() {
+    void longLineIsSplitIntoPieces() {
         assertEquals(
                 List.of("x".repeat(Limits.LINE_CHARACTERS), "xy"),
                 lines("x".repeat(Limits.LINE_CHARACTERS + 1) + "y\n"));
     }
 
     @Test
-    void lineOfJustThatLengthIsNotCut() {
+    void lineOfExactlyTheMaximumLengthIsNotSplit() {
         assertEquals(
                 List.of("x".repeat(Limits.LINE_CHARACTERS), "y"), lines("x".repeat(Limits.LINE_CHARACTERS) + "\ny\n"));
     }
 
     @Test
-    void characterIsNotCutInHalves() {
+    void surrogatePairIsNotSplit() {
         String start = "x".repeat(Limits.LINE_CHARACTERS - 1);
         assertEquals(List.of(start, "\ud83d\ude00y"), lines(start + "\ud83d\ude00y"));
     }
@@ -60,7 +60,7 @@ class OutputLinesTest {
     }
 
     @Test
-    void aValueInJsonSqlOrCsvStaysWhole() {
+    void longLineIsNotSplitInsideAJsonSqlOrCsvValue() {
         for (String delimiter : List.of("\"", "'", ",", "\t")) {
             String start = "x".repeat(Limits.LINE_CHARACTERS - 5) + delimiter;
             assertThat(lines(start + "pass-word")).containsExactly(start, "pass-word");
@@ -68,7 +68,7 @@ class OutputLinesTest {
     }
 
     @Test
-    void aWordAtTheCutStaysWhole() {
+    void longLineIsNotSplitInsideAWord() {
         String start = "x".repeat(Limits.LINE_CHARACTERS - 5) + " ";
         assertEquals(List.of(start, "pass-word"), lines(start + "pass-word"));
     }

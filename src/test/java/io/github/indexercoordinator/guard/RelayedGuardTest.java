@@ -21,7 +21,7 @@ final class RelayedGuardTest {
     }
 
     @Test
-    void itSaysUntilWhenTheCommandMayWork() {
+    void relayedGuardSendsDeadlinesAndRepeatsAStop() {
         guard.extend(until(180));
         guard.stop();
         guard.extend(until(200));
@@ -29,7 +29,7 @@ final class RelayedGuardTest {
     }
 
     @Test
-    void theGuardsLastWordEndsIt() {
+    void onlyAValidFinalLineFromTheGuardEndsTheRun() {
         guard.onLine("started 7");
         guard.onLine("empty");
         guard.onLine("empty 99999999999");
@@ -40,7 +40,7 @@ final class RelayedGuardTest {
     }
 
     @Test
-    void whoDoesNotPassOnWhatWeSayCountsAsGoneOnceTheGuardMustHaveEndedTheCommand() {
+    void runFailsIfRenewalsGoUnacknowledgedPastTheKillDeadline() {
         guard.onLine("until 15500 15980");
         now = Duration.ofSeconds(150);
         guard.extend(until(210));

@@ -14,26 +14,26 @@ class RunCgroupsTest {
             List.of("cgroup /sys/fs/cgroup/cpu cgroup rw 0 0", "none /sys/fs/cgroup/unified cgroup2 rw 0 0");
 
     @Test
-    void ownCgroupIsThatOfTheSecondVersion() {
+    void ownCgroupIsFoundInTheV2Hierarchy() {
         assertEquals(
                 Optional.of(Path.of("/sys/fs/cgroup/unified/system.slice/a.service")),
                 RunCgroups.own(MOUNTS, List.of("1:cpu:/x", "0::/system.slice/a.service")));
     }
 
     @Test
-    void withoutTheSecondVersionThereIsNone() {
+    void noCgroupIsFoundWithoutCgroupV2() {
         assertEquals(Optional.empty(), RunCgroups.own(MOUNTS.subList(0, 1), List.of("0::/")));
         assertEquals(Optional.empty(), RunCgroups.own(MOUNTS, List.of("1:cpu:/x")));
     }
 
     @Test
-    void whatCannotBeKilledIsNoCgroup(@TempDir Path directory) {
+    void directoryWithoutCgroupKillIsNotUsedAndIsRemoved(@TempDir Path directory) {
         assertEquals(Optional.empty(), new RunCgroups(Optional.of(directory)).create("run"));
         assertEquals(false, Files.exists(directory.resolve("indexer-run-run")));
     }
 
     @Test
-    void directoryThatIsNotOursGivesNone() {
+    void noCgroupIsCreatedUnderAMissingParent() {
         assertEquals(Optional.empty(), new RunCgroups(Optional.of(Path.of("/no-such-directory"))).create("run"));
         assertEquals(false, Files.exists(Path.of("/no-such-directory")));
     }

@@ -68,7 +68,7 @@ final class TcpTableTest {
     }
 
     @Test
-    void severalProcessesAreLookedInto() throws IOException {
+    void connectionsOfSeveralProcessesAreCombined() throws IOException {
         process(42, "socket:[101]");
         process(43, "socket:[102]", "socket:[103]");
         assertEquals(
@@ -80,25 +80,25 @@ final class TcpTableTest {
     }
 
     @Test
-    void anIpv4AddressInIpv6IsAnIpv4Address() throws IOException {
+    void ipv4MappedAddressIsReadAsIpv4() throws IOException {
         process(42, "socket:[104]");
         assertEquals(Set.of(connection("10.0.0.7", 40004, "10.0.0.8")), of(42L));
     }
 
     @Test
-    void whatListensOrIsClosedIsNoConnection() throws IOException {
+    void listeningAndClosedSocketsAreNotConnections() throws IOException {
         process(42, "socket:[100]", "socket:[0]");
         assertEquals(Set.of(), of(42L));
         assertEquals(4, new TcpTable(proc).all().size());
     }
 
     @Test
-    void aProcessThatIsGoneHasNone() {
+    void exitedProcessHasNoConnections() {
         assertEquals(Set.of(), of(42L));
     }
 
     @Test
-    void aHostWithoutProcHasNone() {
+    void hostWithoutProcHasNoConnections() {
         assertEquals(Set.of(), new TcpTable(proc.resolve("missing")).all());
     }
 
