@@ -192,7 +192,7 @@ final class AttemptTest {
     }
 
     @Test
-    void triggerIsRetriedWithinASecondAndAPollLater() {
+    void failedTriggerIsRetriedWithinASecondButAFailedPollWaitsLonger() {
         redis.silent = true;
 
         assertThat(((Unavailable) web1.trigger().result()).retryIn()).isBetween(ofMillis(500), ofSeconds(1));

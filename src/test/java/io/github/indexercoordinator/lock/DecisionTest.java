@@ -49,7 +49,7 @@ final class DecisionTest {
     }
 
     @Test
-    void whatNobodyHasIsGranted() {
+    void triggerIsGrantedIfAllLocksAreFree() {
         Answer answer = decide(Ledger.NONE, false, false, QUEUE, ask("t"));
         assertEquals(Kind.GRANTED, answer.kind());
         assertEquals("mine", answer.ledger().last().ownerToken());
@@ -90,7 +90,7 @@ final class DecisionTest {
     }
 
     @Test
-    void withoutATriggerNothingIsOwed() {
+    void noRunIsPendingWithoutATrigger() {
         assertEquals(Kind.SETTLED, decide(Ledger.NONE, false, false, QUEUE).kind());
         assertEquals(
                 Kind.SETTLED, decide(completed(begun(9)), false, false, QUEUE).kind());
@@ -158,19 +158,19 @@ final class DecisionTest {
     }
 
     @Test
-    void whoQueuesWaitsForARunThatBeginsLaterAndWhoSkipsIsContent() {
+    void triggerDuringARunWaitsWithQueueAndIsCoveredWithSkip() {
         assertEquals(Kind.WAITS, decide(begun(9), true, false, QUEUE, ask("t")).kind());
         assertEquals(Kind.COVERED, decide(begun(9), true, false, SKIP, ask("t")).kind());
     }
 
     @Test
-    void aGroupsLockIsWaitedForByAll() {
+    void triggerWaitsForAGroupLockEvenWithSkip() {
         assertEquals(
                 Kind.WAITS, decide(Ledger.NONE, false, true, SKIP, ask("t")).kind());
     }
 
     @Test
-    void anIdThatHasHadItsRunIsADuplicate() {
+    void triggerIdThatHasAlreadyRunIsADuplicate() {
         Ledger done =
                 completed(decide(Ledger.NONE, false, false, QUEUE, ask("t")).ledger());
         assertEquals(Kind.SETTLED, decide(done, false, false, QUEUE, ask("t")).kind());
@@ -209,7 +209,7 @@ final class DecisionTest {
     }
 
     @Test
-    void aPauseHoldsUntilItsEnd() {
+    void pauseBlocksTriggersUntilItExpires() {
         Ledger paused = Ledger.NONE.paused(new Pause(1, NOW + SECOND, "ops", "", 0));
         assertEquals(Kind.PAUSED, decide(paused, false, false, QUEUE, ask("t")).kind());
         Ledger over = Ledger.NONE.paused(new Pause(1, NOW, "ops", "", 0));
@@ -217,7 +217,7 @@ final class DecisionTest {
     }
 
     @Test
-    void whatHasEndedThreeNodesIsGivenUpUntilSomebodyAsksAgain() {
+    void runThatDiedThreeTimesIsGivenUpUntilANewTrigger() {
         Ledger ledger = begun(30);
         for (int node = 0; node < 2; node++) {
             ledger = decide(ledger, false, false, QUEUE).ledger();
@@ -241,7 +241,7 @@ final class DecisionTest {
     }
 
     @Test
-    void execNeedsFreeLocksAndNothingElse() {
+    void execIsGrantedDespiteAPause() {
         Ledger paused = Ledger.NONE.paused(new Pause(1, NOW + SECOND, "ops", "", 0));
         Answer answer = Decision.exec(paused, observation(false, false, NOW, ASKED), RunInfo.exec("web1"), "mine");
         assertEquals(Kind.GRANTED, answer.kind());

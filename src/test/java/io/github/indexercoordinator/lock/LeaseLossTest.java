@@ -142,7 +142,7 @@ final class LeaseLossTest {
     }
 
     @Test
-    void laterRunThatHasAlreadyEndedEndsTheLeaseAndIsReported() {
+    void completedLaterRunEndsTheLeaseAndIsReportedAsAnOverlap() {
         time.advance(ofSeconds(1));
         Grant second = runUnnoticed(ofSeconds(6));
 
@@ -167,7 +167,7 @@ final class LeaseLossTest {
     }
 
     @Test
-    void earlierRunThatEndedDuringThisOneIsReportedWhenItsStoreReturns() {
+    void overlapWithAnEarlierRunIsReportedWhenItsStoreReturns() {
         time.advance(ofSeconds(1));
         redis.forget();
         Grant second = grantOf(web2.trigger());

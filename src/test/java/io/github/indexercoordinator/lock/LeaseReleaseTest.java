@@ -135,7 +135,7 @@ final class LeaseReleaseTest {
     }
 
     @Test
-    void releaseWithoutAnyStoreEndsOneTtlAfterTheLeaseAndClaimsNothing() {
+    void releaseWithAllStoresDownGivesUpOneTtlAfterTheLease() {
         Grant grant = web1.granted();
         Lease lease = web1.lease(grant);
         setSilent(true);

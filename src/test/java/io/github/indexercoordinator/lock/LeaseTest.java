@@ -148,7 +148,7 @@ final class LeaseTest {
     }
 
     @Test
-    void heartbeatThatMeetsAQueuedTriggerExtendsTheLeaseOnlyOnceItIsApplied() {
+    void heartbeatConflictingWithAQueuedTriggerExtendsTheLeaseOnlyOnRetry() {
         Lease lease = startRun(web1);
         time.advance(ofSeconds(1));
         assertThat(refusalOf(new Contender("web2", time, anyOf(1, mysql)).trigger())
@@ -255,7 +255,7 @@ final class LeaseTest {
     }
 
     @Test
-    void leaseEndsWithItsRequiredStore() {
+    void leaseIsLostIfARequiredStoreIsDown() {
         Contender node = new Contender("web1", time, withRequired(redis, mysql));
         startRun(node);
         mysql.silent = true;
@@ -265,7 +265,7 @@ final class LeaseTest {
     }
 
     @Test
-    void leaseEndsWithAnOptionalStoreThatItsJobRequires() {
+    void leaseIsLostIfAStoreThatOnlyItsJobRequiresIsDown() {
         Contender node =
                 new Contender("web1", time, anyOf(1, redis, mysql), job -> job.requiredStore = Optional.of("mysql"));
         startRun(node);

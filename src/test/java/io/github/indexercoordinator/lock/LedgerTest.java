@@ -106,7 +106,7 @@ final class LedgerTest {
     }
 
     @Test
-    void noEndOfARunSettlesTheTriggerBehindIt() {
+    void queuedTriggerSurvivesEveryEndOfTheCurrentRun() {
         assertThat(List.of(
                         ended(QUEUED, RunOutcome.SUCCEEDED, 2_000),
                         QUEUED.givenUp(2_000),
@@ -145,7 +145,7 @@ final class LedgerTest {
     }
 
     @Test
-    void fieldDescribesOnlyItsOwnRun() {
+    void ledgerFieldAppliesOnlyToItsOwnRun() {
         Ledger noted = RUNNING.with(FIELD, 2, "note");
 
         assertThat(noted.get(FIELD, 2)).contains("note");
@@ -186,7 +186,7 @@ final class LedgerTest {
     }
 
     @Test
-    void successBeforeALostFailureDoesNotEndIt() {
+    void successBeforeALostFailureDoesNotClearTheFailure() {
         Ledger failed = ended(started(COMPLETED, 3_000_000), RunOutcome.FAILED, 4_000);
         Ledger known = started(failed, 5_000_000);
         Ledger restored = started(COMPLETED, 7_000_000);

@@ -14,7 +14,7 @@ final class LedgerTextTest {
     private static final String WEB2 = "web2:1:0123456789abcdef";
 
     @Test
-    void theRunThatFailedIsRememberedWhileTheNextOneWorks() {
+    void lastFailureIsKeptWhileTheNextRunIsInProgress() {
         LastRun failed = new LastRun(1, WEB2, 1, begunOn("web2"))
                 .ended(RunOutcome.FAILED, "", 7)
                 .withError("cannot open ./sitemap.sh");
@@ -28,7 +28,7 @@ final class LedgerTextTest {
     }
 
     @Test
-    void ofAnOlderVersionsFailureTheLastRunIsTheBestGuess() {
+    void failureInAnOlderLedgerIsAttributedToTheLastRunsNode() {
         String old =
                 "{\"fence\":1,\"run\":\"" + WEB2 + "\",\"last\":{\"node\":\"web2\",\"failures\":3,\"failingSince\":7}}";
         assertEquals(

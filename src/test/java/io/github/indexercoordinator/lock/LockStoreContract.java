@@ -38,7 +38,7 @@ public abstract class LockStoreContract extends LockWriteContract {
     protected abstract LockStore another();
 
     @Test
-    void nothingIsKnownOfWhatWasNeverWritten() {
+    void unknownJobHasAnEmptyLedgerAndFreeLocks() {
         View view = look("price", "group.catalog");
         assertFalse(view.applied());
         assertEquals("", view.ledgerText());
@@ -86,7 +86,7 @@ public abstract class LockStoreContract extends LockWriteContract {
     }
 
     @Test
-    void whatProgramsHoldIsListed() {
+    void namedSocketLocksAreListedWithoutJobLocks() {
         hold(List.of("price", "app_lock:report"), "", "{}", "a", TTL);
         hold(List.of("app_lock:import"), "", "{}", "b", TTL);
         assertEquals(Set.of("app_lock:report", "app_lock:import"), Set.copyOf(answer(store().applicationLocks())));
@@ -95,7 +95,7 @@ public abstract class LockStoreContract extends LockWriteContract {
     }
 
     @Test
-    void everyApplicationLockIsListedUntilItIsReleasedEvenIfRevoked() {
+    void namedSocketLockIsListedUntilItIsReleasedEvenIfRevoked() {
         List<String> names = List.of("app_lock:report", "app_lock:import");
         hold(names, "", "{}", "a", TTL);
         assertThat(answer(store().applicationLocks())).containsExactlyInAnyOrderElementsOf(names);
@@ -157,12 +157,12 @@ public abstract class LockStoreContract extends LockWriteContract {
     }
 
     @Test
-    void ofManyClientsAtOnceOneTakesTheLock() throws Exception {
+    void competingClientsHoldASetOfLocksOneAtATime() throws Exception {
         assertOneHolderAtATime(NAMES);
     }
 
     @Test
-    void ofManyClientsAtOnceOneTakesASingleLock() throws Exception {
+    void competingClientsHoldASingleLockOneAtATime() throws Exception {
         assertOneHolderAtATime(List.of("price"));
     }
 

@@ -35,13 +35,13 @@ final class LostFailureTest {
     }
 
     @Test
-    void onlyASuccessEndsIt() {
+    void onlyASuccessClearsAFailureThatTheStoreHasLost() {
         assertThat(failuresAfter("interrupted")).isEqualTo(1);
         assertThat(failuresAfter("succeeded")).isZero();
     }
 
     @Test
-    void revokedRunDoesNotEndIt() {
+    void revokedRunDoesNotClearAFailureThatTheStoreHasLost() {
         Ledger known = ended(started(Ledger.NONE, 1), "failed", 2);
         Ledger stored = started(started(Ledger.NONE, 3).revoked("ops", 4000), 5);
 

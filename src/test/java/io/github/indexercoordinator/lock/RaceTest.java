@@ -71,7 +71,7 @@ final class RaceTest {
     }
 
     @Test
-    void theSecondIsToldWhoWasFaster() {
+    void loserOfTheRaceLearnsWhichNodeHoldsTheLock() {
         Grant grant = web1.granted();
         assertEquals(grant.run().ownerToken(), redis.owner("price"));
         assertEquals(grant.run().ownerToken(), mysql.owner("price"));
@@ -81,7 +81,7 @@ final class RaceTest {
     }
 
     @Test
-    void whereAMajorityDecidesAServerThatHasBegunAnewHasNoVoteForOneTtl() {
+    void restartedServerDoesNotCountTowardAMajorityForOneTtl() {
         Contender node = new Contender("web3", time, anyOf(2, redis, mysql));
         mysql.age = TTL.minusSeconds(1);
         assertInstanceOf(RaceOutcome.Recovering.class, node.trigger().result());
@@ -90,7 +90,7 @@ final class RaceTest {
     }
 
     @Test
-    void noStoreIsThoughtToBeBeforeItsLastRun() {
+    void predictedStoreClockIsNeverBeforeTheLastRun() {
         JsonObject last = new JsonObject().put("outcome", "succeeded").put("endedAt", 5);
         Copy copy = Copy.of(new JsonObject()
                 .put("fence", 1_000_000)
@@ -106,7 +106,7 @@ final class RaceTest {
     }
 
     @Test
-    void oneStoreIsEnoughAndTheOtherHearsOfItLater() {
+    void oneStoreSufficesAndTheOtherIsLockedWhenItReturns() {
         redis.silent = true;
         Grant grant = web1.granted();
         assertEquals("", redis.owner("price"));
@@ -118,7 +118,7 @@ final class RaceTest {
     }
 
     @Test
-    void whatNoStoreKnowsIsNoAnswer() {
+    void triggerIsUnavailableIfNoStoreConfirmsTheWrite() {
         web1.granted();
         redis.answersLost = true;
         mysql.answersLost = true;
@@ -126,7 +126,7 @@ final class RaceTest {
     }
 
     @Test
-    void aRunThatWasToldAndNeverBeganIsToldToBeOver() {
+    void publishedRunThatNeverStartedIsPublishedAsReleased() {
         redis.announces = true;
         redis.eventRepliesLost = true;
         mysql.silent = true;
@@ -142,7 +142,7 @@ final class RaceTest {
     }
 
     @Test
-    void aRunThatNeverBeganDoesNotHideTheOneBefore() {
+    void runThatNeverStartedDoesNotHideThePreviousResult() {
         JsonObject last = new JsonObject().put("outcome", "succeeded").put("endedAt", 5);
         JsonObject before =
                 new JsonObject().put("fence", 7).put("run", "web9:1:0").put("last", last);
@@ -171,7 +171,7 @@ final class RaceTest {
     }
 
     @Test
-    void aWriteThatArrivesAfterItsRunWasToldToBeOverIsRefused() {
+    void delayedWriteOfARetractedGrantIsRefused() {
         mysql.silent = true;
         redis.announces = true;
         redis.eventRepliesLost = true;
@@ -185,7 +185,7 @@ final class RaceTest {
     }
 
     @Test
-    void aHeartbeatKeepsTheLockAndARevocationEndsIt() {
+    void heartbeatsKeepTheLockAndARevocationEndsTheLease() {
         Grant grant = web1.granted();
         web1.lease(grant);
         time.advance(TTL.multipliedBy(3));
@@ -200,7 +200,7 @@ final class RaceTest {
     }
 
     @Test
-    void aLaterRunThatNeverBeganTakesNoLockAway() {
+    void laterRunThatNeverStartedDoesNotEndTheLease() {
         mysql.silent = true;
         Grant grant = web1.granted();
         Lease lease = web1.lease(grant);
@@ -215,7 +215,7 @@ final class RaceTest {
     }
 
     @Test
-    void aStoreThatHasForgottenIsToldAgain() {
+    void heartbeatRestoresTheLockAfterADataLoss() {
         Grant grant = web1.granted();
         web1.lease(grant);
         redis.forget();
@@ -225,7 +225,7 @@ final class RaceTest {
     }
 
     @Test
-    void aNameThatAProgramChoseAndNobodyHeldLatelyIsFree() {
+    void namedSocketLockIsFreeOnceItsLedgerMayHaveExpired() {
         Contender node = new Contender(
                 "web3", time, anyOf(1, redis, mysql), job -> job.locks = List.of(LockKeys.chosen("report")));
         Grant grant = node.granted();
@@ -242,7 +242,7 @@ final class RaceTest {
     }
 
     @Test
-    void theEndOfARunIsWrittenDownHoweverLongTheStoresWereAway() {
+    void resultIsStoredAfterAnOutageOfSeveralTtls() {
         Grant grant = web1.granted();
         Lease lease = web1.lease(grant);
         redis.silent = true;
@@ -264,7 +264,7 @@ final class RaceTest {
     }
 
     @Test
-    void withoutAnswersTheWorkEndsWhileItCanBeEndedInTime() {
+    void leaseIsLostIfNoStoreResponds() {
         Lease lease = web1.lease(web1.granted());
         redis.silent = true;
         mysql.silent = true;
@@ -275,7 +275,7 @@ final class RaceTest {
     }
 
     @Test
-    void whoWasStoppedForLongerThanTheLeaseHasLostItWhateverStoresAnswer() {
+    void nodeFrozenForLongerThanItsLeaseLosesTheLease() {
         web1.lease(web1.granted());
         time.freeze(TTL);
         time.advance(Duration.ofMillis(1));

@@ -38,7 +38,7 @@ final class RefusedRenewalTest {
         revoked locks expired in an outage, none none,      none,  11, false, true,  false, REVOKED, true,  true
         the same in a needed store,        none none,       none,  11, false, false, false, REVOKED, true,  false
         """)
-    void decides(
+    void refusedRenewalIsClassifiedByTheStoredLocksAndLedger(
             String situation,
             String owners,
             String lastRun,
