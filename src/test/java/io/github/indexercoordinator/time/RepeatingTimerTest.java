@@ -22,7 +22,7 @@ final class RepeatingTimerTest {
     });
 
     @Test
-    void continuesAfterATickThrowsAnError() {
+    void timerContinuesAfterATickThrowsAnError() {
         tick = () -> {
             throw new OutOfMemoryError("simulated");
         };
@@ -32,7 +32,7 @@ final class RepeatingTimerTest {
     }
 
     @Test
-    void continuesAfterAFailedFuture() {
+    void timerContinuesAfterATickReturnsAFailedFuture() {
         tick = () -> Future.failedFuture("simulated");
         assertThat(timer.startNow().succeeded()).isTrue();
         time.advance(INTERVAL.multipliedBy(2));
@@ -40,7 +40,7 @@ final class RepeatingTimerTest {
     }
 
     @Test
-    void continuesIfTheIntervalCannotBeComputed() {
+    void timerContinuesIfTheIntervalCannotBeComputed() {
         interval = () -> {
             throw new IllegalStateException("simulated");
         };

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class SystemBootClockTest {
     @Test
-    void readsTheFileAnewEachTime(@TempDir Path directory) throws IOException {
+    void bootClockRereadsTheUptimeFileOnEachCall(@TempDir Path directory) throws IOException {
         Path uptime = Files.writeString(directory.resolve("uptime"), "0.08 1.00\n");
         SystemBootClock clock = SystemBootClock.ofFile(uptime.toString());
         assertEquals(Duration.ofMillis(80), clock.now());
@@ -21,14 +21,14 @@ class SystemBootClockTest {
     }
 
     @Test
-    void withoutTheFileItIsTheWallClock() {
+    void bootClockFallsBackToTheWallClockWithoutTheUptimeFile() {
         SystemBootClock clock = SystemBootClock.ofFile("/no-such-file");
         Duration now = clock.now();
         assertTrue(now.toMillis() <= System.currentTimeMillis() && now.toMillis() % 10 == 0, now::toString);
     }
 
     @Test
-    void interruptDoesNoHarm() {
+    void bootClockWorksOnAnInterruptedThread() {
         SystemBootClock clock = SystemBootClock.ofThisHost();
         Thread.currentThread().interrupt();
         Duration first = clock.now();
