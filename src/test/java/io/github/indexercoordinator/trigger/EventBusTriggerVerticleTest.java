@@ -37,7 +37,7 @@ class EventBusTriggerVerticleTest {
     }
 
     @Test
-    void aRequestIsAnsweredWithTheDecision() throws TimeoutException {
+    void eventBusRequestIsAnsweredWithTheDecision() throws TimeoutException {
         decide("stock", WON);
 
         assertEquals(WON, ask("stock"));
@@ -45,7 +45,7 @@ class EventBusTriggerVerticleTest {
     }
 
     @Test
-    void severalIndexersGiveAnArrayOfDecisions() throws TimeoutException {
+    void triggerForSeveralJobsReturnsAnArrayOfDecisions() throws TimeoutException {
         decide("stock", WON);
         decide("price", new JsonObject().put("event", "skipped"));
 
@@ -53,7 +53,7 @@ class EventBusTriggerVerticleTest {
     }
 
     @Test
-    void theIndexerGetsIdAndSource(VertxTestContext test) {
+    void jobReceivesTheTriggersIdAndSource(VertxTestContext test) {
         vertx.eventBus()
                 .<JsonObject>consumer(
                         "indexer.stock.trigger",
@@ -89,14 +89,14 @@ class EventBusTriggerVerticleTest {
     }
 
     @Test
-    void aBodyOfAnotherKindIsRejected() throws TimeoutException {
+    void bodyOfAnUnsupportedTypeIsRejected() throws TimeoutException {
         JsonObject answer = (JsonObject) ask(42);
 
         assertEquals("the body must be a String or a JsonObject, not Integer", answer.getString("error"));
     }
 
     @Test
-    void noHandlerAndNoReplyAreSaidAsSuch() throws TimeoutException {
+    void missingSlowAndFailingHandlersGetDistinctErrors() throws TimeoutException {
         vertx.eventBus().consumer("indexer.silent.trigger", message -> {});
         vertx.eventBus().consumer("indexer.broken.trigger", message -> message.fail(1, "table on fire"));
 

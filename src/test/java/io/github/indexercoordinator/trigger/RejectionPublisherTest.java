@@ -18,7 +18,7 @@ class RejectionPublisherTest {
             new RejectionPublisher((event, publishedByStore) -> told.add(event), () -> now);
 
     @Test
-    void aFloodOfOneCauseIsTenEventsASecond() {
+    void rejectionsOfOneCauseAreLimitedToTenEventsPerSecond() {
         flood();
         assertEquals(RejectionPublisher.MAX_PER_WINDOW, told.size());
         rejectAfter(Duration.ofMillis(999), Cause.MALFORMED);
@@ -28,7 +28,7 @@ class RejectionPublisherTest {
     }
 
     @Test
-    void eachCauseIsToldForItself() {
+    void eachRejectionCauseHasItsOwnRateLimit() {
         flood();
         rejectAfter(Duration.ZERO, Cause.UNKNOWN_INDEXER);
 
@@ -36,7 +36,7 @@ class RejectionPublisherTest {
     }
 
     @Test
-    void aClockSetBackSilencesNothing() {
+    void settingTheClockBackDoesNotSuppressRejections() {
         flood();
         rejectAfter(Duration.ofHours(-1), Cause.MALFORMED);
 
@@ -44,7 +44,7 @@ class RejectionPublisherTest {
     }
 
     @Test
-    void theAnswerComesAlsoWhenTheEventDoesNot() {
+    void callerGetsTheRejectionEvenIfItsEventIsSuppressed() {
         TriggerRejection rejection = TriggerRejection.of(Cause.MALFORMED, "no");
         flood();
 
@@ -53,7 +53,7 @@ class RejectionPublisherTest {
     }
 
     @Test
-    void whatNobodyIsToldIsNotWorded() {
+    void suppressedRejectionDoesNotBuildItsMessage() {
         List<String> worded = new ArrayList<>();
         TriggerRejection rejection =
                 new TriggerRejection(Cause.UNKNOWN_INDEXER, Optional.empty(), Optional.empty(), () -> {

@@ -24,7 +24,7 @@ final class ScheduleListTest {
     }
 
     @Test
-    void equalTimesCauseOneTrigger() throws Exception {
+    void slotSharedByTwoSchedulesCausesOneTrigger() throws Exception {
         assertThat(slotsOfAnHour("schedule: ['*/30 * * * *', '*/20 * * * *']"))
                 .containsExactly("01:20Z", "01:30Z", "01:40Z", "02:00Z");
     }
@@ -53,7 +53,7 @@ final class ScheduleListTest {
     }
 
     @Test
-    void newestTimeOfAnyItemIsCaughtUp() throws Exception {
+    void newestMissedSlotOfAllSchedulesIsCaughtUp() throws Exception {
         String yaml = yaml("schedule: ['10 * * * *', '20 * * * *'], catchUp: 1h");
         fleet.start(yaml, "web1");
         fleet.kill("web1");
@@ -67,7 +67,7 @@ final class ScheduleListTest {
     @ParameterizedTest
     @ValueSource(strings = {"schedule", "expectSchedule"})
     @Tag("gate")
-    void missedTimeOfALaterItemIsOverdue(String key) throws Exception {
+    void missedSlotOfTheSecondScheduleIsOverdue(String key) throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, yaml(key + ": ['0 6 * * *', '10 1 * * *']"));
         fleet.advanceSeconds(14 * 60);
         assertThat(shop.problems()).isEmpty();

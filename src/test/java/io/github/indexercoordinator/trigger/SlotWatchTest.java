@@ -28,7 +28,7 @@ final class SlotWatchTest {
     Path folder;
 
     @Test
-    void aSlotComesOnce() throws Exception {
+    void slotIsReportedOnce() throws Exception {
         SlotWatch watch = new SlotWatch(new Timetable(List.of(schedule("*/10 * * * *", "UTC"))), START);
         assertEquals(Optional.empty(), watch.look(START));
         assertEquals(Optional.empty(), watch.look(START.plusMillis(29_999)));
@@ -37,7 +37,7 @@ final class SlotWatchTest {
     }
 
     @Test
-    void aSlotOfTheStartIsPast() throws Exception {
+    void slotAtTheMomentOfStartupIsSkipped() throws Exception {
         Instant slot = START.plusSeconds(30);
         SlotWatch watch = new SlotWatch(new Timetable(List.of(schedule("*/10 * * * *", "UTC"))), slot);
         assertEquals(Optional.empty(), watch.look(slot));
@@ -46,7 +46,7 @@ final class SlotWatchTest {
     }
 
     @Test
-    void whoWakesLateTakesTheLastSlotOnly() throws Exception {
+    void latePollReportsOnlyTheLatestSlot() throws Exception {
         SlotWatch watch = new SlotWatch(new Timetable(List.of(schedule("* * * * *", "UTC"))), START);
         Instant late = Instant.parse("2026-11-30T05:00:20Z");
         assertEquals(Optional.of(new Sight.Come(Instant.parse("2026-11-30T05:00:00Z"))), watch.look(late));
@@ -54,7 +54,7 @@ final class SlotWatchTest {
     }
 
     @Test
-    void whatWasSleptThroughIsNotMadeUpFor() throws Exception {
+    void slotThatIsTooOldIsReportedAsMissed() throws Exception {
         SlotWatch watch = new SlotWatch(new Timetable(List.of(schedule("10 2 * * *", "UTC"))), START);
         Instant slot = START.plusSeconds(30);
         assertEquals(Optional.of(new Sight.Missed(slot)), watch.look(slot.plus(SlotWatch.LATEST)));
@@ -64,7 +64,7 @@ final class SlotWatchTest {
     }
 
     @Test
-    void aClockSetBackBringsTheSlotAgain() throws Exception {
+    void slotIsReportedAgainAfterTheClockIsSetBack() throws Exception {
         SlotWatch watch = new SlotWatch(new Timetable(List.of(schedule("*/10 * * * *", "UTC"))), START);
         assertEquals(Optional.of(new Sight.Come(START.plusSeconds(30))), watch.look(START.plusSeconds(31)));
         assertEquals(Optional.empty(), watch.look(START));
@@ -73,7 +73,7 @@ final class SlotWatchTest {
 
     /** Each node polls its own clock every second. The map counts the trigger ids that the stores would receive. */
     @Test
-    void skewedNodesAskForTheSameSlotsThroughBothChangesOfTheClock() throws Exception {
+    void skewedNodesTriggerTheSameSlotsAcrossBothDstChanges() throws Exception {
         Map<String, Integer> asked = new TreeMap<>();
         Schedule nightly = schedule("30 2 * * *", "Europe/Berlin");
         for (String day : List.of("2026-03-29T00:00:00Z", "2026-10-25T00:00:00Z")) {

@@ -26,7 +26,7 @@ class TriggerParserTest {
 
     @ParameterizedTest
     @MethodSource("goodMessages")
-    void readsEveryFormat(String message, List<Trigger> expected) {
+    void everyTriggerFormatIsParsed(String message, List<Trigger> expected) {
         assertEquals(new ParsedTriggers(expected, List.of()), parser.parse(message, "redis"));
     }
 
@@ -64,7 +64,7 @@ class TriggerParserTest {
 
     @ParameterizedTest
     @MethodSource("badMessages")
-    void saysWhyAMessageIsRefused(String message, Cause cause, String error) {
+    void invalidTriggerIsRejectedWithItsCause(String message, Cause cause, String error) {
         ParsedTriggers parsed = parser.parse(message, "redis");
 
         assertEquals(List.of(), parsed.triggers());
@@ -114,7 +114,7 @@ class TriggerParserTest {
 
     @ParameterizedTest
     @MethodSource("deepMessages")
-    void depthIsOnlyAnotherKindOfMalformed(String message) {
+    void deeplyNestedJsonIsRejectedAsMalformed(String message) {
         ParsedTriggers parsed = parser.parse(message, "redis");
 
         assertEquals(List.of(), parsed.triggers());
@@ -130,7 +130,7 @@ class TriggerParserTest {
     }
 
     @Test
-    void aBadNameDoesNotSpoilTheOthers() {
+    void unknownJobDoesNotBlockTheOtherJobsInAMessage() {
         ParsedTriggers parsed = parser.parse("stock,nonsense,catalogsearch_fulltext", "redis");
 
         assertEquals(List.of(plain("stock"), plain("catalogsearch_fulltext")), parsed.triggers());
@@ -138,7 +138,7 @@ class TriggerParserTest {
     }
 
     @Test
-    void thirtyThousandUnknownNamesAreNotAllCompared() {
+    void thousandsOfUnknownNamesCauseOnlyEightRejections() {
         String names = IntStream.range(0, 12_000).mapToObj(i -> "n" + i).collect(Collectors.joining(","));
 
         assertEquals(
@@ -149,7 +149,7 @@ class TriggerParserTest {
     }
 
     @Test
-    void aRejectionNamesWhatWasGoodOfTheMessage() {
+    void rejectionKeepsTheValidJobOrIdOfTheMessage() {
         TriggerRejection badId = parser.parse("{\"indexer\":\"stock\",\"id\":\"\"}", "redis")
                 .rejections()
                 .get(0);
@@ -172,7 +172,7 @@ class TriggerParserTest {
 
     /** Otherwise, a manual run with that id would make the scheduled run a duplicate. */
     @Test
-    void theIdOfASlotToComeIsRefused() {
+    void idOfASlotTooFarInTheFutureIsRejected() {
         Instant slot = Instant.parse("2026-11-30T02:10:00Z");
         String message = "{\"indexer\":\"stock\",\"id\":\"2026-11-30T02:10Z\"}";
         assertEquals(

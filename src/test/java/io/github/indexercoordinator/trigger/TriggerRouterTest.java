@@ -39,7 +39,7 @@ class TriggerRouterTest {
     }
 
     @Test
-    void whileManyAreDecidedEqualTriggersAreOne() throws Exception {
+    void identicalTriggersAreMergedOnlyWhileTheyWait() throws Exception {
         List<Future<JsonObject>> first = route("stock", 0, Limits.TRIGGERS_AT_ONCE);
         Future<JsonObject> waits = route("price", 1, 1).get(0);
         assertNotSame(first.get(0), route("stock", 0, 1).get(0), "it is being decided, and may not know of this one");
@@ -55,7 +55,7 @@ class TriggerRouterTest {
     }
 
     @Test
-    void aStormForOneIndexerKeepsTheTriggersOfOthersComing() throws Exception {
+    void triggerFloodForOneJobDoesNotShedTriggersOfOtherJobs() throws Exception {
         List<Future<JsonObject>> storm = route("stock", 0, Limits.TRIGGERS_AT_ONCE + Limits.TRIGGERS_OF_ONE + 1);
 
         Throwable refused = storm.get(storm.size() - 1).cause();
@@ -65,7 +65,7 @@ class TriggerRouterTest {
     }
 
     @Test
-    void allTogetherAreBoundedToo() {
+    void totalNumberOfWaitingTriggersIsLimited() {
         int indexers = Limits.TRIGGERS / Limits.TRIGGERS_OF_ONE;
         route("stock", 0, Limits.TRIGGERS_AT_ONCE);
         for (int i = 0; i < indexers; i++) {

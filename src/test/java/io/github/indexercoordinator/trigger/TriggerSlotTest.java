@@ -29,7 +29,7 @@ final class TriggerSlotTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"PT0S", "PT0.5S", "PT1.5S", "PT-1M"})
-    void slotsOfNoWholeSecondsAreRefused(Duration length) {
+    void slotLengthMustBeAPositiveNumberOfWholeSeconds(Duration length) {
         assertThrows(IllegalArgumentException.class, () -> new TriggerSlot(length));
     }
 
@@ -38,13 +38,13 @@ final class TriggerSlotTest {
         "2026-11-30T02:10Z, 2026-11-30T02:10:00Z",
         "2026-11-30T02:10:30Z, 2026-11-30T02:10:30Z",
     })
-    void anIdTellsWhenItsSlotBegins(String id, Instant begin) {
+    void slotStartIsParsedFromItsId(String id, Instant begin) {
         assertEquals(begin, TriggerSlot.startOf(id));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"nightly", "2026-13-30T02:10Z", "2026-11-30"})
-    void othersBeganLongAgo(String id) {
+    void idThatIsNotASlotStartsAtTheMinimumInstant(String id) {
         assertEquals(Instant.MIN, TriggerSlot.startOf(id));
     }
 
@@ -63,7 +63,7 @@ final class TriggerSlotTest {
         "1440,2026-03-30T03:00,Europe/Berlin,false",
         "1440,2026-03-30T00:00,UTC,false"
     })
-    void recognizesCallsThatCanShareASlot(int minutes, LocalDateTime call, ZoneId zone, boolean endangered) {
+    void callsThatMayShareASlotAreRecognized(int minutes, LocalDateTime call, ZoneId zone, boolean endangered) {
         assertThat(new TriggerSlot(Duration.ofMinutes(minutes)).mayShareSlot(call.atZone(zone)))
                 .isEqualTo(endangered);
     }

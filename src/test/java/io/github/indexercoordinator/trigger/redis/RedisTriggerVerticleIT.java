@@ -57,7 +57,7 @@ class RedisTriggerVerticleIT {
     }
 
     @Test
-    void everyFormatReachesItsIndexer() throws Exception {
+    void everyTriggerFormatReachesItsJob() throws Exception {
         listen();
 
         publish("stock,price");
@@ -73,7 +73,7 @@ class RedisTriggerVerticleIT {
         "8388608, the message has 8388608 bytes; the limit is 65536",
         "65537, the message has 65537 bytes; the limit is 65536"
     })
-    void whatIsTooLargeIsRejectedAndTheNextIsHeard(int size, String error) throws Exception {
+    void oversizedMessageIsRejectedAndTheNextIsReceived(int size, String error) throws Exception {
         listen();
 
         publish("x".repeat(size));
@@ -84,7 +84,7 @@ class RedisTriggerVerticleIT {
     }
 
     @Test
-    void bytesThatAreNoTextAreRejected() throws Exception {
+    void binaryMessageIsRejected() throws Exception {
         listen();
 
         new RedisProbe(vertx, server.uri())
@@ -94,7 +94,7 @@ class RedisTriggerVerticleIT {
     }
 
     @Test
-    void itStartsWithoutRedisAndListensAgainAfterEachLoss() throws Exception {
+    void subscriberStartsWithoutRedisAndResubscribesAfterAnOutage() throws Exception {
         answer(vertx.deployVerticle(source));
         server.start();
         eventually("the subscription is confirmed", source::isSubscribed);
@@ -109,7 +109,7 @@ class RedisTriggerVerticleIT {
     }
 
     @Test
-    void nothingOfItIsLeftAfterwards() throws Exception {
+    void undeployClosesTheRedisConnection() throws Exception {
         listen();
         answer(vertx.undeploy(vertx.deploymentIDs().iterator().next()));
 
