@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Nodes and commands beside a manual reindex that holds Magento's application lock. */
+/** Nodes and commands while a manual reindex holds Magento's application lock. */
 @Tag("slow")
 final class ApplicationLockIT extends ReindexFixture {
     private final List<PhpRun> manual = new ArrayList<>();
@@ -64,7 +64,7 @@ final class ApplicationLockIT extends ReindexFixture {
 
     @Test
     void acceptedReindexWaitsAndItsDeferredRunStartsNoFollower() throws Exception {
-        // This password is part of the run's detail.
+        // This password is a substring of the run's detail, magento-locked, which must not be masked.
         reconfigure("indexers:", "defaults: { env: { DB_PASSWORD: magento-lock } }\nindexers:");
         reconfigure("[sh, nightly]", "['true'], after: [" + SEARCH + "]");
         Node node = startNode();

@@ -59,7 +59,7 @@ final class BackupLockIT {
 
                 System.out.printf(
                         "%s: at most %d sessions, %d runs%n", product, peak, fleet.count("released", "price"));
-                // A session that is being closed can still be listed beside its successor.
+                // A session that is being closed can still be listed together with its replacement.
                 assertThat(peak).isLessThanOrEqualTo(NODES * (SESSIONS_PER_NODE + 1));
                 assertThat(mysqlRecoveries(nodes)).isEqualTo(recoveries);
                 backup.tell("UNLOCK TABLES");

@@ -55,7 +55,7 @@ final class BurstIT {
         }
     }
 
-    /** Creates the database, and returns its settings. */
+    /** Creates the database, and returns the {@code mysql} settings for it. */
     private static String mysqlAt(int port) throws Exception {
         String uri = MariadbProcess.uri(port, "burst");
         Vertx vertx = Vertx.vertx();

@@ -138,7 +138,7 @@ final class CacheWarmersIT {
                 .count();
     }
 
-    /** In a process group of its own, so that its children can be stopped with it. */
+    /** Starts a command in its own process group, so that its children can be stopped with it. */
     private void start(String command) throws IOException {
         ProcessBuilder shell = new ProcessBuilder("setsid", "bash", "-c", command)
                 .directory(shop.toFile())

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The stand-in shop's {@code env.php} changes under a node whose only lock store is the shop's database. */
+/** The stand-in shop's {@code env.php} changes while a node runs whose only lock store is the shop's database. */
 @Tag("gate")
 final class ChangedEnvPhpIT {
     private final Path folder;
@@ -84,7 +84,7 @@ final class ChangedEnvPhpIT {
     }
 
     private JsonObject awaitNotified(String status) throws Exception {
-        // Without a store, a node that has not been the sender yet waits for 100 seconds.
+        // Without a store, a node that has not yet been the notification sender waits 100 seconds before it sends.
         eventually(
                 "restart-required is " + status,
                 Duration.ofMinutes(3),

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A password is changed in the server and in its file, as Vault and its like do it, while a run is under way. */
+/** A store's password changes on the server and in the password file during a run, as when Vault rotates it. */
 @Tag("gate")
 final class ChangedPasswordIT {
     private final Vertx vertx = Vertx.vertx();

@@ -5,16 +5,18 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.List;
 
-/** Hears the events on Redis as a subscriber would. */
+/** Collects the events that nodes publish on Redis, as a subscriber would. */
 final class ChannelLog {
-    /** The field put to each event: where it was heard. */
+    /** The field added to each event, with the channel on which it was received. */
     static final String CHANNEL = "heardOn";
 
     private static final String CHANNELS = "*indexer:events:*";
 
     private ChannelLog() {}
 
-    /** Returns once the subscription is confirmed; it ends with the server. */
+    /**
+     * Subscribes to all events, and returns once Redis has confirmed. The subscription lasts until the server stops.
+     */
     static EventLog on(RespConnection connection) throws IOException {
         EventLog log = new EventLog();
         if (!(connection.ask("PSUBSCRIBE", CHANNELS) instanceof List<?>)) {
@@ -33,7 +35,7 @@ final class ChannelLog {
                 log.add(event.put(CHANNEL, message.get(2)));
             }
         } catch (IOException closed) {
-            // The server has gone, and nothing more can be heard.
+            // The server has stopped, so no more events can arrive.
             return;
         }
     }

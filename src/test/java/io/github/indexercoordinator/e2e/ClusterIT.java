@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Nodes on a Redis Cluster of six: the slot that holds their keys moves, and its primary fails, in mid-run. */
+/** Nodes on a Redis Cluster of six servers. During a run, the hash slot of their keys moves or its primary fails. */
 @Tag("slow")
 final class ClusterIT {
     private static final String LOCK = "{indexer}:indexer_lock:price";

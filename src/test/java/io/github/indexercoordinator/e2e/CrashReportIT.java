@@ -12,13 +12,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** A restarted node reports only what it has evidence for. A restored copy stands for a disk that was read-only. */
+/**
+ * A restarted node reports only the crashes and interrupted jobs for which it has evidence. The tests restore old
+ * copies of its state files to simulate a disk that was read-only.
+ */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 final class CrashReportIT extends InstalledFleetSite {
     private static final String CRASH = "opened node-crashed web1: web1 has restarted after a crash";
 
-    /** As version 0.4.0 wrote it. */
+    /** A crash marker as version 0.4.0 wrote it. */
     private static final String OLD_MARKER = """
             {"pid":4194303,"started":"2025-01-05T10:00:00.120Z","jobs":["feed"]}""";
 

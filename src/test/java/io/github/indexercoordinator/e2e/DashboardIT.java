@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The dashboard in a browser: what can be done on it, with what, and by whom. */
+/** The dashboard in a browser: its content, its actions, accessibility and the token. */
 @Tag("slow")
 final class DashboardIT {
     private static final String PRICE = "[data-indexer=price]";
@@ -315,10 +315,11 @@ final class DashboardIT {
         page.click("#ask form .dialog-actions button");
         exitWhenStopped(node.command("price"));
         page.awaitText("#details td", "cancelled by http@127.0.0.1");
-        // While the node is down anybody on its host may answer the next request, or serve the next page.
+        // The token is neither sent nor stored: while the node is down, any process on its host could answer the next
+        // request or serve the next page.
         assertEquals(true, page.value("sent.includes('Proof ') && !sent.includes('not-a-secret')"));
         assertEquals(0, page.value("localStorage.length + sessionStorage.length"));
-        // What the browser itself says of the answer that asked for the token.
+        // The browser itself logs the 401 response that asked for the token.
         assertTrue(page.problems().stream().allMatch(problem -> problem.contains("401")), page.problems()::toString);
     }
 

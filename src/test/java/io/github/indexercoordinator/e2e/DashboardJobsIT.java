@@ -98,7 +98,7 @@ final class DashboardJobsIT {
         }
     }
 
-    /** Only the counters remain of a pause whose events were trimmed. */
+    /** Writes the skip counters of an old pause, which are all that remains once its events have been trimmed. */
     private void writeOldPause() throws Exception {
         String hour = Instant.now().minus(Duration.ofHours(9)).toString().split(":", 2)[0];
         for (String name : List.of("web1", "web2")) {
@@ -377,7 +377,10 @@ final class DashboardJobsIT {
         page.awaitAcrossReloads("location.search === '" + visit + "' && document.body?.dataset.ready === 'true'");
     }
 
-    /** The node caches a report for each period, and longer on a slow machine. */
+    /**
+     * Counts the page's requests for contention reports, and bypasses the node's cache. The node caches one report for
+     * each period, and keeps it longer on a slow machine.
+     */
     private void countAndBypassCachedReports() {
         page.run("""
                 const realFetch = fetch;

@@ -48,7 +48,7 @@ final class DashboardRunPageIT {
         fleet.start(2, settings());
     }
 
-    /** Only a node in its own process runs the command of {@code verbose}. */
+    /** Returns the settings of 30 jobs. Only a node in its own process really runs the command of {@code verbose}. */
     private static String settings() {
         String[] jobs = Stream.concat(
                         Stream.of("weekly", "orders", "backup", "invoices", "verbose", "live", "stubbed"),
@@ -57,7 +57,7 @@ final class DashboardRunPageIT {
         return Fleet.settings("30s", jobs).replace("verbose: {", "verbose: { command: [seq, -f, 'line %g', '60000']");
     }
 
-    /** The browser's time zone decides when the night was. */
+    /** Writes past runs to the history, most of them last night in the browser's time zone. */
     private void writeHistory() throws Exception {
         Instant evening = Instant.parse(
                 String.valueOf(

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What happens on a fleet with two stores is seen on the dashboard of a node, without anybody touching the page. */
+/** A node's dashboard shows what happens in a fleet with two stores, without a reload of the page. */
 @Tag("slow")
 final class DashboardStoryIT {
     private final RedisProcess redis = new RedisProcess();
@@ -98,7 +98,8 @@ final class DashboardStoryIT {
     private void aStoreThatIsDown(BrowserPage page, Node web1) throws Exception {
         redis.kill();
         page.awaitText("[data-store=redis]", "redis: down");
-        // Until the killed node counts as gone, its last heartbeat reports both stores, and it gets a head start.
+        // Until the killed node counts as gone, its last heartbeat still reports both stores as up, so web1 gives it a
+        // head start.
         pollSlowly(
                 "web1 knows that no node has both stores",
                 () -> web1.http("GET", "/api/status").body().contains("redis is unavailable to"));

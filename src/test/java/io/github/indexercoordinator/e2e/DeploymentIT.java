@@ -120,7 +120,7 @@ final class DeploymentIT extends InstalledFleetSite {
         assertThat(fleet.journal()).containsExactly("import", "deploy started", "deploy ended");
     }
 
-    /** Commands read the change at once, and the node at its next reload. */
+    /** Edits web1's configuration file. Commands see the change at once, and the node sees it at its next reload. */
     private void replaceInConfiguration(String text, String replacement) throws IOException {
         Path file = fleet.file("web1.yaml");
         Files.writeString(file, Files.readString(file).replace(text, replacement));

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node that is told of a shop nothing but its folder. */
+/** A node whose configuration gives only the shop's directory, and which discovers the rest. */
 @Tag("slow")
 final class DiscoveredShopIT {
     private static final String RULE = "catalogrule_rule";

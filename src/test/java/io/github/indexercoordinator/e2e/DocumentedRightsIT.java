@@ -14,7 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The rights that the documentation gives to the nodes' user of Redis are enough. */
+/** The permissions that the documentation grants to the nodes' Redis user are sufficient. */
 final class DocumentedRightsIT {
     private static final String SETTINGS = """
             redis: { uris: ["redis://127.0.0.1:%d"], username: coordinator, password: pw }
@@ -78,7 +78,7 @@ final class DocumentedRightsIT {
         node.command("customer").exit(143);
         node.events().first("released", "customer");
         node.request("customer", "t-6");
-        // The trigger is refused, but owed: the node itself begins its run when the tombstone is gone.
+        // The trigger stays pending: the node starts its run when the revoked lock's tombstone is gone.
         eventually("its tombstone is gone", () -> node.events().count("lock-won", "customer") == 2);
         node.command("customer").exit(0);
     }

@@ -92,7 +92,7 @@ final class EarlyTakeoverIT {
         node.process().destroyForcibly().waitFor();
     }
 
-    /** Starts a job, and waits until the node has recorded this text about it. */
+    /** Starts a job, and waits until the node's record of the run contains the given text. */
     private void run(NodeProcess node, String job, String recorded) throws Exception {
         int earlier = runs(job).size();
         HttpClient.newHttpClient()
@@ -116,7 +116,10 @@ final class EarlyTakeoverIT {
         });
     }
 
-    /** For a job that does not write its run ids to a file. */
+    /**
+     * Returns whether the node has recorded a run of the job. Works for a job that does not write its run ids to a
+     * file.
+     */
     private boolean isRecorded(String job) throws IOException {
         try (Stream<Path> files = Files.walk(folder.resolve("state/indexer-coordinator/active"))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
@@ -149,7 +152,7 @@ final class EarlyTakeoverIT {
                 .contains(runs(job).get(runs(job).size() - 1));
     }
 
-    /** Starts a Bash script as a job that does not set the key. */
+    /** Starts a node, and runs a Bash script as a job that does not set {@code earlyTakeover}. */
     private NodeProcess runUnmarked(String stores, String script) throws Exception {
         configure(stores, "unmarked: { command: sh job unmarked bash script }");
         Files.writeString(folder.resolve("script"), script);
@@ -214,7 +217,7 @@ final class EarlyTakeoverIT {
     @Test
     void byDefaultTheLockOutlastsAWebRequest() throws Exception {
         String stores = redisAlone();
-        // The node overlooks this port just as it does 80 and 443, which a test cannot use.
+        // The node ignores connections to Redis's port, as it does for ports 80 and 443, which a test cannot use.
         try (ServerSocket web = listen("127.0.0.2", redis.port())) {
             killWhileConnected(runUnmarked(stores, connectTo(web)), web);
 
@@ -264,7 +267,7 @@ final class EarlyTakeoverIT {
     void indexCronOfTheGuideIsTakenOverEarly() throws Exception {
         MariadbProcess server = MariadbProcess.shared();
         PhpShop shop = PhpShop.open(server, "early_takeover", folder.resolve("shop"));
-        // The node cannot identify the sessions of a socket file.
+        // Use TCP, because the node cannot identify database sessions on a Unix socket.
         Path envPhp = shop.root().resolve("app/etc/env.php");
         Files.writeString(
                 envPhp,

@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps events in the order in which they came, and lets a test wait for them. From any thread. */
+/** Records events in the order of their arrival, and lets a test wait for them. Thread-safe. */
 final class EventLog {
     private static final long LIMIT_SECONDS = 30;
 
@@ -21,7 +21,7 @@ final class EventLog {
         notifyAll();
     }
 
-    /** The events of one kind about an indexer, or about none, so far. */
+    /** Returns the events of one kind so far for a job. A null job selects the events that belong to no job. */
     List<JsonObject> of(String kind, @Nullable String indexer) {
         return about(indexer).stream()
                 .filter(event -> kind.equals(event.getString("event")))
@@ -34,21 +34,20 @@ final class EventLog {
                 .toList();
     }
 
-    /** How many of them there are so far. */
     int count(String kind, @Nullable String indexer) {
         return of(kind, indexer).size();
     }
 
-    /** Waits for the first of a kind, or takes the one that came already. */
+    /** Returns the first event of a kind, waiting for it if necessary. */
     @CanIgnoreReturnValue
     JsonObject first(String kind, @Nullable String indexer) throws InterruptedException {
         return await(1, kind, indexer).get(0);
     }
 
     /**
-     * Waits until there are that many of a kind.
+     * Waits until at least {@code count} events of a kind have arrived, and returns all of them.
      *
-     * @throws AssertionError if there are not within 30 s
+     * @throws AssertionError if they do not arrive within 30 s
      */
     @CanIgnoreReturnValue
     synchronized List<JsonObject> await(int count, String kind, @Nullable String indexer) throws InterruptedException {

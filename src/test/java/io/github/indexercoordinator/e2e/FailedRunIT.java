@@ -11,7 +11,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Why a run has failed is to be read on every server. */
+/** The cause of a failed run can be read on every node. */
 final class FailedRunIT {
     private static final String SETTINGS = Fleet.settings("30s", "price");
 

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The address of Redis leads to another server, as ElastiCache, a Kubernetes service or HAProxy do it; old connections are left open. */
+/**
+ * The Redis address switches to another server, as with ElastiCache, a Kubernetes service or HAProxy. Old connections
+ * stay open.
+ */
 @Tag("slow")
 final class FailoverIT {
     private static final String SETTINGS = """
@@ -62,7 +65,10 @@ final class FailoverIT {
         assertEquals(1, fleet.count("lock-won", "price"));
     }
 
-    /** Only here two runs may overlap, as docs/reference/redis.md says: the second began where nothing was known of the first. */
+    /**
+     * Two runs may overlap here (see docs/reference/guarantees.md): the second starts on a primary that never received
+     * the first run's lock.
+     */
     @Test
     void aRunThatTheNewPrimaryHasNotHeardOfEndsForItsSuccessor() throws Exception {
         List<Node> nodes = fleet.start(3, SETTINGS);

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Nodes with Redis and MySQL: what one of the two does not hold, the other does. */
+/** Nodes with both Redis and MySQL: while one store is down, the other holds the locks. */
 @Tag("slow")
 final class FallbackIT {
     private static final JsonArray BOTH = new JsonArray().add("redis").add("mysql");
@@ -77,7 +77,7 @@ final class FallbackIT {
         answer(vertx.close());
     }
 
-    /** Nodes that have all their connections. */
+    /** Starts nodes, and waits until they are also connected to MySQL. */
     private List<Node> nodes(int count) throws Exception {
         int others = mysql.others().size();
         List<Node> nodes = fleet.start(count, settings);
@@ -295,7 +295,10 @@ final class FallbackIT {
         }
     }
 
-    /** The run of one of these indexers that begins after another, on whichever node. */
+    /**
+     * Waits until any node starts one of these jobs with a fencing token above {@code after}, and returns the
+     * {@code lock-won} event.
+     */
     private static JsonObject won(List<Node> nodes, Set<String> indexers, long after) throws Exception {
         eventually(
                 "a run of " + indexers,
@@ -319,7 +322,7 @@ final class FallbackIT {
                         .anyMatch(released -> won.getLong("fence").equals(released.getLong("fence"))));
     }
 
-    /** Waits until the lease was renewed in what is left of the stores for so long. */
+    /** Waits for the given time, and then for one more renewal of the lease in the remaining store. */
     private static void heldFor(Node node, Duration time) throws Exception {
         long end = System.nanoTime() + time.toNanos();
         eventually("still held", Duration.ofSeconds(30), () -> System.nanoTime() > end);

@@ -10,9 +10,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a run writes under its fence is newer than what any run before it wrote. */
+/** Every run gets a higher fencing token than all earlier runs of its job. */
 final class FenceIT {
-    // Far beyond any server's clock, so that what the nodes remember is what counts.
+    // Far ahead of any server's clock, so that later tokens must come from the value that the nodes remember.
     private static final long STORED = 9_000_000_000_000_000L;
 
     private final RedisProcess redis = new RedisProcess();
@@ -42,7 +42,10 @@ final class FenceIT {
         assertTrue(STORED < first && first < second && second < third, first + " " + second + " " + third);
     }
 
-    /** The fence of a run on one node, which another has seen while it was refused. */
+    /**
+     * Runs the job on {@code runner}, and returns the run's fencing token. {@code other} sees the token when its own
+     * trigger is skipped.
+     */
     private static long run(Node runner, Node other, String decision) throws Exception {
         int before = runner.events().count("released", "price");
         JsonObject reply = runner.request("price", "t-" + before + runner.name());

@@ -56,7 +56,9 @@ public final class Fleet {
         return new Fleet(redis, Duration.ofSeconds(5));
     }
 
-    /** Terms that keep a test short, and indexers that need no process. */
+    /**
+     * Returns settings with a short heartbeat and kill grace, and with the given jobs, whose command is {@code true}.
+     */
     static String settings(String ttl, String... indexers) {
         return """
                 lock: { ttl: %s, heartbeat: 300ms, killGrace: 200ms }
@@ -67,7 +69,9 @@ public final class Fleet {
                 String.join(", ", Stream.of(indexers).map(id -> id + ": {}").toList()));
     }
 
-    /** What the commands of nodes started from now on do by themselves; without it they only wait for the test. */
+    /**
+     * Sets what the scripted commands of nodes started from now on do. By default they wait for the test to end them.
+     */
     void working(Consumer<Command> what) {
         work = what;
     }
@@ -91,19 +95,19 @@ public final class Fleet {
         return node;
     }
 
-    /** Starts one more node, on a database of its own. */
+    /** Starts one more node, on the given Redis database. */
     Node start(String name, int database, String settings) throws Exception {
         Node node = deploy(name, database, settings);
         awaitListening();
         return node;
     }
 
-    /** Starts a node, whether or not Redis is there. */
+    /** Starts a node without waiting for Redis, which may be down. */
     Node deploy(String name, String settings) throws Exception {
         return deploy(name, 0, settings);
     }
 
-    /** Starts a node with a clock of its own on the wall. */
+    /** Starts a node with the given wall clock, without waiting for Redis. */
     @CanIgnoreReturnValue
     Node deploy(String name, Clock wallClock, String settings) throws Exception {
         return deploy(name, 0, wallClock, settings);
@@ -149,7 +153,10 @@ public final class Fleet {
         return loadWithShop(name, Optional.of(database), "magento: { root: shop }\n" + settings);
     }
 
-    /** The same shop without a database, with {@code indexCron} and these further keys under {@code magento}. */
+    /**
+     * The configuration of a node whose shop has no database, with {@code indexCron} and the given keys under
+     * {@code magento}.
+     */
     public static Configuration indexCronConfiguration(String keys) throws Exception {
         return loadWithShop("web1", Optional.empty(), "magento: { root: shop, indexCron: true, " + keys + " }");
     }
@@ -178,7 +185,7 @@ public final class Fleet {
         }
     }
 
-    /** Returns once every node takes triggers and hears the others. */
+    /** Waits until every node is ready and has subscribed to triggers and to the other nodes' events. */
     void awaitListening() throws Exception {
         for (Node node : nodes.keySet()) {
             node.awaitReady();
@@ -193,19 +200,19 @@ public final class Fleet {
                 .count();
     }
 
-    /** From now on the address of Redis leads to another server; connections that stand stay. */
+    /** Sends all nodes' new Redis connections to another server. Existing connections stay open. */
     void moveTo(RedisProcess other) {
         redis = other;
         probe = new RedisProbe(vertx, other.uri());
         nodes.keySet().forEach(node -> moveTo(other, node));
     }
 
-    /** The same, as far as this node has heard of it. */
+    /** Sends one node's new Redis connections to another server. Existing connections stay open. */
     void moveTo(RedisProcess other, Node node) {
         Objects.requireNonNull(nodes.get(node)).leadTo(other.port());
     }
 
-    /** From now on the node reaches Redis no more, as if its cable were pulled. */
+    /** Cuts the node off from Redis for good, by closing its proxy. */
     void cut(Node node) throws IOException {
         FaultProxy proxy = nodes.get(node);
         if (proxy != null) {
@@ -218,7 +225,7 @@ public final class Fleet {
         return Objects.requireNonNull(nodes.get(node));
     }
 
-    /** Stops one node as a signal would, and forgets it. */
+    /** Stops one node gracefully, as SIGTERM would, and removes it from the fleet. */
     void stop(Node node) throws Exception {
         answer(node.undeploy());
         node.stop();
@@ -232,23 +239,23 @@ public final class Fleet {
         return probe;
     }
 
-    /** Asks every node for a run. */
+    /** Publishes a trigger to all nodes. */
     void trigger(String payload) throws Exception {
         probe.tell("publish", TRIGGERS, payload);
     }
 
-    /** Asks every node for a run that nobody has asked for before. */
+    /** Publishes a trigger with the given id to all nodes. */
     void trigger(String indexer, String id) throws Exception {
         trigger(new JsonObject().put("indexer", indexer).put("id", id).encode());
     }
 
-    /** The only node that holds the indexer's lock, once one does. */
+    /** Waits until a node holds the job's lock, and returns that node. */
     @CanIgnoreReturnValue
     Node holder(String indexer) throws Exception {
         return holderBut(indexer, "");
     }
 
-    /** The only node that holds the indexer's lock, once it is another one than that. */
+    /** Waits until the job's lock has an owner token other than {@code owner}, and returns the node that holds it. */
     Node holderBut(String indexer, String owner) throws Exception {
         String[] found = {owner};
         eventually(indexer + " is locked by another than " + owner, LIMIT, () -> {
@@ -258,7 +265,7 @@ public final class Fleet {
         return node(found[0].substring(0, found[0].indexOf(':')));
     }
 
-    /** The node of this name. */
+    /** Returns the node with the given name. */
     Node node(String name) {
         return nodes.keySet().stream()
                 .filter(node -> node.name().equals(name))
@@ -266,14 +273,14 @@ public final class Fleet {
                 .orElseThrow(() -> new AssertionError("no node " + name));
     }
 
-    /** The events of a kind that all nodes have told so far. */
+    /** Returns the events of one kind that all nodes have published for the job so far. */
     List<JsonObject> told(String kind, String indexer) {
         return nodes.keySet().stream()
                 .flatMap(node -> node.events().of(kind, indexer).stream())
                 .toList();
     }
 
-    /** How many of them there are. */
+    /** Counts the events of one kind that all nodes have published for the job so far. */
     int count(String kind, String indexer) {
         return told(kind, indexer).size();
     }
@@ -281,7 +288,7 @@ public final class Fleet {
     /**
      * Stops all nodes.
      *
-     * @throws AssertionError if a connection of theirs is left
+     * @throws AssertionError if one of their Redis connections stays open
      */
     void stop() throws Exception {
         for (Map.Entry<Node, FaultProxy> entry : nodes.entrySet()) {

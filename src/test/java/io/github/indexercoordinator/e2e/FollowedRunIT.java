@@ -25,7 +25,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
-/** {@code trigger --wait} and the nodes that run, repeat and end what it waits for. */
+/**
+ * {@code trigger --wait}, {@code logs} and {@code status} follow a run on any node, also through a handoff or takeover.
+ */
 @Tag("slow")
 final class FollowedRunIT {
 

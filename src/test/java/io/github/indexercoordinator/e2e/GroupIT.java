@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Indexers of a group never run at the same time; a trigger that finds only its group busy waits for its turn. */
+/** Jobs of a group never run at the same time. A trigger that finds only its group busy is queued. */
 @Tag("slow")
 final class GroupIT {
     private static final int MANY_NODES = 50;
@@ -83,7 +83,10 @@ final class GroupIT {
         first.exit(143);
     }
 
-    /** The dead node held the group, so its run and the waiting one may be begun in either order. */
+    /**
+     * Returns the two jobs in the order in which the node starts them. The dead node held the group, so either the
+     * takeover or the queued run may start first.
+     */
     private static List<String> whoeverComesFirst(Node node) throws Exception {
         eventually(
                 "one is begun",

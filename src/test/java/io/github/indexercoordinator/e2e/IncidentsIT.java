@@ -12,8 +12,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Six common incidents appear alike in the command line, JSON, metrics and the dashboard. One fleet uses Redis without
- * the CLIENT command and the other MySQL alone. They advance together, because three incidents take a minute to show.
+ * Six common incidents appear consistently in the command line, JSON, metrics and the dashboard. One fleet uses Redis
+ * without the CLIENT command, and the other MySQL alone. Both fleets go through each step together, because three
+ * incidents take a minute to appear.
  */
 @Tag("slow")
 final class IncidentsIT {

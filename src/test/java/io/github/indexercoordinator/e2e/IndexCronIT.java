@@ -105,7 +105,10 @@ final class IndexCronIT {
         cronSettings = ", command: [sh, wrapper, update-views.php]";
     }
 
-    /** Without a report, a node starts PHP after three seconds to find out whether an extension's job is due. */
+    /**
+     * Stores a report that lists no extension jobs. Without a report, a node starts PHP after three seconds to find out
+     * whether an extension's job is due.
+     */
     private void reportNoExtensionJobs() throws Exception {
         shop.database().tell("INSERT INTO m2_flag VALUES ('indexer_coordinator_report', '{\"indexers\": []}')");
     }
@@ -575,7 +578,7 @@ final class IndexCronIT {
         assertThat(shop.trace()).containsOnlyOnce("export").containsSubsequence("purge cat_p_1", "export");
     }
 
-    /** Over a socket, a kill ends the run, and its lock must expire. */
+    /** When the database is on a Unix socket, a kill of PHP ends the run, and the run's lock must expire. */
     @Test
     void killsThatEndTheirRunsAreCountedToo() throws Exception {
         watch = "0s";

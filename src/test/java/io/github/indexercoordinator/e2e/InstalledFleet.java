@@ -107,7 +107,9 @@ final class InstalledFleet {
         jobs.remove(job);
     }
 
-    /** Adds or replaces a job, with effect from the next start or reload. {@code {node}} stands for each node's name. */
+    /**
+     * Adds or replaces a job, with effect from the next start or reload. {@code {node}} stands for each node's name.
+     */
     void define(String job, String settings) {
         jobs.put(job, "  %s: { %s }\n".formatted(job, settings));
     }
@@ -117,7 +119,7 @@ final class InstalledFleet {
         extraSettings = settings + "\n";
     }
 
-    /** Starts a node again that has exited. */
+    /** Restarts a node that has exited. */
     void restart(int number) throws Exception {
         String name = node(number).name();
         nodes.set(number - 1, RealNode.start(name, folder, settings(name)));

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A run that is ended while the server works on its statement, which does not end with its client. */
+/** A run is stopped while MySQL executes its statement. The statement does not end when its client exits. */
 @Tag("gate")
 final class LeftoverStatementIT {
     private static final Path CLIENT = Path.of("/usr/bin/mariadb");
@@ -45,7 +45,7 @@ final class LeftoverStatementIT {
         mariadb.close();
     }
 
-    /** Begins to stop a node whose command works in the database. */
+    /** Starts a node with a run, and returns once the run's statement is executing in the database. */
     private Node endedInMidStatement(String uri, String ttl) throws Exception {
         Node node =
                 Node.withProcesses(Fleet.configuration("web1", """

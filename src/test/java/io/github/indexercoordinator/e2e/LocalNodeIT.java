@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
-/** A node alone, without any server. */
+/** A single node without Redis or MySQL. */
 final class LocalNodeIT {
     private final Node node;
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Holding a job's lock with {@code exec} or through the local socket is not running the job. */
+/** Holding a job's lock with {@code exec} or through the local socket does not count as a run of the job. */
 @Tag("slow")
 final class LockHolderIT extends InstalledFleetSite {
     private static final String JAVA_HOME = System.getProperty("java.home");

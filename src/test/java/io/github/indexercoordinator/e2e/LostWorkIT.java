@@ -85,7 +85,8 @@ final class LostWorkIT extends InstalledFleetSite {
         List<String> jobs = List.of("resumed", "paused", "untouched");
         jobs.forEach(job -> fleet.define(job, ""));
         fleet.start(Setup.REDIS, 1);
-        // Several changes, so that a count of them would outrank the first change after the loss.
+        // Make several changes, so that a version that only counted changes would outrank the first change after the
+        // data loss.
         fleet.operate("pause", "--all");
         fleet.operate("resume", "--all");
         fleet.operate("pause", "resumed", "untouched");

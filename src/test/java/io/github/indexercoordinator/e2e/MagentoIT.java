@@ -24,7 +24,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes that reindex a shop: what they tell of its commands, and what they do about marks that runs have left behind. */
+/**
+ * Nodes that reindex a shop: how they report the results of Magento's commands, and how they repair the {@code working}
+ * status that a dead run leaves behind.
+ */
 @Tag("slow")
 final class MagentoIT {
     private static final String PRICE = "catalog_product_price";

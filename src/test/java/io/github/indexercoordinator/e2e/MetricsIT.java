@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code /metrics} of a real node prints once it has had a run, a skip, heartbeats and a loss. */
+/** The {@code /metrics} of a real node after a run, a skip, heartbeats and a lost lock. */
 @Tag("slow")
 final class MetricsIT {
     private static final Pattern NAME = Pattern.compile("\\b(?:indexer|jvm|process|system|vertx)_[a-z_]+");

@@ -163,7 +163,7 @@ final class MonitoredFleet implements AutoCloseable {
         page.awaitText(selector(kind, subject), summaryPart);
         expectNotification("opened", kind, subject);
         awaitNotifications("opened");
-        // The mail can have a different sender, for which an outage reaches 30 s a little later.
+        // A different node may send the mail, and on that node an outage reaches the 30 s threshold a little later.
         long opened = expectedNotifications.stream()
                 .filter(message -> message.startsWith("opened"))
                 .count();

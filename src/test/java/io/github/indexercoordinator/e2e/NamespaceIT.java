@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Two shops on one Redis know nothing of each other. */
+/** Two shops with different namespaces share one Redis without affecting each other. */
 final class NamespaceIT {
     private final RedisProcess redis = new RedisProcess();
     private Fleet fleet = new Fleet(redis);

@@ -79,7 +79,7 @@ final class NewestJdkIT {
         return output;
     }
 
-    /** Not even root can write to {@code /proc}. */
+    /** Builds a launcher command that runs in {@code /proc}, where not even root can write. */
     private static ProcessBuilder launcher(Path folder, String... arguments) {
         ProcessBuilder builder = new ProcessBuilder(
                 Path.of("scripts/indexer-coordinator").toAbsolutePath().toString(),

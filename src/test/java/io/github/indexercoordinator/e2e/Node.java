@@ -35,7 +35,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A whole node in this JVM, with a Vert.x of its own as in a process of its own; a test holds its commands in its hand. */
+/**
+ * A complete node in the test's JVM, with its own Vert.x instance. Unless it is created by {@link #withProcesses}, its
+ * commands are scripted: the test decides what they print and when they exit.
+ */
 final class Node {
     private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
@@ -51,7 +54,7 @@ final class Node {
         this(configuration, Clock.systemUTC());
     }
 
-    /** A node with a clock of its own on the wall. */
+    /** Creates a node with the given wall clock. */
     Node(Configuration configuration, Clock wallClock) {
         this(configuration, wallClock, new ScriptedLauncher());
     }
@@ -68,7 +71,7 @@ final class Node {
         verticle = new NodeVerticle(configuration, host, configuration.http().token());
     }
 
-    /** A node whose commands are processes. */
+    /** Creates a node whose commands run as real processes. */
     static Node withProcesses(Configuration configuration) throws CommandStartException {
         CommandLauncher launcher = new GuardLauncher(GuardTools.find(), SystemBootClock.ofThisHost());
         return new Node(
@@ -77,7 +80,7 @@ final class Node {
                 new HostResources(SystemBootClock.ofThisHost(), Clock.systemUTC(), launcher));
     }
 
-    /** Returns once it is deployed; it may not be ready yet. */
+    /** Deploys the node's verticle. The node may not be ready yet when this returns. */
     void deploy() {
         deployment = answer(vertx.deployVerticle(verticle));
     }
@@ -94,17 +97,17 @@ final class Node {
         return configuration.node();
     }
 
-    /** What it told on its event bus. */
+    /** The events that the node has published on its event bus. */
     EventLog events() {
         return events;
     }
 
-    /** What each of its commands does by itself; without it they only wait for the test. */
+    /** Sets what each scripted command does when it starts. By default it waits for the test to end it. */
     void working(Consumer<ScriptedLauncher.Command> work) {
         commands.working(work);
     }
 
-    /** Waits for the next command of an indexer that it starts. */
+    /** Waits for the next scripted command that the node starts for the job. */
     ScriptedLauncher.Command command(String indexer) throws InterruptedException {
         for (ScriptedLauncher.Command command : List.copyOf(passedOver)) {
             if (isOf(indexer, command)) {
@@ -124,20 +127,20 @@ final class Node {
         return indexer.equals(command.command().environment().get("INDEXER_ID"));
     }
 
-    /** Asks for a run as a program in its JVM would; the answer is the decision. */
+    /** Sends a trigger over the event bus, as an embedding program would, and returns the decision. */
     @CanIgnoreReturnValue
     JsonObject request(String payload) {
         return answer(vertx.eventBus().<JsonObject>request("indexer.trigger", payload))
                 .body();
     }
 
-    /** Asks for a run that nobody has asked for before; the answer is the decision. */
+    /** Sends a trigger with the given id over the event bus, and returns the decision. */
     @CanIgnoreReturnValue
     JsonObject request(String indexer, String id) {
         return request(new JsonObject().put("indexer", indexer).put("id", id).encode());
     }
 
-    /** Asks for a run without waiting for the decision. */
+    /** Publishes a trigger on the event bus without waiting for the decision. */
     void publish(String payload) {
         vertx.eventBus().publish("indexer.trigger", payload);
     }
@@ -147,12 +150,12 @@ final class Node {
         vertx.eventBus().publish(ShopMonitor.REPORTED, "");
     }
 
-    /** The answer of its HTTP interface. */
+    /** Sends an HTTP request to the node without the token. */
     HttpResponse<String> http(String method, String path) throws IOException, InterruptedException {
         return CLIENT.send(message(method, path).build(), HttpResponse.BodyHandlers.ofString());
     }
 
-    /** Where it listens for HTTP. */
+    /** The base URL of the node's HTTP server. */
     String url() {
         return "http://127.0.0.1:" + verticle.httpPort();
     }
@@ -163,7 +166,7 @@ final class Node {
                 .timeout(Duration.ofSeconds(30));
     }
 
-    /** The body of the answer to whoever has the token. */
+    /** Sends an HTTP request with the token, and returns the response body. */
     @CanIgnoreReturnValue
     String intervene(String method, String path) throws IOException, InterruptedException {
         String authorization = "Bearer " + configuration.http().token().value();
@@ -186,21 +189,21 @@ final class Node {
                 () -> http("GET", "/health/ready").statusCode() == 200);
     }
 
-    /** Waits until it knows that the other nodes lack a store too, so that it leaves no run to them. */
+    /** Waits until the node knows that no other node has both stores either, so that it leaves no run to them. */
     void awaitOutageOfAllNodes() throws Exception {
         pollSlowly(
                 name() + " knows that no node has both stores",
                 () -> http("GET", "/api/status").body().contains("jobs run without it"));
     }
 
-    /** Begins to stop it as a signal would. Its commands are left to whoever holds them. */
+    /** Starts a graceful stop, as SIGTERM would. The test must still end the node's scripted commands. */
     Future<Void> undeploy() {
         String deployed = deployment;
         deployment = null;
         return deployed == null ? Future.succeededFuture() : vertx.undeploy(deployed);
     }
 
-    /** Stops it; commands that are left, or begin meanwhile, end as soon as they are there. */
+    /** Stops the node, and ends its remaining scripted commands, including any that start during the stop. */
     void stop() throws Exception {
         Future<Void> stopped = undeploy();
         eventually(name() + " has stopped", Duration.ofSeconds(30), () -> {

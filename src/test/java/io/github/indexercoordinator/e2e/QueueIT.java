@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
-/** A trigger that finds its indexer running leads to one more run, wherever it was heard and whatever becomes of that node. */
+/** A trigger for a running job causes one more run, whichever node received it, and even if that node dies. */
 final class QueueIT {
     private static final int NODES = 3;
     private static final String SETTINGS = """
@@ -58,7 +58,10 @@ final class QueueIT {
         assertOneRun();
     }
 
-    /** Until then, a node cannot know whether a run began before the trigger. */
+    /**
+     * Returns whether every node has read the ledger. Until then, a node cannot know whether a run began before the
+     * trigger.
+     */
     private boolean haveReadTheLedger() throws Exception {
         boolean haveRead = fleet.probe().calls("evalsha") >= NODES;
         for (int number = 1; number <= NODES; number++) {
@@ -118,13 +121,16 @@ final class QueueIT {
         first.exit(143);
     }
 
-    /** The command of the n-th run. */
+    /** Waits for the run with this number, counting from 1, and returns its command. */
     private Command run(int number) throws Exception {
         JsonObject won = channels.await(number, "lock-won", "price").get(number - 1);
         return fleet.node(won.getString("node")).command("price");
     }
 
-    /** Events come in order: who has heard of a later one has heard of the run's beginning. */
+    /**
+     * Waits until every node has received the run's start. Messages arrive in order, so a node that has rejected a
+     * later trigger has also received the earlier event.
+     */
     private void heardByAll() throws Exception {
         fleet.trigger("no-such-indexer");
         eventually("all have heard it", () -> channels.count("trigger-rejected", null) >= NODES);

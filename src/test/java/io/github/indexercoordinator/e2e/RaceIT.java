@@ -18,7 +18,10 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Three nodes hear the same trigger: one runs it, and the others say who does. Each test has indexers of its own. */
+/**
+ * Three nodes receive the same trigger: one runs the job, and the others report the holder. Each test uses its own
+ * jobs.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class RaceIT {
     private static final String SETTINGS =
@@ -178,7 +181,7 @@ final class RaceIT {
     void whatIsNoTriggerIsRejectedByEachNode(String payload) throws Exception {
         int before = rejections();
         fleet.trigger(payload);
-        // One a second per cause and node: another of its kind may have used this second up.
+        // A node publishes one rejection per second for each cause, and an earlier case may have used up this second's.
         eventually("it is rejected", () -> {
             fleet.trigger(payload);
             return rejections() >= before + NODES;

@@ -14,13 +14,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** A node in a process of its own, as {@code run} starts it, with real commands under the guard. */
+/** A node in its own process, started by the {@code run} command, that runs real commands under the guard. */
 record RealNode(String name, CoordinatorProcess process, int port) {
-    // A JVM that starts beside others on a busy machine.
+    // Long enough for a JVM that starts together with others on a busy machine.
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
-    /** Starts it; its configuration lies in the folder. */
+    /** Writes the node's configuration to the folder, and starts the node. */
     static RealNode start(String name, Path folder, String settings) throws IOException {
         int port = Ports.free();
         Path file = configure(name, port, folder, settings);
@@ -33,7 +33,7 @@ record RealNode(String name, CoordinatorProcess process, int port) {
         return Files.writeString(folder.resolve(name + ".yaml"), own + settings);
     }
 
-    /** Replaces its settings, and waits until it has applied them. */
+    /** Replaces the node's settings, and waits until the node has reloaded them. */
     void reload(Path folder, String settings) throws Exception {
         long before = reloads();
         configure(name, port, folder, settings);
@@ -52,7 +52,7 @@ record RealNode(String name, CoordinatorProcess process, int port) {
         eventually(name + " is ready", LIMIT, () -> status("GET", "/health/ready") == 200);
     }
 
-    /** The status of an answer; 0 when there is none. */
+    /** Returns the response's status code, or 0 if the node does not respond. */
     int status(String method, String path) throws InterruptedException {
         try {
             return http(method, path).statusCode();
@@ -78,7 +78,7 @@ record RealNode(String name, CoordinatorProcess process, int port) {
         return CLIENT.send(request, HttpResponse.BodyHandlers.ofString());
     }
 
-    /** All it has printed. */
+    /** The node's standard output and standard error so far. */
     String printed() {
         return process.out() + process.err();
     }

@@ -26,10 +26,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes that are processes, and what signals make of them and of the work they have started. */
+/** How signals affect node processes and the commands that they have started. */
 @Tag("slow")
 final class RealNodesIT {
-    /** Works for an hour, and tells of any other work that is alive when it begins. */
+    /**
+     * A command that runs for an hour. It records an overlap if another run's command is still alive when it starts.
+     */
     private static final String WORK = """
             exec 9>>lock
             flock -n 9 || echo "$INDEXER_RUN_ID" >> overlaps
@@ -159,7 +161,7 @@ final class RealNodesIT {
         return node;
     }
 
-    /** A run on this node, whose command works. */
+    /** Triggers a run on the node, waits until its command has started, and returns the {@code lock-won} event. */
     @CanIgnoreReturnValue
     private JsonObject run(RealNode node) throws Exception {
         assertEquals(202, node.status("POST", "/api/triggers/price"));

@@ -140,7 +140,10 @@ final class RebuildOrderIT extends ReindexFixture {
         assertThat(shop.database().state(ATTRIBUTES)).isEqualTo("valid");
     }
 
-    /** A command learns of the node's first poll only from the next heartbeat. */
+    /**
+     * Starts a node, and waits until commands can see that it polls the shop. They learn this only from the heartbeat
+     * after the first poll.
+     */
     private void startPollingNode() throws Exception {
         startSettledNode();
         Configuration configuration = load();
@@ -159,11 +162,15 @@ final class RebuildOrderIT extends ReindexFixture {
         });
     }
 
-    /** The poll that triggers an unrelated rebuild has also decided on the other indexes. */
+    /**
+     * Waits for a poll of the shop. The poll that triggers an unrelated rebuild has also decided about the other
+     * indexes.
+     */
     private void awaitPollOfTheShop() throws Exception {
         shop.setStatus(GRID, "invalid");
         nodes.forEach(Node::pollShop);
-        // If a node has already triggered that job in this minute, only the next minute's poll can.
+        // If a node has already triggered that job in this minute, the job cannot be triggered again until the next
+        // minute.
         eventually("the grid is rebuilt", Duration.ofMinutes(3), () -> isValid(GRID));
     }
 

@@ -20,10 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a run, and the next trigger, make of a Redis that is maltreated in mid-run. */
+/** How a run and the next trigger behave when Redis is killed, frozen or flushed, or closes connections. */
 @Tag("slow")
 final class RedisLossIT {
-    // Longer than a restart and a reconnection take on a busy machine.
+    // This TTL is longer than a Redis restart and a reconnection take on a busy machine.
     private static final String PATIENT = Fleet.settings("10s", "price");
     private static final String HASTY = Fleet.settings("2s", "price");
 
@@ -64,7 +64,7 @@ final class RedisLossIT {
         Node holder = fleet.holder("price");
         Command command = holder.command("price");
         JsonObject won = holder.events().first("lock-won", "price");
-        // The other one looks as soon as it is connected again.
+        // Wait for the other node's skip, because that node reads the lock as soon as it has reconnected.
         other(nodes, holder).events().first("skipped", "price");
         redis.kill();
         redis.start();
@@ -103,7 +103,7 @@ final class RedisLossIT {
         redis.start();
         JsonObject released = node.events().first("released", "price");
         assertEquals("lock-lost", released.getString("outcome"));
-        // The server remembers nothing, the node does.
+        // Redis has lost its data, but the node remembers the interrupted run.
         isRepeated(node, won);
     }
 
@@ -212,11 +212,11 @@ final class RedisLossIT {
         node.publish("price");
         answer(node.undeploy());
         redis.thaw();
-        // What lay in the server's buffer is done late; nobody is there to undo it, so it ends with its lease.
+        // Redis executes the buffered request late. The stopped node cannot release that lock, so it expires.
         eventually("nothing is left", () -> !locked() && fleet.probe().connections("indexer-coordinator") == 0);
     }
 
-    /** The run of {@code t-1} is begun again, and all is as before. */
+    /** Checks that the run of {@code t-1} is repeated, and that a new trigger works afterwards. */
     private void isRepeated(Node node, JsonObject won) throws Exception {
         JsonObject repeated = node.events().await(2, "lock-won", "price").get(1);
         assertEquals("t-1", repeated.getString("triggerId"));
@@ -258,7 +258,7 @@ final class RedisLossIT {
         return "1".equals(fleet.probe().tell("exists", "indexer_lock:price"));
     }
 
-    /** Asks every node, has the run end, and finds nothing left. */
+    /** Publishes a trigger to all nodes, ends its run, and checks that the lock is released. */
     private void aTriggerWorks(String id) throws Exception {
         fleet.trigger("price", id);
         Node holder = fleet.holder("price");

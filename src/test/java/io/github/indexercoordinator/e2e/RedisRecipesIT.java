@@ -16,7 +16,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs the manual's {@code redis-cli} commands and its lock script beside a node with a database number and a namespace. */
+/**
+ * Runs the manual's {@code redis-cli} commands and its lock script beside a node with a database number and a
+ * namespace.
+ */
 @Tag("gate")
 final class RedisRecipesIT {
     private static final String PRICE = "catalog_product_price";

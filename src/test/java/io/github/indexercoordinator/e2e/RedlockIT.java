@@ -22,7 +22,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Three nodes and three independent servers, of which a majority decides. Each node reaches each server over a line of its own. */
+/**
+ * Three nodes on three independent Redis servers, of which a majority decides. Each node reaches each server through a
+ * separate proxy.
+ */
 @Tag("slow")
 final class RedlockIT {
     private static final String SETTINGS = """
@@ -36,7 +39,7 @@ final class RedlockIT {
             Stream.generate(() -> new RedisProcess()).limit(3).toList();
     private final SteadyWork work = new SteadyWork("stock", "search");
     private final List<Node> nodes = new ArrayList<>();
-    /** For each node, its lines to the servers. */
+    /** For each node, its proxies to the servers. */
     private final List<List<FaultProxy>> lines = new ArrayList<>();
 
     @SuppressWarnings("NullAway.Init") // set before each test
@@ -63,7 +66,7 @@ final class RedlockIT {
         for (Node node : nodes) {
             node.awaitReady();
         }
-        // New servers have no vote before one ttl is over, and each node times that wait by itself.
+        // New servers have no vote for one TTL, and each node times that wait separately.
         pollSlowly("web1 can win", () -> {
             JsonObject decision =
                     nodes.get(0).request("stock", UUID.randomUUID().toString());
@@ -103,7 +106,7 @@ final class RedlockIT {
     void aServerMayBeginAnewWithoutAnythingThatItKnew() throws Exception {
         servers.get(0).kill();
         servers.get(0).start();
-        servers.get(2).kill(); // only the one that has forgotten and the other are left
+        servers.get(2).kill(); // Only the empty server and one other are left.
         theRunGoesOnAndOthersBegin();
     }
 
@@ -158,8 +161,9 @@ final class RedlockIT {
     }
 
     /**
-     * How often a node has answered the trigger. Starting a queued run is the node's answer only if it gave no other:
-     * a different node queued the trigger first, because the nodes' waits for new servers end at different times.
+     * Counts a node's decisions on the trigger. The start of a queued run counts only if the node made no other
+     * decision. That happens when a different node queued the trigger first, because the nodes' waits for new servers
+     * end at different times.
      */
     private static long decisions(Node node) {
         List<JsonObject> events = Stream.of("lock-won", "skipped", "queued")

@@ -76,8 +76,9 @@ abstract class ReindexFixture {
     }
 
     /**
-     * Starts a node, and waits for its first check of the shop, which also runs the extensions' jobs. That check could
-     * otherwise start a rebuild so soon that the command takes it for an earlier run, and repeats it.
+     * Starts a node, and waits for its first check of the shop, which also runs the extensions' jobs. Otherwise that
+     * check could start a rebuild so soon that the {@code reindex} command mistakes it for an earlier run, and repeats
+     * it.
      */
     void startSettledNode() throws Exception {
         startNode().events().first("released", "index_cron_extensions");

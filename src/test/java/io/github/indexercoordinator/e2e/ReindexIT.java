@@ -180,7 +180,10 @@ final class ReindexIT extends ReindexFixture {
         awaitState(GRID, "valid");
     }
 
-    /** The exec keeps the node from starting the rebuild so soon that the command takes it for an earlier run. */
+    /**
+     * Starts {@code reindex}, and returns once its rebuild has started. An {@code exec} holds the lock at first.
+     * Otherwise the node could start the rebuild so soon that the command mistakes it for an earlier run.
+     */
     private CoordinatorProcess startHeldRebuild(String index) throws Exception {
         shop.set("fault-rebuild-" + index, "hold");
         Files.writeString(shop.root().resolve("deploy"), "echo held; read line");

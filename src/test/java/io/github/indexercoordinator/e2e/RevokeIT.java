@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
-/** A run whose lock somebody took away is ended by its node and repeated by none. */
+/** A run whose lock was revoked is stopped by its node, and no node repeats it. */
 @Tag("gate")
 final class RevokeIT {
     private static final String KEY = "indexer_lock:price";
@@ -82,7 +82,7 @@ final class RevokeIT {
                 "http@127.0.0.1", node.events().first("lock-revoked", "price").getString("by"));
     }
 
-    /** The next run is one that somebody asks for. */
+    /** Checks that the revoked run is not repeated: the next run comes from a new trigger. */
     private void nobodyRunsItOnceTheLockIsFree() throws Exception {
         eventually("the lock is free", () -> fleet.probe().tell("exists", KEY).equals("0"));
         assertEquals("revoked", fleet.probe().outcome("price"));

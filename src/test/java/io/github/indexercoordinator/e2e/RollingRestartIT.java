@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** One node after the other is stopped and started again, as in a deploy, while a long run is under way and triggers come steadily. */
+/** The nodes are restarted one at a time, as in a deployment, during a long run and a steady stream of triggers. */
 @Tag("gate")
 final class RollingRestartIT {
     private static final List<String> NODES = List.of("web1", "web2", "web3");
@@ -55,7 +55,7 @@ final class RollingRestartIT {
         redis.close();
     }
 
-    /** The long run goes on until it is told to stop, all others end soon. */
+    /** The long run continues until it is stopped. All other runs end quickly. */
     private void work(Command command) {
         command.stopped().onSuccess(told -> command.exit(143));
         if (!"price".equals(command.command().environment().get("INDEXER_ID"))) {
@@ -100,7 +100,10 @@ final class RollingRestartIT {
         asked.forEach(trigger -> isCompletedOnce(history, trigger.id()));
     }
 
-    /** To be asked first: the nodes may still have to hear of the last triggers while nothing runs and nothing waits. */
+    /**
+     * Returns whether a successful run has followed each trigger. Check this before checking that the fleet is idle,
+     * because an idle fleet may not have received the last triggers yet.
+     */
     private boolean areCompleted(List<TriggerStream.Asked> asked) throws Exception {
         RunHistory history = RunHistory.in(fleet.probe());
         return asked.stream().allMatch(trigger -> history.of(trigger.indexer()).completedAfter(trigger.place()));

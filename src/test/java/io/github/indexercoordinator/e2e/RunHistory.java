@@ -8,7 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 
-/** Beginnings and ends of runs as they stand in the history in Redis, in their true order. */
+/** The start and end events of runs, in the order of the history stream in Redis. */
 record RunHistory(List<Entry> entries) {
     static final String STREAM = "indexer:history";
 
@@ -34,13 +34,13 @@ record RunHistory(List<Entry> entries) {
             return outcome.equals(event.getString("outcome"));
         }
 
-        /** Whether it tells of the same run. */
+        /** Returns whether the other event belongs to the same run. */
         boolean sameRun(Entry other) {
             return event.getString("runId").equals(other.event().getString("runId"));
         }
     }
 
-    /** Where an event stands in a stream. */
+    /** The position of an event in a stream. */
     record Place(long millis, long number) implements Comparable<Place> {
         static Place of(String id) {
             int dash = id.indexOf('-');
@@ -65,14 +65,14 @@ record RunHistory(List<Entry> entries) {
                 .toList());
     }
 
-    /** {@code lock-won price}, {@code released price}, … */
+    /** Returns one line for each event, such as {@code lock-won price} or {@code released price}. */
     List<String> lines() {
         return entries.stream()
                 .map(entry -> entry.event().getString("event") + " " + entry.indexer())
                 .toList();
     }
 
-    /** The events of these indexers. */
+    /** Returns the history of the given jobs only. */
     RunHistory of(String... indexers) {
         return new RunHistory(entries.stream()
                 .filter(entry -> List.of(indexers).contains(entry.indexer()))
@@ -93,21 +93,25 @@ record RunHistory(List<Entry> entries) {
                 .count();
     }
 
-    /** How many runs for a trigger are to be repeated. */
+    /** How many runs for a trigger were interrupted, and must therefore be repeated. */
     long cutShort(String triggerId) {
         return entries.stream()
                 .filter(entry -> entry.isFor(triggerId) && entry.ended("interrupted"))
                 .count();
     }
 
-    /** Whether a run that began after this place was completed. */
+    /** Returns whether a run that started after this position has succeeded. */
     boolean completedAfter(Place place) {
         return entries.stream()
                 .filter(won -> won.won() && place.compareTo(won.place()) < 0)
                 .anyMatch(won -> entries.stream().anyMatch(end -> end.ended("succeeded") && end.sameRun(won)));
     }
 
-    /** @throws AssertionError if a run began before the one before it was over, or did not end */
+    /**
+     * Checks that the runs did not overlap.
+     *
+     * @throws AssertionError if a run started before the previous one had ended, or did not end
+     */
     void assertOneAtATime() {
         assertEquals(0, entries.size() % 2, () -> "a run did not end: " + lines());
         for (int i = 0; i < entries.size(); i += 2) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Three nodes whose clocks differ have one schedule: each slot is run once, and needs no crontab. */
+/** Three nodes with different clocks share one schedule, and run each slot once. */
 @Tag("slow")
 final class ScheduleIT {
     private static final String SETTINGS = """
@@ -98,7 +98,7 @@ final class ScheduleIT {
         assertEquals(3, channels.count("lock-won", "price"));
     }
 
-    /** Returns once a node has said what becomes of one more slot. */
+    /** Waits until the node has skipped or queued one more slot. */
     private void decided(Node node) throws Exception {
         int expected = decisions.merge(node, 1, Integer::sum);
         EventLog told = node.events();

@@ -103,7 +103,10 @@ final class ScheduleOutageIT {
         return link.port();
     }
 
-    /** Existing connections lose their packets, and new ones are refused. */
+    /**
+     * Cuts the nodes off from their stores, and moves the clock to the slot. Existing connections lose their packets,
+     * and new ones are refused.
+     */
     private void slotComesDuringOutage() {
         for (FaultProxy link : links) {
             link.refuse(true);
@@ -140,7 +143,10 @@ final class ScheduleOutageIT {
                         .containsExactly(SLOT));
     }
 
-    /** Two refusals in turn last longer than any trigger other than a slot waits. */
+    /**
+     * Waits until two consecutive triggers have been refused. Only a slot's trigger waits for the stores for longer
+     * than that.
+     */
     private void awaitTwoRefusals(String job) {
         for (String id : List.of("first", "second")) {
             JsonObject decision = nodes.get(0).request(job, id);

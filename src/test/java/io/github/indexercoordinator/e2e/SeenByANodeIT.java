@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** {@code status} where no lock store responds to it: what a node saw itself. */
+/** When no lock store responds, {@code status} shows what a node has observed itself. */
 @Tag("gate")
 final class SeenByANodeIT {
     private final RedisProcess redis = new RedisProcess();

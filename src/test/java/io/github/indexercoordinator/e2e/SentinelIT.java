@@ -14,10 +14,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Three sentinels watch a primary that fails in mid-run: the run survives, work goes on, nothing overlaps, no trigger is lost. */
+/**
+ * Three sentinels monitor a primary that fails during a run. The run must survive, and other jobs must continue without
+ * an overlap or a lost trigger.
+ */
 @Tag("slow")
 final class SentinelIT {
-    // What was freed on a primary that nobody followed any more stays locked at its successor until the ttl is over.
+    // A lock that was released on the old primary after replication had stopped stays held on the new one until its TTL
+    // expires.
     private static final String SETTINGS = """
             redis: { topology: sentinel, sentinelMaster: shop, uris: %s, commandTimeout: 500ms }
             lock: { ttl: 20s, heartbeat: 300ms, killGrace: 200ms, minInterval: 0s }
@@ -34,7 +38,7 @@ final class SentinelIT {
     @SuppressWarnings("NullAway.Init") // set before each test
     private Command command;
 
-    /** Connections of servers and sentinels to the primary. */
+    /** The number of connections from servers and sentinels to the primary. */
     private int others;
 
     private boolean frozen;
@@ -98,7 +102,7 @@ final class SentinelIT {
 
     private void allGoesOnElsewhere() throws Exception {
         RedisProcess next = redis.second();
-        // Until the nodes are there, work may go on where it was.
+        // Until the nodes have switched, runs may continue on the old primary.
         eventually("the nodes are at the new primary", () -> RedisGroup.nodeConnections(next) == 3L * nodes.size());
         work.goesOn();
         work.check();

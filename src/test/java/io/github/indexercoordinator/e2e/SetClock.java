@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 
-/** A clock on the wall that stands where a test has set it. */
+/** A wall clock that stays at the time that a test has set. */
 final class SetClock extends Clock {
     private volatile Instant now;
 

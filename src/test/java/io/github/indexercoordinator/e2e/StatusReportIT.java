@@ -194,7 +194,10 @@ final class StatusReportIT {
         }
     }
 
-    /** Without the values that change between two reads, and the command, which only HTTP has. */
+    /**
+     * Encodes the JSON without the values that change between two reads, and without the command, which only the HTTP
+     * response has.
+     */
     private static String stable(Object json) {
         return Json.encode(json)
                 .replaceAll(",\"command(Line)?\":\"[^\"]*\"", "")
@@ -236,7 +239,7 @@ final class StatusReportIT {
         }
     }
 
-    /** Runs a command with the node's current file. */
+    /** Runs a command with the node's current configuration file. */
     private Result type(Node node, String command) {
         StringWriter text = new StringWriter();
         CliEnvironment host = new CliEnvironment(

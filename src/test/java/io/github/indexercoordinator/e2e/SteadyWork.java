@@ -19,8 +19,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Asks each node for short runs again and again, does their work, and sees whether two overlap and whether each trigger that was not
- * refused has had its run.
+ * A workload that keeps triggering short runs on every node, and plays their commands. It checks that no two runs of a
+ * job overlap, and that a run follows every accepted trigger.
  */
 final class SteadyWork implements Consumer<Command>, AutoCloseable {
     private static final int WORK_MS = 20;
@@ -39,10 +39,14 @@ final class SteadyWork implements Consumer<Command>, AutoCloseable {
     private final Map<String, Asked> unanswered = new ConcurrentHashMap<>();
     private volatile boolean asking = true;
 
-    /** A trigger that leads to a run that begins after this moment. */
+    /** A trigger, which must be followed by a run that starts after {@code at}, a {@link System#nanoTime} value. */
     private record Asked(String indexer, long at) {}
 
-    /** @param indexers with {@code whenBusy: queue}; the commands of others are left to the test */
+    /**
+     * Creates a workload for the given jobs. The test must end the commands of all other jobs.
+     *
+     * @param indexers jobs with {@code whenBusy: queue}
+     */
     SteadyWork(String... indexers) {
         this.indexers = List.of(indexers);
     }
@@ -71,7 +75,7 @@ final class SteadyWork implements Consumer<Command>, AutoCloseable {
         return first;
     }
 
-    /** Begins to ask. */
+    /** Starts sending triggers to the nodes. */
     void askOf(List<Node> nodes) {
         nodes.forEach(node -> ask(node, 0));
     }
@@ -89,7 +93,7 @@ final class SteadyWork implements Consumer<Command>, AutoCloseable {
         }
     }
 
-    /** Returns once every indexer has completed a run that began after now. */
+    /** Waits until every job has completed a run that started after this call. */
     void goesOn() throws Exception {
         long now = System.nanoTime();
         eventually("work goes on", LIMIT, () -> indexers.stream().allMatch(indexer -> completedSince(indexer, now)));
@@ -99,13 +103,13 @@ final class SteadyWork implements Consumer<Command>, AutoCloseable {
         return lastCompleted.getOrDefault(indexer, moment) - moment > 0;
     }
 
-    /** Asks no more, and returns once every trigger has had its run; no two may have overlapped. */
+    /** Stops sending triggers, waits until a run has followed each one, and checks that no runs overlapped. */
     void check() throws Exception {
         settle();
         assertEquals(List.of(), overlaps);
     }
 
-    /** Asks no more, and returns once every trigger has had its run. */
+    /** Stops sending triggers, and waits until a run has followed each one. */
     void settle() throws Exception {
         asking = false;
         eventually("every trigger has had its run", LIMIT, () -> {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What becomes of a run, and of triggers, while its node waits for it before it stops. */
+/** What happens to runs and triggers while a stopping node waits for its runs to end. */
 @Tag("slow")
 final class StopIT {
     private final RedisProcess redis = new RedisProcess();
@@ -218,7 +218,7 @@ final class StopIT {
                 () -> !node.http("GET", "/api/indexers").body().contains("\"draining\":false"));
     }
 
-    /** More than once since now. */
+    /** Waits for two more heartbeats of the run of {@code price}. */
     private static void isRenewed(Node node) throws Exception {
         node.events().await(node.events().count("heartbeat", "price") + 2, "heartbeat", "price");
     }

@@ -264,7 +264,10 @@ final class StoppedRunSessionsIT {
         assertThat(isLocked()).isTrue();
     }
 
-    /** The server keeps a session without a client while its statement runs, as it keeps any in a partition. */
+    /**
+     * The server keeps a session whose client has gone for as long as its statement runs. This simulates a network
+     * partition, in which it keeps every session.
+     */
     @ParameterizedTest
     @CsvSource({"MariaDB, kept", "MariaDB, removed", "MySQL, kept"})
     void returningNodeKillsTheSessionOfARunWhoseLeaseHasExpired(String product, String job) throws Exception {

@@ -43,7 +43,7 @@ final class StoreOutagesIT {
     private static final AtomicInteger DATABASES = new AtomicInteger();
     private static final String HEAD_START = "leaves its runs to the nodes that reach both stores for up to 30 s";
 
-    /** No routine poll falls within a test, so it cannot be what starts a run. */
+    /** So long that no routine poll falls within a test, so a poll cannot be what starts a run. */
     private static final String LONG_TTL = "5m";
 
     private final Vertx vertx = Vertx.vertx();
@@ -303,7 +303,7 @@ final class StoreOutagesIT {
                         .toList();
     }
 
-    /** Runs a command line. What it launches succeeds at once. */
+    /** Runs a command line. Any command that it launches succeeds at once. */
     private static MonitoredFleet.Result command(Configuration configuration, String... arguments) {
         ScriptedLauncher launcher = new ScriptedLauncher();
         launcher.working(command -> command.exit(0));

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Whoever may publish triggers cannot end a run by them. */
+/** A client that may publish triggers cannot stop a run by flooding the node with them. */
 @Tag("quiet")
 final class StormIT {
     private static final int TRIGGERS = 100_000;
@@ -40,7 +40,12 @@ final class StormIT {
         storm("'{\"indexer\":\"price\",\"id\":\"' .. i .. '\"}'", "trigger-rejected");
     }
 
-    /** @param payload of the i-th message, in Lua */
+    /**
+     * Publishes a flood of triggers during a run, and checks that the run keeps its lock.
+     *
+     * @param payload a Lua expression for the i-th message
+     * @param told the kind of event that the flood must cause
+     */
     private void storm(String payload, String told) throws Exception {
         Node node = fleet.start("web1", Fleet.settings("6s", "price"));
         node.request("price", "t-1");

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What many nodes ask of Redis when one more has died. */
+/** The load that many nodes put on Redis when a lock's holder dies. */
 @Tag("slow")
 @Tag("quiet")
 final class TakeoverHerdIT {
@@ -50,7 +50,7 @@ final class TakeoverHerdIT {
         fleet.trigger("price", "t-1");
         JsonObject won = channels.await(2, "lock-won", "price").get(1);
         Node first = fleet.node(won.getString("node"));
-        // Before its first heartbeat: no watcher has to look twice.
+        // Cut the holder off before its first heartbeat, so that no watcher has to read the lock twice.
         fleet.cut(first);
         channels.await(2 * WATCHERS, "skipped", "price");
         fleet.probe().tell("config", "resetstat");
@@ -67,7 +67,7 @@ final class TakeoverHerdIT {
         assertEquals(3, channels.count("lock-won", "price"));
     }
 
-    /** After a run that all have heard of and been refused. */
+    /** Runs the job once, so that every node has loaded its scripts by winning or skipping the run. */
     private void allKnowTheScripts() throws Exception {
         fleet.trigger("price", "t-0");
         JsonObject won = channels.first("lock-won", "price");
@@ -76,7 +76,10 @@ final class TakeoverHerdIT {
         channels.first("released", "price");
     }
 
-    /** Events come in order: who answers this has heard of the takeover, and looks no more. */
+    /**
+     * Waits until every watcher has received the takeover, and so has stopped polling. Messages arrive in order, so a
+     * node that has rejected this later trigger has also received the earlier event.
+     */
     private void allHaveHeard() throws Exception {
         fleet.trigger("no-such-indexer");
         eventually("all have answered", () -> channels.count("trigger-rejected", null) >= WATCHERS);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A run whose node is gone is repeated by one of the others, and no other run is. */
+/** If a node dies or stops during a run, exactly one other node repeats the run. No other run is repeated. */
 @Tag("slow")
 final class TakeoverIT {
     private static final int MANY = 20;
@@ -80,7 +80,7 @@ final class TakeoverIT {
         command.exit(0);
         first.events().first("released", "price");
         fleet.awaitListening();
-        // Each that is back looks once, by one script; the release was one as well.
+        // Each node that has reconnected reads the lock with one script call. The release was one more call.
         eventually("all have looked", () -> fleet.probe().calls("evalsha") > MANY);
         nothingMoreIsRun(1);
     }
@@ -100,7 +100,7 @@ final class TakeoverIT {
         Node first = fleet.holder("price");
         Command command = first.command("price");
         JsonObject won = first.events().first("lock-won", "price");
-        // One that hears of the trigger only after the hand-off would run it for its own sake.
+        // A node that received the trigger only after the stop would start a new run for it, instead of a handoff.
         eventually("the others have skipped it", () -> fleet.count("skipped", "price") == 2);
         Future<Void> stopping = first.undeploy();
         answer(command.stopped());
@@ -128,7 +128,7 @@ final class TakeoverIT {
         assertEquals(1, givenUp());
     }
 
-    /** The owner of the run that is abandoned. */
+    /** Cuts off the node that runs the next attempt, and returns that run's owner token. */
     private String abandon(String before, int attempt) throws Exception {
         Node node = fleet.holderBut("price", before);
         Command command = node.command("price");
@@ -183,7 +183,7 @@ final class TakeoverIT {
         assertTrue(again.getLong("fence") > won.getLong("fence"));
     }
 
-    /** A later run goes its way, and until its end there was none but those so far. */
+    /** Runs the job once more, and checks that exactly {@code runs} runs started before that one. */
     private void nothingMoreIsRun(int runs) throws Exception {
         fleet.trigger("price", "last");
         Node holder = fleet.holder("price");

@@ -110,7 +110,10 @@ final class TenDeploymentsIT extends InstalledFleetSite {
         }
     }
 
-    /** A zone whose offset is a number of seconds lets a cron expression name any second of the day. */
+    /**
+     * Schedules the jobs daily, with the next slot a few seconds from now. A time zone whose offset includes seconds
+     * lets a cron expression name any second of the day.
+     */
     private Instant scheduleDailySlot(List<String> jobs) throws Exception {
         Instant slot;
         Duration lead = Duration.ofSeconds(1);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The traces of a whole node. */
 final class TracingIT {
-    /** Stands where the agent would: it fills GlobalOpenTelemetry. */
+    /** Replaces the OpenTelemetry agent, by setting GlobalOpenTelemetry. */
     @RegisterExtension
     private static final OpenTelemetryExtension TELEMETRY = OpenTelemetryExtension.create();
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** {@code trigger --wait} with nodes that go on under MySQL while Redis is away. */
+/** {@code trigger --wait} with nodes that continue on MySQL while Redis is down. */
 final class TriggerFallbackIT {
     private final RedisProcess redis = new RedisProcess();
     private final Vertx vertx = Vertx.vertx();
@@ -39,7 +39,7 @@ final class TriggerFallbackIT {
 
     private String settings = "";
 
-    @SuppressWarnings("NullAway.Init") // that of the node
+    @SuppressWarnings("NullAway.Init") // set to the node's configuration
     private Configuration here;
 
     @BeforeEach

@@ -19,10 +19,13 @@ import java.util.stream.Stream;
 final class TriggerStream {
     private static final int EVERY_MS = 7;
 
-    /** Per job. A node can be behind by twice as many: those sent during its start, and those sent afterwards. */
+    /**
+     * How many triggers per job the stream may be ahead of a node. A new node can be behind by twice as many: those
+     * sent during its start, and those sent afterwards.
+     */
     private static final int MAX_LEAD = 20;
 
-    /** Asks, and tells what stood last in the history at that very moment. */
+    /** Publishes a trigger, and atomically returns the id of the history's last entry. */
     private static final String ASK = """
             local last = redis.call('XREVRANGE', KEYS[1], '+', '-', 'COUNT', 1)[1]
             redis.call('PUBLISH', ARGV[1], ARGV[2])
@@ -57,7 +60,10 @@ final class TriggerStream {
         return new TriggerStream(probe, indexers, running);
     }
 
-    /** A node is about to start, and may subscribe at any time. */
+    /**
+     * Announces that a node is about to start, and may subscribe at any time. Limits the triggers sent until
+     * {@link #started}.
+     */
     synchronized void starting() {
         limit = asked.size() + MAX_LEAD * indexers.size();
     }
@@ -78,7 +84,10 @@ final class TriggerStream {
                         .anyMatch(node -> awaited >= node.getValue() && !hasDecided(node.getKey(), indexer, awaited));
     }
 
-    /** Whether the node has decided this trigger or a later one. Another node may have received that of a queued run. */
+    /**
+     * Returns whether the node has decided this trigger or a later one. The start of a queued run does not count,
+     * because another node may have received its trigger.
+     */
     private static boolean hasDecided(Node node, String indexer, int number) {
         return Stream.of("skipped", "queued", "lock-won")
                 .flatMap(kind -> node.events().of(kind, indexer).stream()
@@ -103,9 +112,10 @@ final class TriggerStream {
     }
 
     /**
-     * Ends it.
+     * Stops the stream.
      *
-     * @return what was asked for; @throws Exception if that failed at some time
+     * @return the triggers that were sent
+     * @throws Exception if a trigger could not be sent
      */
     List<Asked> stop() throws Exception {
         boolean failed = asking.isDone();

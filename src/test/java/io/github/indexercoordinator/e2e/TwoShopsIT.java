@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Two shops on one Redis, with the namespace forgotten: each node says so when it starts. */
+/** Two shops share one Redis without namespaces. The nodes of each shop warn about those of the other. */
 @Tag("slow")
 final class TwoShopsIT {
     private final RedisProcess redis = new RedisProcess();
@@ -74,7 +74,7 @@ final class TwoShopsIT {
 
     private String shop(String database) throws Exception {
         String uri = MariadbProcess.shared().uri(database);
-        new MysqlProbe(vertx, uri).close(); // makes the database
+        new MysqlProbe(vertx, uri).close(); // creates the database
         return "mysql: { uri: \"%s\" }%n".formatted(uri) + Fleet.settings("30s", "price");
     }
 

@@ -1,4 +1,4 @@
-/** End-to-end tests: whole nodes against real lock stores. */
+/** End-to-end tests: complete nodes against real lock stores. */
 @NullMarked
 package io.github.indexercoordinator.e2e;
 
