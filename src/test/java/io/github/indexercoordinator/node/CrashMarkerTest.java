@@ -19,7 +19,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whether a node takes the marker that it finds for that of a live process. */
+/** How a starting node decides whether an existing crash marker belongs to a live process or is left over. */
 @EnabledOnOs(OS.LINUX)
 final class CrashMarkerTest {
     private static final String OTHER_TIME = "2025-01-05T10:00:00.120Z";
@@ -27,7 +27,7 @@ final class CrashMarkerTest {
     private final Path state;
     private final Configuration configuration;
     private final Path file;
-    /** As this process writes it. */
+    /** The marker as this process writes it. */
     private final JsonObject marker;
 
     CrashMarkerTest(@TempDir Path state) throws Exception {

@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
 
-/** Resolves every name to 127.0.0.x, with a TTL of an hour. While x is 0, no name exists. */
+/**
+ * A DNS server that resolves every name to 127.0.0.x with a TTL of an hour, where x is {@link #address}. While x is 0,
+ * no name exists.
+ */
 final class NameServer implements AutoCloseable {
     /** Queries in this domain get no response. */
     static final String DEAD_DOMAIN = "office.test";
@@ -57,7 +60,10 @@ final class NameServer implements AutoCloseable {
         }
     }
 
-    /** RFC 1035, section 4: the question again, and for the type A one record that points to its name. */
+    /**
+     * Builds the response (RFC 1035, section 4). It repeats the question and, for a query of type A, adds one record
+     * that points to the question's name.
+     */
     private byte[] answer(byte[] query) {
         int end = HEAD;
         List<String> labels = new ArrayList<>();

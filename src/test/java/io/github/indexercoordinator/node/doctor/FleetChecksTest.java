@@ -12,7 +12,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What is compared between nodes, clocks and a MySQL's settings. */
+/**
+ * The checks of {@code doctor} that compare node versions and clocks, and that inspect MySQL's settings and privileges.
+ */
 final class FleetChecksTest {
 
     @ParameterizedTest

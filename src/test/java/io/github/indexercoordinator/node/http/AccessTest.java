@@ -185,7 +185,7 @@ class AccessTest {
                 status, everywhere.get(path, "Authorization: " + authorization).status());
     }
 
-    /** Many containers have no IPv6. */
+    /** Includes {@code ::1} only if the host has it, because many containers have no IPv6. */
     static List<String> loopbackHosts() throws IOException {
         List<String> hosts = new ArrayList<>(List.of("127.0.0.1", "127.0.0.2", "localhost"));
         if (NetworkInterface.getByInetAddress(InetAddress.getAllByName("::1")[0]) != null) {
@@ -324,7 +324,7 @@ class AccessTest {
         }
     }
 
-    /** Every request is answered so. */
+    /** Starts a server that answers every request with the given handler. */
     private RawHttp serve(Handler<RoutingContext> answer) throws Exception {
         HttpVerticle server = new HttpVerticle(
                 new HttpSettings("127.0.0.1", 0, Secret.NONE),

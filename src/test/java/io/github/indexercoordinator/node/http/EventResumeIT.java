@@ -28,11 +28,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A subscriber of {@code /api/events} resumes on any node, and is told when it has missed events. */
+/**
+ * A subscriber of {@code /api/events} resumes on any node, and receives a {@code gap} event if it has missed events.
+ */
 @Timeout(value = 90, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
 final class EventResumeIT {
-    /** Rotates through the streams, so that many of their events share a millisecond. */
+    /**
+     * Appends numbered events to the streams in rotation, so that many events of different streams share a millisecond.
+     */
     private static final String APPEND = """
             for n = 1, ARGV[1] do
               redis.call('XADD', KEYS[n % #KEYS + 1], '*', 'event', '{"event":"numbered","n":' .. n .. '}')
@@ -169,7 +173,8 @@ final class EventResumeIT {
         assertThat(before.names(2)).endsWith("released one");
         String lastId = before.lastId();
         node.trigger("two");
-        // Redis publishes released before its node has the reply, so this trigger may be queued first.
+        // Redis publishes the released event before the node has received the reply, so this trigger may be queued
+        // first.
         List<String> events = new ArrayList<>();
         while (!events.contains("released two")) {
             events.addAll(before.names(1));

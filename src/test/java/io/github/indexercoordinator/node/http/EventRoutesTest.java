@@ -148,7 +148,7 @@ class EventRoutesTest {
     void aReaderThatDoesNotReadIsDropped() throws IOException {
         Reader reader = read("/api/events");
         int told = 40_000;
-        // A kernel may be set to take more for a reader than all that is told.
+        // The kernel may be configured with a receive buffer large enough for all the events.
         sockets.get(0).setReceiveBufferSize(16 * 1024);
 
         for (int i = 0; i < told; i++) {
@@ -185,7 +185,10 @@ class EventRoutesTest {
     }
 
     private record Reader(BufferedReader lines, long end) {
-        /** The server's signs of life would otherwise keep a test waiting for ever. */
+        /**
+         * Reads a line, and fails after the deadline. The server's keep-alive lines would otherwise keep a test waiting
+         * forever.
+         */
         private @Nullable String next() throws IOException {
             @Nullable String line = lines.readLine();
             assertTrue(System.nanoTime() < end, "nothing but signs of life came");

@@ -189,7 +189,7 @@ class PauseRoutesTest {
                 http.send("DELETE", "/api/pauses/stock", "", TOKEN).body());
     }
 
-    /** What the store remembers. */
+    /** The remaining time of the pause, according to the stored ledger. */
     private Duration left() {
         String text = node.locks.ledger("stock");
         long until = text.isEmpty() ? 0 : new JsonObject(text).getLong("pausedUntil", 0L);

@@ -8,7 +8,10 @@ import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
-/** Says to a server exactly what a test wants, well-formed or not, and reads all it answers until it closes. */
+/**
+ * An HTTP client that sends exactly the bytes that a test gives it, well-formed or not, and reads until the server
+ * closes the connection.
+ */
 final class RawHttp {
     private static final int PATIENCE_MS = 20_000;
 
@@ -24,12 +27,12 @@ final class RawHttp {
         this.port = port;
     }
 
-    /** The same port at another address. */
+    /** Returns a client for the same port at another address. */
     RawHttp at(InetAddress other) {
         return new RawHttp(other, port);
     }
 
-    /** One request with a good Host and further header lines. */
+    /** Sends one request with a valid Host header and the given additional headers. */
     Answer send(String method, String path, String body, String... headers) throws IOException {
         String head = "%s %s HTTP/1.1\r\nHost: 127.0.0.1:%d\r\nConnection: close\r\nContent-Length: %d\r\n"
                 .formatted(method, path, port, body.getBytes(StandardCharsets.UTF_8).length);
@@ -41,7 +44,7 @@ final class RawHttp {
         return send("GET", path, "", headers);
     }
 
-    /** Any bytes at all. */
+    /** Sends arbitrary text, and returns the whole response. */
     Answer exchange(String bytes) throws IOException {
         try (Socket socket = connect()) {
             write(socket.getOutputStream(), bytes.getBytes(StandardCharsets.UTF_8));
@@ -49,7 +52,7 @@ final class RawHttp {
         }
     }
 
-    /** A connection on which nothing has been said. */
+    /** Opens a connection without sending anything. */
     Socket connect() throws IOException {
         Socket socket = new Socket(address, port);
         socket.setSoTimeout(PATIENCE_MS);
@@ -60,12 +63,13 @@ final class RawHttp {
         try {
             out.write(bytes);
         } catch (SocketException e) {
-            // The server may close before it has read all of a body it does not want; its answer counts.
+            // The server may close the connection before it has read a body that it rejects. Its response is still
+            // read.
             return;
         }
     }
 
-    /** All that came. */
+    /** Everything that the server sent. */
     record Answer(String text) {
         int status() {
             return Integer.parseInt(text.substring("HTTP/1.1 ".length(), "HTTP/1.1 200".length()));

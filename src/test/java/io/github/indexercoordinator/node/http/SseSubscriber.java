@@ -17,7 +17,11 @@ final class SseSubscriber {
     private final BufferedReader lines;
     private String lastId;
 
-    /** @param lastId empty for a new subscriber */
+    /**
+     * Subscribes to the node's events.
+     *
+     * @param lastId the id after which to resume, or empty for a new subscriber
+     */
     SseSubscriber(int port, String lastId) throws IOException {
         this.lastId = lastId;
         URLConnection request =
@@ -44,7 +48,7 @@ final class SseSubscriber {
         return names;
     }
 
-    /** The next events, until each of these has arrived. */
+    /** Reads events until all the expected ones have arrived, and returns every event read, as {@link #names} does. */
     List<String> namesUntil(String... expected) throws IOException {
         List<String> names = new ArrayList<>();
         while (!names.containsAll(List.of(expected))) {

@@ -50,7 +50,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeoutException;
 
-/** The HTTP side of a node on a free port, with nothing real behind it. */
+/** A node's HTTP server on a free port, backed only by fakes and in-memory state. */
 final class TestNode implements Readiness {
     static final String TOKEN = "a-token-for-tests";
     static final Instant NOW = Instant.parse("2026-11-30T16:05:00Z");
@@ -80,7 +80,7 @@ final class TestNode implements Readiness {
         this.vertx = vertx;
     }
 
-    /** Listens and gives a client of it. */
+    /** Starts the server, and returns a client for it. */
     RawHttp start(String host, Duration patience) throws TimeoutException {
         HttpVerticle server = new HttpVerticle(
                 new HttpSettings(host, 0, Secret.NONE, publicUrl),

@@ -54,7 +54,7 @@ final class ContainerClientsIT extends DoorSite {
         eventually("the lease is renewed", () -> Long.parseLong(probe.tell("pttl", KEY)) > 300_000);
     }
 
-    /** Tries to lock for each line of input. */
+    /** Starts a client that tries to acquire the lock once for each line of input. */
     private Process client(String language) throws IOException {
         String program = language.equals("shell") ? """
                 bash -c '. ./door.sh; while read -r; do door lock 0 report && echo True || echo False; done'

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Fifty programs in three languages count in one file, a number at a time, while they, their nodes and Redis are killed. Who was not
- * alone would write a number that somebody else has written.
+ * Fifty programs in three languages increment a counter in one file under a lock, while programs, nodes and Redis are
+ * killed. If two held the lock at once, they would write the same number.
  */
 @Tag("slow")
 @Tag("quiet")
@@ -28,7 +28,7 @@ final class CounterIT extends DoorSite {
     private static final int NODES = 3;
     private static final int ROUNDS = 9;
     private static final int NUMBERS = 30;
-    /** In the folder for temporary files, where Redis runs. */
+    /** The append-only file of Redis. It is in the temporary directory, where Redis runs. */
     private static final String LOG = "counter-" + ProcessHandle.current().pid() + ".aof";
 
     private static final String TERMS = "lock: { ttl: 4s, heartbeat: 500ms, killGrace: 100ms }";
@@ -38,7 +38,7 @@ final class CounterIT extends DoorSite {
     private Path counter = Path.of("");
     private Path written = Path.of("");
 
-    /** With a Redis that remembers: one that forgets can let two work at once, as the guarantees say. */
+    /** Turns on Redis persistence, because a Redis that loses its data can let two programs hold the lock at once. */
     CounterIT() {
         super("--appendonly", "yes", "--appendfsync", "always", "--appendfilename", LOG);
     }
@@ -98,7 +98,7 @@ final class CounterIT extends DoorSite {
         return numbers.stream().filter(number -> !seen.add(number)).toList();
     }
 
-    /** Gives way to the nodes, which have the same two processors. */
+    /** Starts a counting program with a low priority, so that it does not starve the nodes of CPU time. */
     private Process program(int number) throws Exception {
         Path door = socket("web" + (1 + number % NODES));
         if (number % 3 == 0 && MagentoLocksIT.php()) {

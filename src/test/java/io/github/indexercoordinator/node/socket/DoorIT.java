@@ -21,7 +21,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Programs that take locks through a node, as docs/reference/socket.md shows them: real processes that are killed, and nodes that are. */
+/**
+ * Real programs acquire locks through a node, as docs/reference/socket.md shows, while programs and nodes are killed.
+ */
 @Tag("slow")
 final class DoorIT extends DoorSite {
     private static final String KEY = "indexer_lock:price";
@@ -46,7 +48,7 @@ final class DoorIT extends DoorSite {
 
     @ParameterizedTest
     @ValueSource(strings = {"python", "shell"})
-    @Tag("quiet") // It expects no warning, and Vert.x warns when a starved node loads its classes.
+    @Tag("quiet") // The test allows no unexpected warning, and Vert.x warns when a starved node loads its classes.
     void aRestartOfTheNodeFreesNothing(String language) throws Exception {
         CoordinatorProcess node = node("web1", LONG);
         Process program = program(language);
@@ -189,7 +191,7 @@ final class DoorIT extends DoorSite {
     @Test
     void oneStoreIsEnough() throws Exception {
         try (MariadbProcess mariadb = new MariadbProcess().start()) {
-            new MysqlProbe(vertx, mariadb.uri("door")).close(); // makes it
+            new MysqlProbe(vertx, mariadb.uri("door")).close(); // creates the database
             node("web1", SHORT + "\nmysql: { uri: \"" + mariadb.uri("door") + "\" }");
             redis.close();
             try (Program program = new Program(socket("web1"));
@@ -229,7 +231,9 @@ final class DoorIT extends DoorSite {
         }
     }
 
-    /** A program that does what it is told, a word a line, and says whether it went well. */
+    /**
+     * Starts a program that reads one command per line, {@code lock} or {@code held}, and prints whether it succeeded.
+     */
     private Process program(String language) throws IOException {
         return language.equals("shell")
                 ? shell("""

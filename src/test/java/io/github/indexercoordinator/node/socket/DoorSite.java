@@ -18,7 +18,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A Redis, nodes whose doors are open, and programs that ask there: real processes, all ended after the test. */
+/**
+ * Base class for tests with Redis, nodes that listen on local sockets, and client programs. All are real processes, and
+ * are killed after each test.
+ */
 abstract class DoorSite {
     static final Path CLIENTS = Path.of("docs", "door").toAbsolutePath();
 
@@ -31,7 +34,11 @@ abstract class DoorSite {
     @TempDir
     Path folder;
 
-    /** @param options of Redis */
+    /**
+     * Prepares a Redis server, which starts before each test.
+     *
+     * @param options the server's command-line options
+     */
     DoorSite(String... options) {
         redis = new RedisProcess(options);
         probe = new RedisProbe(vertx, redis.uri());
@@ -78,7 +85,7 @@ abstract class DoorSite {
         return command;
     }
 
-    /** The script as it is installed, beside the jar and the configuration of {@code web1}. */
+    /** Installs the launcher script beside the jar and the configuration of {@code web1}, and returns its path. */
     Path install() throws IOException {
         ClassArchive.installJar(folder, folder);
         Files.createDirectory(folder.resolve("conf"));

@@ -47,7 +47,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is said at the door, to a node that has its locks in its memory. */
+/** The protocol of the local socket, on a node that keeps its locks in memory. */
 @ExtendWith(VertxExtension.class)
 final class DoorVerticleTest {
     @TempDir

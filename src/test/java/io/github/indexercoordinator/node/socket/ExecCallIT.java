@@ -15,7 +15,10 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** {@code exec} through the node on its host, which needs no Java of its own, and keeps all that the one with Java promises. */
+/**
+ * {@code exec} through the local node. It needs no JVM of its own, and gives the same guarantees as {@code exec} in a
+ * JVM.
+ */
 @Tag("slow")
 final class ExecCallIT extends DoorSite {
     private static final String KEY = "indexer_lock:price";
@@ -79,7 +82,7 @@ final class ExecCallIT extends DoorSite {
     @Test
     void itGoesOnWithoutTheNode() throws Exception {
         CoordinatorProcess node =
-                node("web1", "lock: { ttl: 30s, heartbeat: 1s, killGrace: 500ms }"); // Java takes its time
+                node("web1", "lock: { ttl: 30s, heartbeat: 1s, killGrace: 500ms }"); // the JVM needs time to start
         Process exec = sleeping(JAVA, "trap 'exit 5' TERM");
         String owner = probe.tell("get", KEY);
         node.signal("TERM");
@@ -180,7 +183,9 @@ final class ExecCallIT extends DoorSite {
         assertEquals(LOST, exec.waitFor());
     }
 
-    /** Runs a command that has said that it is ready. */
+    /**
+     * Starts {@code exec} with a script that runs {@code first} and then loops, and returns once the script is ready.
+     */
     private Process sleeping(String java, String first) throws IOException {
         Path script = install();
         Process exec = call(

@@ -105,7 +105,7 @@ final class ExecDifferentialIT extends DoorSite {
     @Test
     void launcherLeavesNoChildProcessInsideARun() throws Exception {
         configure(List.of(new Generated("job0", List.of("true"), "")));
-        // With an archive beside the jar, the launcher would have none to build.
+        // Delete the class archive beside the jar, because otherwise the launcher would not need to build one.
         Files.deleteIfExists(folder.resolve("indexer-coordinator.jsa"));
         Observed nested =
                 run("./indexer-coordinator exec job0 -- env XDG_CACHE_HOME=\"$PWD/my tmp\" ./indexer-coordinator -V");
@@ -157,7 +157,7 @@ final class ExecDifferentialIT extends DoorSite {
         var unused = install();
     }
 
-    /** Returns what the direct call gave. */
+    /** Checks that both paths of {@code exec} give the same result as a direct call, and returns that result. */
     private Observed compareExec(String setup, String words) throws Exception {
         Observed direct = run(setup + " " + words);
         assertThat(direct.output()).contains("größer");

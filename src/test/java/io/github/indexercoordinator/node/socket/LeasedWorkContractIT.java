@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What holds between the grant and the release, whichever way the lock was taken. Uses real processes and stores. */
+/**
+ * The guarantees that apply from the acquisition of a lock to its release, for every kind of holder. Uses real
+ * processes and stores.
+ */
 @Tag("slow")
 @Timeout(180)
 final class LeasedWorkContractIT extends DoorSite {

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
-/** Magento's locks through the module, as its callers use them: real processes of PHP, without Magento. */
+/**
+ * Magento's locks through the PHP module, used as Magento's code uses them. The tests run real PHP processes, without
+ * Magento.
+ */
 @Tag("slow")
 @EnabledIf("io.github.indexercoordinator.node.socket.MagentoLocksIT#php")
 final class MagentoLocksIT extends DoorSite {

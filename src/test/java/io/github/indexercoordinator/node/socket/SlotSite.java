@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Servers with an installed launcher each, on which a test makes the calls that cron would make. */
+/** Two servers, each with an installed launcher, on which a test makes the calls that cron would make. */
 final class SlotSite implements AutoCloseable {
     private static final String JOBS = """
             lock: { ttl: 30s, heartbeat: 1s, killGrace: 500ms }
@@ -155,13 +155,16 @@ final class SlotSite implements AutoCloseable {
         return call;
     }
 
-    /** Waits until the calls of the next minute all fall into one slot of an hour. */
+    /**
+     * Sleeps past the full hour if it is less than a minute away, so that the calls of the next minute share one hourly
+     * slot.
+     */
     static void avoidFullHour() throws InterruptedException {
         long left = 3600 - Instant.now().getEpochSecond() % 3600;
         Thread.sleep(left < 60 ? 1000 * left : 0);
     }
 
-    /** Waits for the next slot of a second. */
+    /** Sleeps until the next one-second slot has begun. */
     static void nextSecond() throws InterruptedException {
         Thread.sleep(1050 - System.currentTimeMillis() % 1000);
     }

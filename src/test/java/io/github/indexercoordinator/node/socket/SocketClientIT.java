@@ -36,7 +36,7 @@ final class SocketClientIT {
     @TempDir
     private Path directory;
 
-    /** 0 leaves the socket to the user who runs the test. */
+    /** The uid that is to own the socket file. With 0, the file stays with the user who runs the test. */
     private int socketOwner;
 
     private record Call(String request, int exitCode, String output) {}
@@ -294,7 +294,10 @@ final class SocketClientIT {
                 Files.writeString(java, "#!/bin/sh\necho \"$@\""), PosixFilePermissions.fromString("rwx------"));
     }
 
-    /** Answers one connection with each reply. The call's request has one line for each. */
+    /**
+     * Runs the launcher, and answers one connection with each reply. The result's {@code request} has one line per
+     * connection.
+     */
     private Call call(String configuration, String arguments, String... replies) throws Exception {
         Files.writeString(installed("conf/coordinator.yaml"), configuration.formatted(installed("socket")));
         try (ServerSocketChannel node = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {

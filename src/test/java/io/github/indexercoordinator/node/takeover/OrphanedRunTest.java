@@ -25,7 +25,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Each piece of evidence that a restarted node needs, with a directory in place of /proc. */
+/**
+ * The evidence that a restarted node needs before it frees the lock of an orphaned run. A temporary directory replaces
+ * /proc.
+ */
 final class OrphanedRunTest {
     private static final String ID = "0123456789abcdef";
     private static final String TOKEN = "web1:7:" + ID;
