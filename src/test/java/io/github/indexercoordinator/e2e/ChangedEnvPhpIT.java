@@ -103,7 +103,7 @@ final class ChangedEnvPhpIT {
     }
 
     @Test
-    void discoveryKeepsTheJobsAndTheDatabase() throws Exception {
+    void rediscoveryIgnoresAnIncompleteEnvPhpAndReportsANewDatabase() throws Exception {
         Path file = folder.resolve("node.yaml");
         Files.writeString(file, Files.readString(file).replace("root: current", "root: current, discover: true"));
         node.reloader().reload(loader);
@@ -135,7 +135,7 @@ final class ChangedEnvPhpIT {
 
     @Test
     @Tag("slow")
-    void moveIsNotifiedAndRevertingResolvesItBesideAQuietCause() throws Exception {
+    void revertingADatabaseMoveResolvesItsAlertDespiteAPendingRestart() throws Exception {
         release("two", "moved", "second-word");
 
         JsonObject problem = awaitNotified("opened");
@@ -154,7 +154,7 @@ final class ChangedEnvPhpIT {
 
     @Test
     @Tag("slow")
-    void moveIsNotifiedWhileTheOnlyStoreIsDown() throws Exception {
+    void databaseMoveIsNotifiedWhileTheOnlyStoreIsDown() throws Exception {
         refuseOldLogin();
 
         release("two", "moved", "second-word");

@@ -36,7 +36,7 @@ final class ChangedPasswordIT {
     }
 
     @Test
-    void ofRedis() throws Exception {
+    void runSurvivesARedisPasswordChange() throws Exception {
         try (RedisProcess redis = new RedisProcess().start()) {
             RedisProbe probe = new RedisProbe(vertx, redis.uri());
             probe.tell("acl", "setuser", "node", "on", ">one", "allkeys", "allchannels", "+@all");
@@ -49,7 +49,7 @@ final class ChangedPasswordIT {
     }
 
     @Test
-    void ofMysql() throws Exception {
+    void runSurvivesAMysqlPasswordChange() throws Exception {
         String uri = MariadbProcess.shared().uri("passwords");
         try (MysqlProbe probe = new MysqlProbe(vertx, uri)) {
             probe.tell(
@@ -66,7 +66,7 @@ final class ChangedPasswordIT {
     }
 
     @Test
-    void aRefusedLoginIsNamedAlthoughTheOutageBeganWithAClosedConnection() throws Exception {
+    void refusedLoginIsReportedAlthoughTheOutageBeganWithADisconnect() throws Exception {
         try (RedisProcess redis = new RedisProcess().start()) {
             RedisProbe probe = new RedisProbe(vertx, redis.uri());
             probe.tell("acl", "setuser", "node", "on", ">one", "allkeys", "allchannels", "+@all");

@@ -64,7 +64,7 @@ final class ClusterIT {
     }
 
     @Test
-    void theSlotMovesToAnotherPrimary() throws Exception {
+    void runsContinueWhenTheHashSlotMovesToAnotherPrimary() throws Exception {
         RedisProcess before = redis.owner(LOCK);
         redis.move(LOCK);
         assertFalse(before.equals(redis.owner(LOCK)));
@@ -72,7 +72,7 @@ final class ClusterIT {
     }
 
     @Test
-    void thePrimaryOfTheSlotIsKilled() throws Exception {
+    void runsContinueWhenThePrimaryOfTheHashSlotIsKilled() throws Exception {
         RedisProcess primary = redis.owner(LOCK);
         primary.kill();
         eventually("its replica has the slot", () -> RedisCluster.owns(redis.replica(primary), LOCK));

@@ -32,7 +32,7 @@ final class CrashReportIT extends InstalledFleetSite {
     }
 
     @Test
-    void aCleanStopThatLeftItsMarkerIsNoCrashButTheNextKillIs() throws Exception {
+    void staleMarkerAfterACleanStopIsNoCrashButALaterKillIsReported() throws Exception {
         fleet.start(Setup.REDIS, 1);
         fleet.run("feed", "finished");
         Path marker = marker();
@@ -52,7 +52,7 @@ final class CrashReportIT extends InstalledFleetSite {
     }
 
     @Test
-    void theStoresNameTheJobsWhateverAnOldMarkerAndTheDiskSay() throws Exception {
+    void crashReportTakesItsJobsFromTheStoreDespiteStaleLocalFiles() throws Exception {
         fleet.start(Setup.MYSQL, 1);
         fleet.startLongRun("feed", "finished");
         Path runs = marker().resolve("../../runs").normalize();
@@ -67,7 +67,7 @@ final class CrashReportIT extends InstalledFleetSite {
     }
 
     @Test
-    void aJobIsStillNamedAfterItsTakeoverAndALaterRun() throws Exception {
+    void crashReportNamesTheJobEvenAfterItsTakeoverAndALaterRun() throws Exception {
         fleet.start(Setup.REDIS, 2);
         killDuringImport();
         pollSlowly("web2 has taken over", () -> fleet.node(2).printed().contains("succeeded"));
@@ -77,7 +77,7 @@ final class CrashReportIT extends InstalledFleetSite {
     }
 
     @Test
-    void withoutASharedStoreTheReportStatesItsDoubt() throws Exception {
+    void crashReportIsMarkedUnconfirmedWithoutASharedStore() throws Exception {
         fleet.start(Setup.MEMORY, 1);
         fleet.run("feed", "finished");
         killDuringImport();

@@ -54,7 +54,7 @@ final class CronMailIT extends InstalledFleetSite {
     }
 
     @Test
-    void logNamesDoubtfulLinesAndMissingFilesWithoutTheirValues() throws Exception {
+    void logNamesDoubtfulEnvFileLinesAndMissingFilesButNoValues() throws Exception {
         Files.writeString(fleet.file(".env"), "A=1\nDATABASE=hunter2${A}\n");
         Files.writeString(fleet.file(".env.local"), "A=2\n");
         fleet.define("feed", "envFile: .env, maskFile: missing.env");
@@ -83,7 +83,7 @@ final class CronMailIT extends InstalledFleetSite {
     }
 
     @Test
-    void jobSetsItsOwnThreshold() throws Exception {
+    void jobSetsItsOwnFailureThreshold() throws Exception {
         fleet.define("flaky", "command: 'false', failures: 2");
         fleet.define("strict", "command: 'false'");
         fleet.start(Setup.REDIS, 1);

@@ -78,7 +78,7 @@ final class DashboardIT {
     }
 
     @Test
-    void theKeyboardIsEnough() throws Exception {
+    void dashboardIsUsableWithTheKeyboardAlone() throws Exception {
         open();
         tabTo("document.activeElement.textContent === 'price'");
         page.press("Enter");
@@ -114,7 +114,7 @@ final class DashboardIT {
     }
 
     @Test
-    void aTelephoneShowsAllOfItInDarkAndInLight() throws Exception {
+    void dashboardFitsAPhoneAndFollowsTheColorScheme() throws Exception {
         page.size(360, 740);
         open();
         node.request("price", "t-1");
@@ -138,7 +138,7 @@ final class DashboardIT {
     }
 
     @Test
-    void eachIndexerAndEachRunHasAnAddress() throws Exception {
+    void everyJobAndRunHasItsOwnUrl() throws Exception {
         node.request("price", "t-1");
         Command command = node.command("price");
         command.print("no space left on device");
@@ -168,7 +168,7 @@ final class DashboardIT {
     }
 
     @Test
-    void whatRedisHasMissedIsNamedUntilItRuns() throws Exception {
+    void runMissedInARedisOutageIsShownUntilTheJobRuns() throws Exception {
         open();
         redis.kill();
         page.awaitText("#attention-list", "redis is unavailable to");
@@ -202,7 +202,7 @@ final class DashboardIT {
     }
 
     @Test
-    void foldedProblemOnAPhoneOmitsTheTokenHint() throws Exception {
+    void collapsedProblemOnAPhoneOmitsTheTokenHint() throws Exception {
         node.request("price", "t-1");
         node.command("price").exit(1);
         open();
@@ -227,7 +227,7 @@ final class DashboardIT {
     }
 
     @Test
-    void whatFailsIsStillNamedWhileRedisIsAway() throws Exception {
+    void failingJobIsStillShownWhileRedisIsDown() throws Exception {
         open();
         node.request("price", "t-1");
         node.command("price").exit(1);
@@ -242,7 +242,7 @@ final class DashboardIT {
     }
 
     @Test
-    void twoHundredJobsAreFoldedAndACountFindsTheRunningOne() throws Exception {
+    void twoHundredJobsAreCollapsedAndTheRunningCountFiltersThem() throws Exception {
         String[] many = IntStream.range(0, 200).mapToObj(i -> "export-" + i).toArray(String[]::new);
         Node big = fleet.start("web2", Fleet.settings("3s", many));
         big.request("export-99", "t-1");
@@ -257,7 +257,7 @@ final class DashboardIT {
     }
 
     @Test
-    void axeFindsNothingSerious() throws Exception {
+    void axeFindsNoSeriousAccessibilityViolation() throws Exception {
         page.liftPolicy();
         open();
         node.request("price", "t-1");
@@ -294,7 +294,7 @@ final class DashboardIT {
     }
 
     @Test
-    void pausingAndReleasingWantTheToken() throws Exception {
+    void pauseAndReleaseUseTheTokenWithoutSendingOrStoringIt() throws Exception {
         open();
         node.request("price", "t-1");
         page.awaitText(PRICE + " .badge", "running on web1");
@@ -390,7 +390,7 @@ final class DashboardIT {
     }
 
     @Test
-    void storedTriggerIsNotCalledQueued() throws Exception {
+    void storedTriggerIsNotLabeledQueued() throws Exception {
         open();
         assertThat(page.value("import('./dashboard/words.js')"
                         + ".then((words) => words.whyStarted({ reason: 'queued', source: 'schedule' }))"))
@@ -410,7 +410,7 @@ final class DashboardIT {
     }
 
     @Test
-    void commandKeepsItsQuotes() throws Exception {
+    void displayedCommandKeepsItsQuotes() throws Exception {
         var unused = startNodeWith("command: \"set -a; . ./.env; bin/feed 'a b' c\"");
         page.click("#token-button");
         page.type("not-a-secret");
@@ -589,7 +589,7 @@ final class DashboardIT {
     }
 
     @Test
-    void deploymentIsNoJobsResult(@TempDir Path folder) throws Exception {
+    void deploymentIsShownSeparatelyFromJobResults(@TempDir Path folder) throws Exception {
         Files.writeString(
                 folder.resolve("deploy.yaml"),
                 "node: ci\nredis: { uris: ['%s'] }\n".formatted(redis.uri()) + Fleet.settings("30s", "price", "stock"));
@@ -674,7 +674,7 @@ final class DashboardIT {
     }
 
     @Test
-    void whatComesFromOutsideIsTextOnly() throws Exception {
+    void markupInEventsIsShownAsPlainText() throws Exception {
         open();
         String markup = "<img src=x onerror=alert(1)>";
         JsonObject event =
@@ -691,7 +691,7 @@ final class DashboardIT {
     }
 
     @Test
-    void aLostConnectionIsSaidAndComesBackWithWhatWasMissed() throws Exception {
+    void dashboardReportsALostConnectionAndCatchesUpAfterReconnecting() throws Exception {
         int port = URI.create(node.url()).getPort();
         FaultProxy way = new FaultProxy("127.0.0.1", port);
         try {

@@ -218,7 +218,7 @@ final class DashboardJobsIT {
     }
 
     @Test
-    void missedSlotAndBriefDeploymentOutdateTheReportButALostRaceDoesNot() throws Exception {
+    void missedSlotOrBriefDeploymentOutdatesTheSkipReportButLostRaceDoesNot() throws Exception {
         open(node);
         page.run("""
                 import(new URL('contention.js', document.querySelector('script[type=module]').src)).then(({ outdatesReport }) => {
@@ -262,7 +262,7 @@ final class DashboardJobsIT {
     }
 
     @Test
-    void onlyLastingRunsAndWaitsMoveARow() throws Exception {
+    void rowMovesUpOnlyForALongRunOrWait() throws Exception {
         run("report", 1);
         open(node);
         page.awaitText("#attention-list", "report failed");
@@ -361,7 +361,7 @@ final class DashboardJobsIT {
     }
 
     @Test
-    void lastNightNamesTheDueJobsFirst() throws Exception {
+    void lastNightViewNamesDueJobsWithoutARunFirst() throws Exception {
         open(node);
         page.click("#last-night");
         page.awaitText("#timeline-absent", "recorded run");

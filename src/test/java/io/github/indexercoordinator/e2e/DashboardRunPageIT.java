@@ -106,7 +106,7 @@ final class DashboardRunPageIT {
     }
 
     @Test
-    void lastNightNamesItsJobsAndLeadsToAFailureThatIsOver() throws Exception {
+    void lastNightViewListsItsJobsAndLinksToAPastFailure() throws Exception {
         open("");
         page.click("#last-night");
         page.awaitText("#timeline-absent", "no recorded run: ");

@@ -34,7 +34,7 @@ final class DashboardStoryIT {
     }
 
     @Test
-    void raceSkipCrashTakeoverAndFallbackAreSeen() throws Exception {
+    void dashboardShowsRaceSkipCrashTakeoverAndFallback() throws Exception {
         try (Chromium browser = Chromium.start()) {
             redis.start();
             mariadb.start();

@@ -70,7 +70,7 @@ final class DiscoveredShopIT {
     }
 
     @Test
-    void itFindsIndexersGroupsAndDatabaseAndSaysWhatARunReindexes() throws Exception {
+    void nodeDiscoversIndexersGroupsDependenciesAndDatabase() throws Exception {
         JsonArray all = new JsonObject(node.http("GET", "/api/indexers").body()).getJsonArray("indexers");
         assertEquals(11, all.size());
         JsonObject rule =

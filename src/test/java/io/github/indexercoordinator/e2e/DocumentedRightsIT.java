@@ -48,7 +48,7 @@ final class DocumentedRightsIT {
     }
 
     @Test
-    void redisRefusesNothing() throws Exception {
+    void documentedRedisAclAllowsEveryCommandThatTheNodeSends() throws Exception {
         runsAndWaits();
         pausesAndRevokes();
         assertEquals(200, node.http("GET", "/api/indexers").statusCode());

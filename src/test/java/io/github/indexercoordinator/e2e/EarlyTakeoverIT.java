@@ -250,7 +250,7 @@ final class EarlyTakeoverIT {
     }
 
     @Test
-    void recordOfVersion050IsNotTheOperatorsStatement() throws Exception {
+    void runRecordFromVersion050AllowsNoEarlyTakeover() throws Exception {
         configure(redisAlone(), "unmarked: { command: sh job unmarked sleep 600, earlyTakeover: true }");
         NodeProcess node = start();
         run(node, "unmarked", "unmarked");

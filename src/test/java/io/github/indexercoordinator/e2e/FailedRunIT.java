@@ -32,7 +32,7 @@ final class FailedRunIT {
     }
 
     @Test
-    void itsOutputIsReadOnAnotherNode() throws Exception {
+    void outputOfAFailedRunIsReadableOnAnotherNode() throws Exception {
         fleet.trigger("price", "t-1");
         Node holder = fleet.holder("price");
         String path = fail(holder, "with not-a-secret: SQLSTATE[HY000] gone away");
@@ -44,7 +44,7 @@ final class FailedRunIT {
     }
 
     @Test
-    void failuresInARowAreCountedUntilOneSucceeds() throws Exception {
+    void consecutiveFailuresAreCountedUntilARunSucceeds() throws Exception {
         for (int i = 1; i <= 3; i++) {
             int times = i;
             fleet.trigger("price", "t-" + i);
@@ -64,7 +64,7 @@ final class FailedRunIT {
     }
 
     @Test
-    void whatRedisHasNotTakenItGetsLater() throws Exception {
+    void outputThatRedisRejectedIsStoredLater() throws Exception {
         fleet.trigger("price", "t-1");
         Node holder = fleet.holder("price");
         String key = "indexer:history:outputs:price";

@@ -47,7 +47,7 @@ final class FailoverIT {
     }
 
     @Test
-    void aRunSurvivesAndWorkGoesOn() throws Exception {
+    void runsContinueWhenTheRedisAddressMovesToANewPrimary() throws Exception {
         List<Node> nodes = fleet.start(3, SETTINGS);
         nodes.get(0).request("price", "long");
         Command command = nodes.get(0).command("price");
@@ -70,7 +70,7 @@ final class FailoverIT {
      * the first run's lock.
      */
     @Test
-    void aRunThatTheNewPrimaryHasNotHeardOfEndsForItsSuccessor() throws Exception {
+    void runUnknownToTheNewPrimaryIsStoppedInFavorOfItsSuccessor() throws Exception {
         List<Node> nodes = fleet.start(3, SETTINGS);
         Node holder = nodes.get(0);
         Node successor = nodes.get(1);

@@ -86,7 +86,7 @@ final class FallbackIT {
     }
 
     @Test
-    void aRunHoldsBothAndReleasesBoth() throws Exception {
+    void runAcquiresAndReleasesItsLockInBothStores() throws Exception {
         List<Node> nodes = nodes(2);
         JsonObject won = nodes.get(0).request("price", "t-1");
         assertEquals(BOTH, won.getJsonArray("stores"));
@@ -101,7 +101,7 @@ final class FallbackIT {
     }
 
     @Test
-    void aRunOutlivesARedisThatIsAwayForLongerThanTheTtl() throws Exception {
+    void runSurvivesARedisOutageLongerThanTheTtl() throws Exception {
         Node node = nodes(1).get(0);
         node.request("price", "t-1");
         Command command = node.command("price");
@@ -121,7 +121,7 @@ final class FallbackIT {
     }
 
     @Test
-    void aRunOutlivesAMysqlThatIsAwayForLongerThanTheTtl() throws Exception {
+    void runSurvivesAMysqlOutageLongerThanTheTtl() throws Exception {
         Node node = nodes(1).get(0);
         node.request("price", "t-1");
         Command command = node.command("price");
@@ -180,7 +180,7 @@ final class FallbackIT {
     }
 
     @Test
-    void whoIsBlindToOneStoreMeetsTheOthersInTheOther() throws Exception {
+    void nodeCutOffFromRedisSeesTheHeldLockInMysql() throws Exception {
         List<Node> nodes = nodes(2);
         nodes.get(0).request("price", "t-1");
         fleet.cut(nodes.get(1));
@@ -193,7 +193,7 @@ final class FallbackIT {
     }
 
     @Test
-    void aRunIsEndedInTimeWhenBothAreGoneAndRepeatedWhenOneIsBack() throws Exception {
+    void runStopsWhenBothStoresAreDownAndRestartsWhenOneRecovers() throws Exception {
         Node node = nodes(1).get(0);
         node.request("price", "t-1");
         Command command = node.command("price");
@@ -210,7 +210,7 @@ final class FallbackIT {
     }
 
     @Test
-    void aRunGoesOnInARedisThatWasEmptied() throws Exception {
+    void runSurvivesARedisFlushAndRestoresItsLock() throws Exception {
         List<Node> nodes = nodes(2);
         JsonObject won = nodes.get(0).request("price", "t-1");
         fleet.probe().tell("flushall");
@@ -226,7 +226,7 @@ final class FallbackIT {
     }
 
     @Test
-    void whatWasQueuedUnderRedisIsRunUnderMysqlWhenRedisIsGone() throws Exception {
+    void triggerQueuedInRedisRunsOnMysqlWhenRedisIsDown() throws Exception {
         List<Node> nodes = takingTurns();
         long first = nodes.get(0).request("price", "t-1").getLong("fence");
         assertEquals("held", nodes.get(1).request("price", "t-2").getString("reason"));
@@ -238,7 +238,7 @@ final class FallbackIT {
     }
 
     @Test
-    void whatWasQueuedUnderMysqlIsRunUnderBothWhenRedisIsBack() throws Exception {
+    void triggerQueuedInMysqlRunsOnBothStoresWhenRedisRecovers() throws Exception {
         List<Node> nodes = takingTurns();
         loseRedis(nodes);
         long first = nodes.get(0).request("price", "t-1").getLong("fence");
@@ -260,7 +260,7 @@ final class FallbackIT {
     }
 
     @Test
-    void thoseWhoWaitForAGroupAllHaveTheirRunWhileOnlyMysqlResponds() throws Exception {
+    void allTriggersWaitingForAGroupRunWhileOnlyMysqlIsUp() throws Exception {
         List<Node> nodes = takingTurns();
         loseRedis(nodes);
         JsonObject price = nodes.get(0).request("price", "t-1");

@@ -23,7 +23,7 @@ final class FallbackMessagesIT {
             """;
 
     @Test
-    void messagesAreShortAndClaimNoLoss() throws Exception {
+    void messagesDuringARedisOutageDoNotCallARunLost() throws Exception {
         try (MariadbProcess mysql = new MariadbProcess().start();
                 Site site = new Site("fallback-messages")) {
             site.startRedis();

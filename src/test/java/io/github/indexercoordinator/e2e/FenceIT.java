@@ -33,7 +33,7 @@ final class FenceIT {
     }
 
     @Test
-    void fencesGrowAlsoOverAStoreThatForgotThem() throws Exception {
+    void fencingTokensKeepGrowingAfterTheStoreLosesItsData() throws Exception {
         fleet.probe().remember("price", new JsonObject().put("fence", STORED));
         long first = run(nodes.get(0), nodes.get(1), "lock-won");
         long second = run(nodes.get(1), nodes.get(0), "lock-won");

@@ -51,7 +51,7 @@ final class FollowedRunIT {
     }
 
     @Test
-    void aRunThatIsHandedOffIsFollowed() throws Exception {
+    void triggerWaitFollowsARunThroughAHandoff() throws Exception {
         CompletableFuture<Integer> waiting = type("trigger", "price", "--wait");
         Node first = fleet.holder("price");
         Command command = first.command("price");
@@ -66,7 +66,7 @@ final class FollowedRunIT {
 
     @Test
     @Tag(Leases.EXPIRY)
-    void aDeadNodesRunIsFollowed() throws Exception {
+    void triggerWaitFollowsARunThroughATakeover() throws Exception {
         CompletableFuture<Integer> waiting = type("trigger", "price", "--wait");
         Node first = fleet.holder("price");
         Command command = first.command("price");
@@ -79,7 +79,7 @@ final class FollowedRunIT {
     }
 
     @Test
-    void aSecondWaitOfTheSameIdIsToldTheSame() throws Exception {
+    void twoWaitsForTheSameTriggerIdGetTheSameResult() throws Exception {
         CompletableFuture<Integer> one = type("trigger", "price", "--wait", "--id", "t-1");
         Command command = fleet.holder("price").command("price");
         CompletableFuture<Integer> other = type("trigger", "price", "--wait", "--id", "t-1");
@@ -90,7 +90,7 @@ final class FollowedRunIT {
     }
 
     @Test
-    void aRevokedRunIsLost() throws Exception {
+    void triggerWaitExitsWith76WhenTheLockIsRevoked() throws Exception {
         CompletableFuture<Integer> waiting = type("trigger", "price", "--wait");
         Command command = fleet.holder("price").command("price");
         assertEquals(0, type("release", "price", "--force").get(30, TimeUnit.SECONDS));
@@ -100,7 +100,7 @@ final class FollowedRunIT {
     }
 
     @Test
-    void itsOutputIsFollowedFromAnywhere() throws Exception {
+    void logsCommandFollowsTheMaskedOutputOfARunOnAnyNode() throws Exception {
         CompletableFuture<Integer> following = type("logs", "price", "--follow");
         eventually("it waits", () -> said.toString().contains("waiting for its next run"));
         fleet.trigger("price", "t-1");
@@ -120,7 +120,7 @@ final class FollowedRunIT {
     }
 
     @Test
-    void whatARunPrintsIsPartOfItsStatus() throws Exception {
+    void statusShowsTheLastOutputOfARunningJob() throws Exception {
         fleet.trigger("price", "t-1");
         Node node = fleet.holder("price");
         Command command = node.command("price");

@@ -27,7 +27,7 @@ final class GaleraIT {
     }
 
     @Test
-    void runSurvivesItsMemberLosingQuorum(@TempDir Path folder) throws Exception {
+    void runSurvivesItsGaleraMemberLosingQuorum(@TempDir Path folder) throws Exception {
         cluster.start(folder);
         MysqlProbe first =
                 persistently(() -> new MysqlProbe(vertx, cluster.member(0).uri("shop")));

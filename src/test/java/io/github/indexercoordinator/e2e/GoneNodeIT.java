@@ -32,7 +32,7 @@ final class GoneNodeIT {
     }
 
     @Test
-    void itIsMissedUnlessItTookItsLeave() throws Exception {
+    void deadNodeIsReportedAsGoneButAStoppedNodeIsNot() throws Exception {
         fleet.stop(fleet.node("web3"));
         fleet.cut(fleet.node("web2"));
         assertEquals("2", fleet.probe().tell("hlen", NODES));

@@ -42,7 +42,7 @@ final class GroupIT {
 
     @Tag("quiet") // Fifty nodes saturate the CPU, and a reply that misses the command timeout causes a takeover.
     @Test
-    void everyTriggerIsRunOnceAndOneAtATime() throws Exception {
+    void jobsOfAGroupRunOnceEachAndOneAtATime() throws Exception {
         fleet.working(GroupIT::allButTheFirst);
         fleet.start(MANY_NODES, settings("20s"));
         fleet.trigger("i1", "t-1");
@@ -62,7 +62,7 @@ final class GroupIT {
     }
 
     @Test
-    void aTurnIsNotLostWithTheNodesThatKnewOfIt() throws Exception {
+    void triggerQueuedForAGroupSurvivesTheNodesThatKnewOfIt() throws Exception {
         fleet.start(3, settings("3s"));
         Node holder = fleet.node("web1");
         Node hearer = fleet.node("web2");

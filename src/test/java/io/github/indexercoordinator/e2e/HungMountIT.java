@@ -18,7 +18,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 final class HungMountIT extends InstalledFleetSite {
     @Test
-    void tenJobsAreReportedAndRunAgainWhileAnUnrelatedRunContinues() throws Exception {
+    void hungMountFailsOnlyItsOwnJobsUntilItRecovers() throws Exception {
         try (HungMount mount = new HungMount(fleet.file("share"))) {
             List<String> jobs =
                     IntStream.range(0, 10).mapToObj(i -> "shared" + i).toList();
@@ -90,7 +90,7 @@ final class HungMountIT extends InstalledFleetSite {
     }
 
     @Test
-    void loadingAndExecNameThePathThatHangs() throws Exception {
+    void configCheckAndExecNameThePathThatHangs() throws Exception {
         try (HungMount mount = new HungMount(fleet.file("share"))) {
             fleet.define("feed", "");
             fleet.start(Setup.REDIS, 1);

@@ -285,7 +285,7 @@ final class IndexCronIT {
     }
 
     @Test
-    void viewKilledOverASocketEndsTheRunAndKeepsItsMark() throws Exception {
+    void killedViewUpdateOverAUnixSocketFailsTheRunAndStaysWorking() throws Exception {
         shop.set("fault-grid_view", "kill");
         shop.change("grid_view", 7);
 
@@ -352,7 +352,7 @@ final class IndexCronIT {
     }
 
     @Test
-    void stopOverASocketKeepsTheMarkAndLogsTheRemedy() throws Exception {
+    void stopOverAUnixSocketLeavesTheViewWorkingAndLogsTheRemedy() throws Exception {
         assertStopLogsRemedy(startHeldUpdate(), "customer_grid");
 
         assertThat(workingViews()).containsExactly("grid_view");
@@ -436,7 +436,7 @@ final class IndexCronIT {
     }
 
     @Test
-    void missingDatabaseIsNeverSilent() throws Exception {
+    void missingShopDatabaseIsAlwaysReported() throws Exception {
         Files.writeString(
                 shop.root().resolve("app/etc/env.php"),
                 "<?php return ['db' => ['connection' => ['default' => ['host' => '']]]];");
@@ -580,7 +580,7 @@ final class IndexCronIT {
 
     /** When the database is on a Unix socket, a kill of PHP ends the run, and the run's lock must expire. */
     @Test
-    void killsThatEndTheirRunsAreCountedToo() throws Exception {
+    void phpKillsThatEndTheirRunsAlsoCountAgainstTheView() throws Exception {
         watch = "0s";
         cronSettings = ", ttl: 15s, heartbeat: 2s, killGrace: 1s";
         shop.set("fault-" + PRICE, "always-kill");

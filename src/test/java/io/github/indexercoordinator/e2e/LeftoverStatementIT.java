@@ -71,7 +71,7 @@ final class LeftoverStatementIT {
     }
 
     @Test
-    void itsStatementIsGoneBeforeTheReleaseAndCommitsNothing() throws Exception {
+    void stoppedRunsStatementIsKilledAndRolledBackBeforeTheRelease() throws Exception {
         Node node = endedInMidStatement(mariadb.uri("shop"), "15s");
         Future<Void> stopping = node.undeploy();
         assertEquals("interrupted", node.events().first("released", "price").getString("outcome"));
@@ -81,7 +81,7 @@ final class LeftoverStatementIT {
     }
 
     @Test
-    void withoutTheRightToSeeItTheLeaseRunsOut() throws Exception {
+    void lockExpiresIfTheNodeLacksThePrivilegeToSeeTheStatement() throws Exception {
         mysql.tell("CREATE USER poor@'127.0.0.1'");
         mysql.tell("GRANT SELECT, INSERT, UPDATE, DELETE, CREATE ON shop.* TO poor@'127.0.0.1'");
         Node node = endedInMidStatement(mariadb.uri("shop").replace("test@", "poor@"), "4s");

@@ -77,7 +77,7 @@ final class LoadBalancerIT {
     }
 
     @Test
-    void dashboardActsAndFollowsARun() throws Exception {
+    void dashboardTriggersAndFollowsARunThroughALoadBalancer() throws Exception {
         startFleet(PROTECTED);
         BrowserPage page = openDashboard();
         enterToken(page);

@@ -34,7 +34,7 @@ final class LocalNodeIT {
     }
 
     @Test
-    void aTriggerOverHttpBecomesARun() throws Exception {
+    void httpTriggerStartsARun() throws Exception {
         HttpResponse<String> accepted = node.http("POST", "/api/triggers/price");
         assertEquals(202, accepted.statusCode());
         node.command("price").exit(0);
@@ -48,7 +48,7 @@ final class LocalNodeIT {
     }
 
     @Test
-    void aPublishedTriggerBecomesARun() throws Exception {
+    void eventBusTriggerStartsARun() throws Exception {
         node.publish("price");
         node.command("price").exit(2);
         JsonObject released = node.events().first("released", "price");
@@ -57,7 +57,7 @@ final class LocalNodeIT {
     }
 
     @Test
-    void aRequestIsAnsweredWithTheDecision() throws Exception {
+    void triggerRequestIsAnsweredWithTheDecision() throws Exception {
         JsonObject won = node.request("price");
         assertEquals("lock-won", won.getString("event"));
         JsonObject skipped = node.request("price");
@@ -71,7 +71,7 @@ final class LocalNodeIT {
 
     @Test
     @Tag(Leases.EXPIRY)
-    void aRunIsHeldBeyondItsFirstLease() throws Exception {
+    void heartbeatsKeepTheLockBeyondItsFirstLease() throws Exception {
         JsonObject won = node.request("price");
         List<JsonObject> beats = node.events().await(12, "heartbeat", "price");
         assertTrue(beats.stream().allMatch(beat -> won.getString("runId").equals(beat.getString("runId"))));

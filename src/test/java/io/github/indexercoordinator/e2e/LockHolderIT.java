@@ -21,7 +21,7 @@ final class LockHolderIT extends InstalledFleetSite {
 
     @ParameterizedTest(name = "through the socket: {0}")
     @ValueSource(booleans = {true, false})
-    void anExecOfSeveralJobsQueuesTheirTriggersAndIsNotTheirResult(boolean throughSocket) throws Exception {
+    void execOfSeveralJobsQueuesTheirTriggersAndKeepsTheirLastResults(boolean throughSocket) throws Exception {
         fleet.define("broken", "");
         fleet.define("backup", "");
         fleet.start(Setup.REDIS, 1);
@@ -61,7 +61,7 @@ final class LockHolderIT extends InstalledFleetSite {
     }
 
     @Test
-    void aKilledSocketClientHasNotSucceeded() throws Exception {
+    void lockOfAKilledSocketClientIsReleasedAsInterrupted() throws Exception {
         fleet.define("price", "");
         fleet.start(Setup.REDIS, 1);
         EventLog events =

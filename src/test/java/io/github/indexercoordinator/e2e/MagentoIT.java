@@ -124,7 +124,7 @@ final class MagentoIT {
     }
 
     @Test
-    void whatACommandOnlySaysItHasBuiltIsBuiltAgain() throws Exception {
+    void reindexThatOnlyClaimsSuccessIsRepeated() throws Exception {
         magento.misbehave(PRICE, "no-op");
         assertEnded("succeeded", "null", run(node(), "t-1"));
         assertEquals(1, shop.builds(PRICE));
@@ -132,7 +132,7 @@ final class MagentoIT {
     }
 
     @Test
-    void whyARunHasFailedIsToldEverywhere() throws Exception {
+    void failureDetailAppearsInHistoryStatusAndMetrics() throws Exception {
         Node node = node();
         shop.tell("DROP TABLE @PREFIX@catalog_product_index_price_replica");
         assertEnded("failed", "needs-repair", run(node, "t-1"));
@@ -151,7 +151,7 @@ final class MagentoIT {
     }
 
     @Test
-    void aDeadlockIsTriedAgainUnderTheSameLease() throws Exception {
+    void deadlockIsRetriedUnderTheSameLease() throws Exception {
         magento.misbehave(PRICE, "deadlock", "lock-wait");
         Node node = node();
         assertEnded("succeeded", "null", run(node, "t-1"));
@@ -160,14 +160,14 @@ final class MagentoIT {
     }
 
     @Test
-    void afterTwoMoreTriesItIsGivenUp() throws Exception {
+    void runFailsAfterThreeDeadlocks() throws Exception {
         magento.misbehave(PRICE, "deadlock", "deadlock", "deadlock");
         assertEnded("failed", "retryable", run(node(), "t-1"));
         assertEquals(3, shop.builds(PRICE));
     }
 
     @Test
-    void aMarkOfSomebodyElseIsWaitedForAndLeftAlone() throws Exception {
+    void reindexWaitsWhileAnotherProcessHasTheIndexerWorking() throws Exception {
         shop.tell("UPDATE @PREFIX@indexer_state SET status = 'working' WHERE indexer_id = '" + PRICE + "'");
         Node node = node();
         node.request(PRICE, "t-1");
@@ -184,7 +184,7 @@ final class MagentoIT {
     }
 
     @Test
-    void aRunThatDiedIsRepairedByTheNext() throws Exception {
+    void nextRunRepairsTheIndexerAfterAFatalError() throws Exception {
         magento.misbehave(PRICE, "fatal");
         Node node = node();
         assertEnded("failed", "null", run(node, "t-1"));
@@ -197,7 +197,7 @@ final class MagentoIT {
     }
 
     @Test
-    void aViewThatCronHasLeftHalfDoneGoesOnWhereItWas() throws Exception {
+    void viewUpdateThatDiedInCronResumesWithoutARebuild() throws Exception {
         shop.tell("UPDATE @PREFIX@catalog_product_entity SET price = 5 WHERE entity_id = 7");
         magento.misbehave("view-" + PRICE, "die");
         Node node = node();
@@ -213,7 +213,7 @@ final class MagentoIT {
     }
 
     @Test
-    void changesAreTakenUpWhileAnotherIndexerOfTheGroupIsBuilt() throws Exception {
+    void changesAreIndexedWhileAnotherIndexerOfTheGroupIsRebuilt() throws Exception {
         magento.misbehave("catalogsearch_fulltext", "hang");
         Node node = node();
         node.request("catalogsearch_fulltext", "t-1");
@@ -234,7 +234,7 @@ final class MagentoIT {
     }
 
     @Test
-    void whatIsTooFarBehindIsLeftToAFullReindex() throws Exception {
+    void backlogAboveWhenBehindInvalidatesTheIndex() throws Exception {
         shop.tell("UPDATE @PREFIX@catalog_product_entity SET price = 5 WHERE entity_id < 10");
         Node node = node("web1", ", whenBehind: 8");
         assertEnded("succeeded", "null", run(node, "views", "t-1"));
@@ -244,20 +244,20 @@ final class MagentoIT {
     }
 
     @Test
-    void aViewWhoseUpdateWasKilledIsTakenUpAtOnce() throws Exception {
+    void killedViewUpdateIsRepairedAndRepeatedInTheSameRun() throws Exception {
         magento.misbehave("view-" + PRICE, "die");
         assertPriceTakenUp(node(), "t-1", "[\"" + PRICE + "\"]");
     }
 
     @Test
-    void aJobOfCronThatHasFailedIsNoSuccess() throws Exception {
+    void failedMagentoCronJobFailsTheRun() throws Exception {
         shop.tell("UPDATE @PREFIX@indexer_state SET status = 'invalid' WHERE indexer_id = '" + PRICE + "'");
         magento.misbehave(PRICE, "fail");
         assertEnded("failed", "job-failed", run(node(), "index_cron", "t-1"));
     }
 
     @Test
-    void aStopEndsTheWaitBetweenTriesAtOnceAndNothingMoreIsTried() throws Exception {
+    void nodeStopEndsTheWaitForAWorkingIndexerWithoutAnotherAttempt() throws Exception {
         shop.tell("UPDATE @PREFIX@indexer_state SET status = 'working' WHERE indexer_id = '" + PRICE + "'");
         Node node = node();
         node.request(PRICE, "t-1");
@@ -271,7 +271,7 @@ final class MagentoIT {
     }
 
     @Test
-    void aRunThatWeEndedIsRepairedByTheNext() throws Exception {
+    void nextRunRepairsTheIndexerAfterATimeout() throws Exception {
         magento.misbehave(PRICE, "hang");
         Node node = node("web1", ", timeout: 12s");
         assertEnded("timed-out", "null", run(node, "t-1"));
@@ -281,7 +281,7 @@ final class MagentoIT {
     }
 
     @Test
-    void aRunThatIsHandedOnIsRepairedByItsSuccessor() throws Exception {
+    void handoffRunRepairsTheInterruptedIndexer() throws Exception {
         magento.misbehave(PRICE, "hang");
         Node first = node();
         Node second = node("web2", "");
@@ -297,7 +297,7 @@ final class MagentoIT {
     }
 
     @Test
-    void whatAReindexLeavesAliveIsGoneBeforeTheRelease() throws Exception {
+    void leftoverProcessesAndSessionsOfAReindexEndBeforeTheRelease() throws Exception {
         magento.misbehave(PRICE, "fork");
         JsonObject released = run(node(), "t-1");
         assertEnded("failed", "null", released);

@@ -76,7 +76,7 @@ final class MetricsIT {
     }
 
     @Test
-    void everythingAgreedIsThereAndDashboardAndAlertsAskForNothingElse() throws Exception {
+    void nodeExportsTheExpectedMetricsAndAllThatGrafanaAndAlertsUse() throws Exception {
         aRunASkipAndALoss();
         String scrape = scrape();
         for (String line : AGREED) {
@@ -92,7 +92,7 @@ final class MetricsIT {
     }
 
     @Test
-    void whatNobodyKnowsMakesNoSeries() throws Exception {
+    void unknownJobsAndPathsCreateNoSeries() throws Exception {
         assertEquals(404, node.status("POST", "/api/triggers/nobody"));
         assertEquals(404, node.status("GET", "/no-such-page-1"));
         probe.tell(
@@ -106,7 +106,7 @@ final class MetricsIT {
     }
 
     @Test
-    void theLastSuccessIsKnownAgainAfterARestart() throws Exception {
+    void lastSuccessTimestampSurvivesARestart() throws Exception {
         assertEquals(202, node.status("POST", "/api/triggers/stock"));
         String success = "indexer_last_success_timestamp_seconds{indexer=\"stock\"}";
         eventually("it succeeded", () -> scrape().contains(success));

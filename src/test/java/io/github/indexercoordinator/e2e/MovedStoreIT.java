@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class MovedStoreIT {
     @Test
-    void nodeReportsBothStoresAndKeepsWorking(@TempDir Path folder) throws Exception {
+    void nodeWarnsThatBothStoresHaveMovedAndKeepsWorking(@TempDir Path folder) throws Exception {
         MariadbProcess oldMysql = MariadbProcess.shared();
         try (RedisProcess oldRedis = new RedisProcess().start();
                 RedisProcess newRedis = new RedisProcess().start();

@@ -72,7 +72,7 @@ final class MysqlSwitchoverIT {
     }
 
     @Test
-    void demotedPrimaryGrantsNothingAndIsLeftUnchanged() throws Exception {
+    void demotedMysqlPrimaryGrantsNoLocksAndReceivesNoWrites() throws Exception {
         Node connected = start("web1");
         connected.request("price", "before");
         Command running = connected.command("price");

@@ -30,7 +30,7 @@ final class NamespaceIT {
     }
 
     @Test
-    void nothingCrosses() throws Exception {
+    void namespacesSeparateTriggersLocksEventsAndHistory() throws Exception {
         Node first = fleet.start("web1", "namespace: \"shop1:\"\n" + Fleet.settings("10s", "price"));
         Node second = fleet.start("web2", "namespace: \"shop2:\"\n" + Fleet.settings("10s", "price"));
         EventLog channels = ChannelLog.on(new RespConnection(redis.port()));
@@ -56,7 +56,7 @@ final class NamespaceIT {
     }
 
     @Test
-    void neitherGroupsNorQueuesNorPausesCross() throws Exception {
+    void groupsQueuesAndPausesStayInTheirNamespace() throws Exception {
         Node first = shop(1);
         Node second = shop(2);
         EventLog channels = ChannelLog.on(new RespConnection(redis.port()));

@@ -24,7 +24,7 @@ final class OneMachineRecipeIT {
     private Path clone;
 
     @Test
-    void threeActionsRunAJob() throws Exception {
+    void gettingStartedRecipeRunsAJobInThreeSteps() throws Exception {
         MarkdownPage recipe =
                 MarkdownPage.read(Path.of("docs/getting-started.md")).section(HEADING);
         List<String> commands =

@@ -181,7 +181,7 @@ final class OpcacheIT {
     }
 
     @Test
-    void indexingContinuesWithoutTheDirectory() throws Exception {
+    void indexingContinuesWithoutTheOpcacheDirectory() throws Exception {
         Path obstacle = Files.createFile(Files.createDirectory(state).resolve("opcache"));
         start("php");
         assertThat(indexOneChange().cache()).isEmpty();
@@ -191,7 +191,7 @@ final class OpcacheIT {
     }
 
     @Test
-    void wrapperGetsNoOptions() throws Exception {
+    void wrapperCommandGetsNoOpcacheOptions() throws Exception {
         start("env, php");
 
         assertThat(indexOneChange().cache()).isEmpty();

@@ -44,7 +44,7 @@ final class QueueIT {
 
     /** Without an id, a node that receives the trigger after the run has started would queue a second run. */
     @Test
-    void aTriggerThatEveryNodeHearsIsRunOnce() throws Exception {
+    void triggerThatEveryNodeReceivesIsRunOnce() throws Exception {
         fleet.trigger("price", "t-1");
         assertOneRun();
     }
@@ -82,7 +82,7 @@ final class QueueIT {
     }
 
     @Test
-    void oneMoreRunFollowsHoweverManyAsk() throws Exception {
+    void severalTriggersDuringARunCauseOneMoreRun() throws Exception {
         fleet.trigger("price", "t-1");
         channels.await(NODES - 1, "skipped", "price");
         Command first = run(1);
@@ -102,7 +102,7 @@ final class QueueIT {
     /** Keep this among the quick tests, which must include a takeover. */
     @Test
     @Tag(Leases.EXPIRY)
-    void whatWaitsOutlivesTheNodeThatHeardItAndTheNodeThatRan() throws Exception {
+    void queuedTriggerSurvivesTheLossOfItsReceiverAndTheHolder() throws Exception {
         Node holder = fleet.node("web1");
         Node hearer = fleet.node("web2");
         holder.request("price", "t-1");

@@ -47,7 +47,7 @@ final class RaceIT {
     }
 
     @Test
-    void oneRunsAndTheOthersSayWhoDoes() throws Exception {
+    void oneNodeRunsTheJobAndTheOthersReportTheHolder() throws Exception {
         fleet.trigger("price");
         JsonObject won = channels.first("lock-won", "price");
         List<JsonObject> skipped = channels.await(NODES - 1, "skipped", "price");
@@ -77,7 +77,7 @@ final class RaceIT {
 
     @ParameterizedTest
     @CsvSource({"a, 'a'", "b c, 'b, c'", "json, '{\"indexer\": [\"json\"], \"id\": \"t-1\", \"source\": \"deploy\"}'"})
-    void everyFormOfATriggerIsUnderstood(String indexers, String payload) throws Exception {
+    void plainCommaSeparatedAndJsonTriggersStartRuns(String indexers, String payload) throws Exception {
         fleet.trigger(payload);
         for (String indexer : indexers.split(" ", -1)) {
             end(channels.first("lock-won", indexer), 0);
@@ -87,7 +87,7 @@ final class RaceIT {
     }
 
     @Test
-    void aRunIsToldOnItsChannelsWithAllItsFields() throws Exception {
+    void runEventsArePublishedOnTheirChannelsWithAllFields() throws Exception {
         fleet.trigger("d", "t-7");
         JsonObject won = channels.first("lock-won", "d");
         assertEquals("indexer:events:lock-won:d", won.getString(ChannelLog.CHANNEL));
@@ -112,7 +112,7 @@ final class RaceIT {
     }
 
     @Test
-    void anIdSeenCompletedIsADuplicateOnEveryNode() throws Exception {
+    void completedTriggerIdIsADuplicateOnEveryNode() throws Exception {
         fleet.trigger("ids", "t-1");
         end(channels.first("lock-won", "ids"), 0);
         channels.first("released", "ids");
@@ -127,7 +127,7 @@ final class RaceIT {
     }
 
     @Test
-    void withoutAnIdATriggerCloseBehindARunIsTooSoon() throws Exception {
+    void triggerWithoutAnIdRightAfterARunIsADuplicate() throws Exception {
         fleet.trigger("recent");
         end(channels.first("lock-won", "recent"), 0);
         channels.first("released", "recent");
@@ -142,7 +142,7 @@ final class RaceIT {
     }
 
     @Test
-    void aLockOfAnotherProgramExcludesUs() throws Exception {
+    void externalProgramsLockExcludesAllNodes() throws Exception {
         fleet.probe().tell("set", "indexer_lock:foreign", "wrapper on web9", "nx", "px", 300_000);
         fleet.trigger("foreign");
         for (JsonObject skip : channels.await(NODES, "skipped", "foreign")) {
@@ -155,7 +155,7 @@ final class RaceIT {
     }
 
     @Test
-    void aLockWithoutAnEndExcludesUs() throws Exception {
+    void externalLockWithoutAnExpiryExcludesAllNodes() throws Exception {
         fleet.probe().tell("set", "indexer_lock:endless", "cron");
         fleet.trigger("endless");
         for (JsonObject skip : channels.await(NODES, "skipped", "endless")) {
@@ -166,7 +166,7 @@ final class RaceIT {
     }
 
     @Test
-    void ourLockExcludesAnotherProgram() throws Exception {
+    void nodesLockExcludesAnExternalProgram() throws Exception {
         fleet.trigger("ours");
         JsonObject won = channels.first("lock-won", "ours");
         assertEquals("null", fleet.probe().tell("set", "indexer_lock:ours", "wrapper", "nx", "px", 300_000));
@@ -178,7 +178,7 @@ final class RaceIT {
 
     @ParameterizedTest
     @CsvSource({"'{broken'", "'no-such-indexer'", "'{\"indexer\": 7}'", "'../../etc'"})
-    void whatIsNoTriggerIsRejectedByEachNode(String payload) throws Exception {
+    void invalidTriggerIsRejectedByEveryNode(String payload) throws Exception {
         int before = rejections();
         fleet.trigger(payload);
         // A node publishes one rejection per second for each cause, and an earlier case may have used up this second's.

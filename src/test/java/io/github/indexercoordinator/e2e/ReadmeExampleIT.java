@@ -65,7 +65,7 @@ final class ReadmeExampleIT {
     }
 
     @Test
-    void cronMailsTheRefusalOfRedis() throws Exception {
+    void readmeCronLineFailsVisiblyWhenRedisRefusesIt() throws Exception {
         UserShell.assumeRedisCli();
         MarkdownPage example = MarkdownPage.read(Path.of("README.md")).section("Try two nodes");
         try (Site site = new Site("refusal");

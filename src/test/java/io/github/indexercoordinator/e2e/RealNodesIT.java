@@ -66,7 +66,7 @@ final class RealNodesIT {
     }
 
     @Test
-    void termEndsTheRunAndTheNodeWithExitCode0() throws Exception {
+    void sigtermInterruptsTheRunAndTheNodeExitsWith0() throws Exception {
         RealNode node = start("web1", "");
         JsonObject won = run(node);
         node.process().signal("TERM");
@@ -79,7 +79,7 @@ final class RealNodesIT {
     }
 
     @Test
-    void aSecondTermEndsTheWait() throws Exception {
+    void secondSigtermEndsTheWaitForRunningJobs() throws Exception {
         RealNode node = start("web1", "stop: { wait: 30m }\n");
         run(node);
         node.process().signal("TERM");
@@ -92,7 +92,7 @@ final class RealNodesIT {
 
     @Test
     @Tag(Leases.EXPIRY)
-    void aFrozenNodesWorkIsGoneBeforeAnotherTakesOver() throws Exception {
+    void frozenNodesCommandIsKilledBeforeTheTakeover() throws Exception {
         RealNode first = start("web1", "");
         JsonObject won = run(first);
         RealNode second = start("web2", "");
@@ -110,7 +110,7 @@ final class RealNodesIT {
 
     @Test
     @Tag(Leases.EXPIRY)
-    void aKilledNodesWorkIsGoneBeforeAnotherTakesOver() throws Exception {
+    void killedNodesCommandExitsBeforeTheTakeover() throws Exception {
         RealNode first = start("web1", "");
         JsonObject won = run(first);
         RealNode second = start("web2", "");
@@ -129,7 +129,7 @@ final class RealNodesIT {
     }
 
     @Test
-    void aWrongPasswordIsSaidAndNotShown() throws Exception {
+    void wrongRedisPasswordIsLoggedWithoutItsValue() throws Exception {
         probe.tell("config", "set", "requirepass", "the-right-one");
         RealNode node = launch("web1", "", ", password: the-wrong-one");
         eventually("it says so", Duration.ofSeconds(60), () -> node.printed().contains("WRONGPASS"));

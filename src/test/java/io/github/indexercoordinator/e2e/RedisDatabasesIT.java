@@ -38,7 +38,7 @@ final class RedisDatabasesIT {
     }
 
     @Test
-    void triggerStaysInItsDatabaseUnlessItNamesNone() throws Exception {
+    void triggerThatNamesARedisDatabaseReachesOnlyThatFleet() throws Exception {
         fleet.trigger("{\"indexer\": \"price\", \"redisDatabase\": 6}");
         fleet.trigger("stock");
 
@@ -49,7 +49,7 @@ final class RedisDatabasesIT {
     }
 
     @Test
-    void eventsNameTheirDatabaseAndTheOtherFleetOnlyReportsThem() throws Exception {
+    void eventsFromAnotherRedisDatabaseOnlyOpenAMismatchProblem() throws Exception {
         EventLog channels = ChannelLog.on(new RespConnection(redis.port()));
 
         staging.request("price", "first");

@@ -44,7 +44,7 @@ final class RedisLossIT {
     }
 
     @Test
-    void aRedisThatIsAbsentAtStartIsNamedAndConnectedToLater() throws Exception {
+    void nodeStartsWithoutRedisReportsItAndConnectsLater() throws Exception {
         redis.kill();
         Node node = fleet.deploy("web1", PATIENT);
         assertEquals(200, node.http("GET", "/health/live").statusCode());
@@ -58,7 +58,7 @@ final class RedisLossIT {
     }
 
     @Test
-    void aRunGoesOnWhenARedisThatForgotItIsBackInTime() throws Exception {
+    void runContinuesWhenRedisRestartsEmptyWithinTheLease() throws Exception {
         List<Node> nodes = fleet.start(2, PATIENT);
         fleet.trigger("price", "t-1");
         Node holder = fleet.holder("price");
@@ -78,7 +78,7 @@ final class RedisLossIT {
     }
 
     @Test
-    void triggerAfterARestartIsQueuedForOneTtl() throws Exception {
+    void triggerAfterARedisRestartIsQueuedForOneTtl() throws Exception {
         Node node = fleet.start("web1", PATIENT);
         redis.kill();
         node.events().first("store-down", null);
@@ -92,7 +92,7 @@ final class RedisLossIT {
     }
 
     @Test
-    void aRunEndsInTimeWhenRedisStaysAwayAndIsRepeatedLater() throws Exception {
+    void runStopsInALongRedisOutageAndIsRepeatedAfterIt() throws Exception {
         Node node = fleet.start("web1", HASTY);
         JsonObject won = node.request("price", "t-1");
         Command command = node.command("price");
@@ -108,7 +108,7 @@ final class RedisLossIT {
     }
 
     @Test
-    void aRunGoesOnInARedisThatWasEmptied() throws Exception {
+    void runContinuesAndRestoresItsLockAfterRedisIsFlushed() throws Exception {
         List<Node> nodes = fleet.start(3, PATIENT);
         JsonObject won = nodes.get(0).request("price", "t-1");
         fleet.probe().tell("flushall");
@@ -123,7 +123,7 @@ final class RedisLossIT {
     }
 
     @Test
-    void forgottenScriptsAreSentAgain() throws Exception {
+    void luaScriptsAreSentAgainAfterAScriptFlush() throws Exception {
         Node node = fleet.start("web1", PATIENT);
         JsonObject won = node.request("price", "t-1");
         fleet.probe().tell("script", "flush");
@@ -137,7 +137,7 @@ final class RedisLossIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"locks", "triggers"})
-    void aConnectionThatIsKilledComesBack(String role) throws Exception {
+    void killedRedisConnectionIsReplacedAndTheRunContinues(String role) throws Exception {
         Node node = fleet.start("web1", PATIENT);
         JsonObject won = node.request("price", "t-1");
         String before = id(role);
@@ -152,7 +152,7 @@ final class RedisLossIT {
     }
 
     @Test
-    void aRaceOutlastsAShortPauseOfRedis() throws Exception {
+    void lockAcquisitionSurvivesAShortRedisPause() throws Exception {
         Node node = fleet.start("web1", PATIENT);
         fleet.probe().tell("client", "pause", 1000);
         assertEquals("lock-won", node.request("price", "t-1").getString("event"));
@@ -162,7 +162,7 @@ final class RedisLossIT {
     }
 
     @Test
-    void aGrantThatComesAfterALongPauseIsUndone() throws Exception {
+    void lockGrantedLateByAFrozenRedisIsReleased() throws Exception {
         Node node = fleet.start("web1", PATIENT);
         redis.freeze();
         try {
@@ -177,7 +177,7 @@ final class RedisLossIT {
     }
 
     @Test
-    void aRunGoesOnOverAShortFreezeOfRedis() throws Exception {
+    void runContinuesThroughAShortRedisFreeze() throws Exception {
         Node node = fleet.start("web1", PATIENT);
         JsonObject won = node.request("price", "t-1");
         redis.freeze();
@@ -192,7 +192,7 @@ final class RedisLossIT {
     }
 
     @Test
-    void aRunEndsInTimeInALongFreezeOfRedisAndIsRepeated() throws Exception {
+    void runStopsInALongRedisFreezeAndIsRepeatedAfterIt() throws Exception {
         Node node = fleet.start("web1", HASTY);
         JsonObject won = node.request("price", "t-1");
         Command command = node.command("price");
@@ -206,7 +206,7 @@ final class RedisLossIT {
     }
 
     @Test
-    void aNodeStopsWhileItsRaceIsUnanswered() throws Exception {
+    void nodeStopsWhileItsLockRequestIsUnanswered() throws Exception {
         Node node = fleet.start("web1", HASTY);
         redis.freeze();
         node.publish("price");

@@ -60,7 +60,7 @@ final class RedisRecipesIT {
     }
 
     @Test
-    void scriptAndNodeExcludeEachOtherButNotTheGroup() throws Exception {
+    void lockScriptExcludesTheSameJobButNotItsGroup() throws Exception {
         String script = recipe.codeBlocks("bash").get(0);
         try (EventFeed events = new EventFeed(new RespConnection(site.redis().port()), "production:", event -> {})) {
             Command holder = shell.start(script);

@@ -97,13 +97,13 @@ final class RedlockIT {
     }
 
     @Test
-    void withOneServerGoneWorkGoesOn() throws Exception {
+    void runsContinueWhenOneRedlockServerIsDown() throws Exception {
         servers.get(1).kill();
         theRunGoesOnAndOthersBegin();
     }
 
     @Test
-    void aServerMayBeginAnewWithoutAnythingThatItKnew() throws Exception {
+    void runsContinueWhenOneRedlockServerRestartsEmptyAndAnotherDies() throws Exception {
         servers.get(0).kill();
         servers.get(0).start();
         servers.get(2).kill(); // Only the empty server and one other are left.
@@ -128,7 +128,7 @@ final class RedlockIT {
     }
 
     @Test
-    void withTwoServersGoneTheWorkEndsAndTriggersAreRefused() throws Exception {
+    void runStopsAndTriggersAreSkippedWhenTheRedlockMajorityIsDown() throws Exception {
         servers.get(0).kill();
         servers.get(1).kill();
         answer(command.stopped());
@@ -139,7 +139,7 @@ final class RedlockIT {
     }
 
     @Test
-    void aTriggerOnEveryServerIsTakenOnce() throws Exception {
+    void triggerPublishedOnEveryServerIsDecidedOncePerNode() throws Exception {
         command.exit(0);
         nodes.get(0).events().first("released", "price");
         String message =
@@ -178,7 +178,7 @@ final class RedlockIT {
     }
 
     @Test
-    void aSetUpThatCannotWorkIsRefused() throws Exception {
+    void redlockRefusesADuplicateServerOrAReplica() throws Exception {
         int port = servers.get(0).port();
         assertRefused(List.of(port, servers.get(1).port(), lines.get(0).get(0).port()), "are the same server");
         servers.get(1).follow(servers.get(0));

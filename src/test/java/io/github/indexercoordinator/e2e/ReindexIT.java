@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("slow")
 final class ReindexIT extends ReindexFixture {
     @Test
-    void rebuildsEveryIndexOnceAndSourcesFirst() throws Exception {
+    void reindexRebuildsEveryIndexOnceAndSourcesFirst() throws Exception {
         startSettledNode();
 
         String output = run(0, "reindex");
@@ -139,7 +139,7 @@ final class ReindexIT extends ReindexFixture {
     }
 
     @Test
-    void jobThatTakesTheOnlyRunSlotIsRefused() throws Exception {
+    void reindexFromAJobThatTakesTheOnlyRunSlotIsRefused() throws Exception {
         reconfigure("node: web1", "node: web1\nmaxRuns: 1");
         Path owner = shop.root().resolve("owner");
         Files.writeString(shop.root().resolve("nightly"), "echo $INDEXER_LOCK_OWNER > o; mv o owner; cat var/pipe");
@@ -251,7 +251,7 @@ final class ReindexIT extends ReindexFixture {
     }
 
     @Test
-    void refusalsInvalidateNothing() throws Exception {
+    void refusedReindexInvalidatesNoIndex() throws Exception {
         assertThat(run(69, "reindex " + PRICE)).contains("no node is up");
         startNode();
         assertThat(run(64, "reindex index_cron")).contains("not a Magento indexer");
@@ -272,7 +272,7 @@ final class ReindexIT extends ReindexFixture {
     }
 
     @Test
-    void insideAnExecThatBlocksItOnlyNoWaitWorks() throws Exception {
+    void reindexInsideABlockingExecRequiresNoWait() throws Exception {
         startNode();
         Files.writeString(shop.root().resolve("deploy"), "echo $INDEXER_LOCK_OWNER; read line");
         try (CoordinatorProcess exec = start("exec -q --all --wait=1m -- sh deploy")) {

@@ -152,7 +152,7 @@ final class ReloadIT {
     }
 
     @Test
-    void oneInvalidIncludedFileKeepsAllChangesOut() throws Exception {
+    void oneInvalidIncludedFileRejectsTheWholeReload() throws Exception {
         Files.writeString(folder.resolve("a.jobs"), "indexers: { a: {} }");
         Node node = start("include: '*.jobs'");
         Files.writeString(folder.resolve("a.jobs"), "indexers: { a: {}, added: {} }");
@@ -205,7 +205,7 @@ final class ReloadIT {
     }
 
     @Test
-    void socketKeepsItsLocksAndKnowsNewJobs() throws Exception {
+    void localSocketKeepsItsLocksAndAcceptsNewJobsAfterAReload() throws Exception {
         Node node = start("door: { socket: door }\nindexers: { a: {} }");
         try (Program holder = new Program(folder.resolve("door"));
                 Program other = new Program(folder.resolve("door"))) {

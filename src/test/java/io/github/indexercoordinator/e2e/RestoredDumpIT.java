@@ -63,7 +63,7 @@ final class RestoredDumpIT {
     }
 
     @Test
-    void untaggedRunIsOurs() throws Exception {
+    void runWithoutADatabaseTagIsTakenOver() throws Exception {
         mysql.tell("UPDATE indexer_lock SET ledger = REPLACE(ledger, ',\"database\":\"production\"', '')");
         assertThat(start("staging").events().first("lock-won", "feed").getString("reason"))
                 .isEqualTo("takeover");

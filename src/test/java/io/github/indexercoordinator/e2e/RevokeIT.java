@@ -56,7 +56,7 @@ final class RevokeIT {
 
     @Test
     @Tag(Leases.EXPIRY)
-    void aDeadHoldersRunIsNotTakenOverEither() throws Exception {
+    void revokedRunOfADeadNodeIsNotTakenOver() throws Exception {
         fleet.trigger("price", "t-1");
         Node holder = fleet.holder("price");
         Command command = holder.command("price");

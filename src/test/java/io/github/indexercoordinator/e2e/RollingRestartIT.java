@@ -64,7 +64,7 @@ final class RollingRestartIT {
     }
 
     @Test
-    void everyTriggerIsCompletedAndNothingRunsTwiceAtOnce() throws Exception {
+    void rollingRestartCompletesEveryTriggerWithoutOverlap() throws Exception {
         fleet.trigger("price", "long");
         fleet.holder("price");
         TriggerStream triggers = TriggerStream.start(

@@ -55,7 +55,7 @@ final class ScheduleIT {
     }
 
     @Test
-    void whoseClockIsBehindComesTooLate() throws Exception {
+    void nodeWithASlowClockSkipsASlotThatHasAlreadyRun() throws Exception {
         deploy("skip");
         clocks.get(0).set("2026-11-30T02:10:00.003Z");
         JsonObject won = channels.first("lock-won", "price");
@@ -74,7 +74,7 @@ final class ScheduleIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"skip", "queue"})
-    void eachSlotHasOneRunByWhoeverComesFirst(String whenBusy) throws Exception {
+    void eachSlotRunsOnceOnTheNodeThatReachesItFirst(String whenBusy) throws Exception {
         deploy(whenBusy);
         for (int slot = 1; slot <= 3; slot++) {
             String minute = "2026-11-30T02:1" + slot;

@@ -36,7 +36,7 @@ final class SeenByANodeIT {
     }
 
     @Test
-    void withoutRedisItTellsWhatTheNodeSaw() throws Exception {
+    void statusShowsTheNodesOwnViewWhileRedisIsDown() throws Exception {
         redis.start();
         Node node = fleet.start("web1", Fleet.settings("20s", "price", "stock", "search"));
         for (String id : new String[] {"t-1", "t-2"}) {
@@ -77,7 +77,7 @@ final class SeenByANodeIT {
     }
 
     @Test
-    void aNodeThatIsAloneIsAskedAtOnce() throws Exception {
+    void commandsQueryTheNodeDirectlyWithoutASharedStore() throws Exception {
         Node alone = new Node(
                 Fleet.configuration("web1", "redis: { topology: none }\n" + Fleet.settings("20s", "price", "stock")));
         alone.deploy();

@@ -76,26 +76,26 @@ final class SentinelIT {
     }
 
     @Test
-    void thePrimaryIsKilled() throws Exception {
+    void runsContinueWhenTheSentinelPrimaryIsKilled() throws Exception {
         redis.first().kill();
         allGoesOnElsewhere();
     }
 
     @Test
-    void thePrimaryFreezes() throws Exception {
+    void runsContinueWhenTheSentinelPrimaryFreezes() throws Exception {
         redis.first().freeze();
         frozen = true;
         allGoesOnElsewhere();
     }
 
     @Test
-    void thePrimaryIsCutOffFromAllButTheNodes() throws Exception {
+    void runsContinueWhenOnlyTheNodesCanReachTheOldPrimary() throws Exception {
         redis.line().cutOff(others);
         allGoesOnElsewhere();
     }
 
     @Test
-    void thePrimaryIsReplacedThoughItIsWell() throws Exception {
+    void runsContinueThroughAPlannedSentinelSwitchover() throws Exception {
         redis.switchOver();
         allGoesOnElsewhere();
     }

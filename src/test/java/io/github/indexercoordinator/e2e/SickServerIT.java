@@ -110,7 +110,7 @@ final class SickServerIT extends InstalledFleetSite {
     }
 
     @Test
-    void callersGetAnAnswerToImpossibleInput() throws Exception {
+    void invalidSlotAmbiguousSubjectAndDeletedDirectoryAreExplained() throws Exception {
         fleet.define("deployment", "");
         fleet.start(Setup.REDIS, 1);
         long now = Instant.now().getEpochSecond();

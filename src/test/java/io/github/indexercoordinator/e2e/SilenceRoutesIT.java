@@ -71,7 +71,7 @@ final class SilenceRoutesIT {
     }
 
     @Test
-    void refusedRequestsSilenceNothing() throws Exception {
+    void refusedSilenceRequestsChangeNothing() throws Exception {
         for (String method : List.of("PUT", "DELETE")) {
             assertThat(send(method, PRICE, TWO_HOURS, "wrong").statusCode()).isEqualTo(401);
             HttpResponse<String> unknown = send(method, "/api/silences/prize", TWO_HOURS, TOKEN);

@@ -44,7 +44,7 @@ final class StopIT {
     }
 
     @Test
-    void aRunThatEndsWhileItIsWaitedForIsNotRepeated() throws Exception {
+    void runThatEndsWithinTheStopWaitIsNotRepeated() throws Exception {
         Node first = fleet.start("web1", waiting("30m"));
         Node second = fleet.start("web2", waiting("30m"));
         first.request("price", "t-1");
@@ -84,7 +84,7 @@ final class StopIT {
     }
 
     @Test
-    void aRunThatOutlastsTheWaitIsHandedOff() throws Exception {
+    void runThatOutlastsTheStopWaitIsHandedOff() throws Exception {
         Node first = fleet.start("web1", waiting("500ms"));
         Node second = fleet.start("web2", waiting("500ms"));
         JsonObject won = first.request("price", "t-1");

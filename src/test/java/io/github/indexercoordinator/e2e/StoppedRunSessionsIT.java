@@ -200,7 +200,7 @@ final class StoppedRunSessionsIT {
     }
 
     @Test
-    void forcedReleaseEndsTheWait() throws Exception {
+    void forcedReleaseEndsTheWaitForTableMaintenance() throws Exception {
         startServer("MySQL");
         SlowTable table = new SlowTable(mysql, 99_000);
         run("REPAIR TABLE big", "10m", "1s");
@@ -322,7 +322,7 @@ final class StoppedRunSessionsIT {
 
     @ParameterizedTest
     @CsvSource({"USAGE", "PROCESS"})
-    void refusedKillStoresTheResultAtOnce(String privilege) throws Exception {
+    void resultIsStoredAtOnceIfTheSessionCannotBeKilled(String privilege) throws Exception {
         startServer("MariaDB");
         mysql.tell("CREATE USER poor@'127.0.0.1'; GRANT ALL ON shop.* TO poor@'127.0.0.1'");
         mysql.tell("GRANT " + privilege + " ON *.* TO poor@'127.0.0.1'");

@@ -81,7 +81,7 @@ final class StoreOutagesIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"redis", "mysql"})
-    void storeThatReturnsWithAnEndedRunsLockKillsNothing(String store) throws Exception {
+    void staleLockInARecoveredStoreDoesNotStopTheCurrentRun(String store) throws Exception {
         Node node = fleet.start("web1", throughProxy() + jobs("8s", "price: { group: g }, stock: { group: g }"));
         FaultProxy link = store.equals("redis") ? fleet.redisLink(node) : mysqlLink;
         awaitBothStores(node);
@@ -203,7 +203,7 @@ final class StoreOutagesIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void splitOpensOverlapWhenTheLinksReturn(boolean afterBothRunsEnded) throws Exception {
+    void splitOpensAnOverlapProblemWhenConnectionsRecover(boolean afterBothRunsEnded) throws Exception {
         try (NotificationSink sink = new NotificationSink()) {
             String jobs = sink.settings() + jobs("6s", "price: {}");
             mysqlLink.refuse(true);

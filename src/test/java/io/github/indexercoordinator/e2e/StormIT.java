@@ -31,12 +31,12 @@ final class StormIT {
     }
 
     @Test
-    void aStormOfEqualTriggersKeepsNoHeartbeatWaiting() throws Exception {
+    void leaseSurvivesAFloodOfIdenticalTriggers() throws Exception {
         storm("'price'", "skipped");
     }
 
     @Test
-    void aStormOfDifferentOnesNeitherAndWhatIsTooMuchIsRejected() throws Exception {
+    void floodOfDistinctTriggersIsShedAndLeaseSurvives() throws Exception {
         storm("'{\"indexer\":\"price\",\"id\":\"' .. i .. '\"}'", "trigger-rejected");
     }
 

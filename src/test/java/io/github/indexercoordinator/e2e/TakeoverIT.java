@@ -36,7 +36,7 @@ final class TakeoverIT {
     }
 
     @Test
-    void oneOfManyTakesOverFromANodeThatIsCutOff() throws Exception {
+    void oneOfManyNodesTakesOverFromADisconnectedNode() throws Exception {
         fleet.start(MANY, SETTINGS);
         fleet.trigger("price", "t-1");
         Node first = fleet.holder("price");
@@ -54,7 +54,7 @@ final class TakeoverIT {
     }
 
     @Test
-    void aRunWhoseEndWasNotWrittenDownIsRepeatedByOne() throws Exception {
+    void runWhoseEndWasNotStoredIsRepeatedOnce() throws Exception {
         fleet.start(MANY, SETTINGS);
         fleet.trigger("price", "t-1");
         Node first = fleet.holder("price");
@@ -70,7 +70,7 @@ final class TakeoverIT {
     }
 
     @Test
-    void nobodyRepeatsARunWhoseReleaseNobodyHeard() throws Exception {
+    void finishedRunIsNotRepeatedAlthoughNodesMissedItsReleaseEvent() throws Exception {
         fleet.start(MANY, SETTINGS);
         fleet.trigger("price", "t-1");
         Node first = fleet.holder("price");
@@ -94,7 +94,7 @@ final class TakeoverIT {
     }
 
     @Test
-    void aRunThatIsInterruptedIsHandedOff() throws Exception {
+    void interruptedRunIsHandedOff() throws Exception {
         fleet.start(3, SETTINGS);
         fleet.trigger("price", "t-1");
         Node first = fleet.holder("price");
@@ -115,7 +115,7 @@ final class TakeoverIT {
     }
 
     @Test
-    void aRunThatEndedThreeNodesIsGivenUpByOne() throws Exception {
+    void runIsGivenUpAfterThreeNodesDiedDuringIt() throws Exception {
         fleet.start(5, SETTINGS);
         fleet.trigger("price", "t-1");
         String owner = "";
@@ -147,7 +147,7 @@ final class TakeoverIT {
     }
 
     @Test
-    void theLockOfAnotherProgramIsNotTakenOver() throws Exception {
+    void externalProgramsLockIsNotTakenOver() throws Exception {
         fleet.start(3, SETTINGS);
         fleet.probe().tell("set", "indexer_lock:price", "wrapper on web9", "px", 60_000);
         fleet.trigger("price", "t-1");
@@ -160,7 +160,7 @@ final class TakeoverIT {
     }
 
     @Test
-    void aNodeThatStartsLaterFindsAnAbandonedRun() throws Exception {
+    void nodeThatStartsLaterTakesOverAnAbandonedRun() throws Exception {
         Node first = fleet.start("web1", SETTINGS);
         JsonObject won = first.request("price", "t-1");
         Command command = first.command("price");

@@ -36,7 +36,7 @@ final class TenMinutesIT {
     }
 
     @Test
-    void theClusterRunsEachIndexerAndMagentosCronGroupOnOneServer() throws Exception {
+    void readmeClusterRunsAnIndexerAndIndexCronOnOneServerEach() throws Exception {
         try (Site site = new Site("ten-minutes");
                 NotificationSink sink = new NotificationSink()) {
             site.startRedis();

@@ -44,7 +44,7 @@ final class TracingIT {
     }
 
     @Test
-    void aTriggerIsOneTraceThroughRaceRunAndRelease() throws Exception {
+    void triggerRaceRunAndReleaseFormOneTrace() throws Exception {
         node.request("price", "nightly-1");
         node.command("price").exit(3);
         eventually("the trace is whole", () -> TELEMETRY.getSpans().size() == 4);
@@ -63,7 +63,7 @@ final class TracingIT {
     }
 
     @Test
-    void aSkippedTriggerIsATraceOfItsOwnThatSaysWhy() throws Exception {
+    void skippedTriggerHasItsOwnTraceWithTheReason() throws Exception {
         node.request("price", "nightly-1");
         node.request("price", "nightly-2");
         eventually("it is decided", () -> spans("trigger").size() == 1);
@@ -76,7 +76,7 @@ final class TracingIT {
     }
 
     @Test
-    void aRunThatWasQueuedIsATraceOfItsOwn() throws Exception {
+    void queuedRunHasItsOwnTrace() throws Exception {
         node.request("stock", "nightly-1");
         node.request("stock", "nightly-2");
         node.command("stock").exit(0);

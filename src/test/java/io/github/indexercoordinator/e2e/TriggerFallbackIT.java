@@ -64,7 +64,7 @@ final class TriggerFallbackIT {
     }
 
     @Test
-    void withoutRedisANodeOfThisHostIsAskedAndItsRunAwaited() throws Exception {
+    void triggerWaitGoesThroughTheLocalNodeWhileRedisIsDown() throws Exception {
         Node node = node();
         redis.kill();
         node.events().first("store-down", null);
@@ -80,7 +80,7 @@ final class TriggerFallbackIT {
     }
 
     @Test
-    void aWaitOutlivesARedisThatDiesInMidRun() throws Exception {
+    void triggerWaitSurvivesARedisFailureDuringTheRun() throws Exception {
         Node node = node();
         CompletableFuture<Integer> trigger = type("trigger price --wait --node " + node.url());
         Command command = node.command("price");
@@ -94,7 +94,7 @@ final class TriggerFallbackIT {
     }
 
     @Test
-    void whoeverFindsItHeldWithoutRedisIsToldSo() throws Exception {
+    void triggerWaitExitsWith75ForAHeldLockWhileRedisIsDown() throws Exception {
         Node node = node();
         redis.kill();
         node.events().first("store-down", null);
@@ -106,7 +106,7 @@ final class TriggerFallbackIT {
     }
 
     @Test
-    void aNodeRefusesTheCommandsOfAnotherShop() throws Exception {
+    void nodeRefusesATriggerCommandFromAnotherFleet() throws Exception {
         Node node = node();
         redis.kill();
         node.events().first("store-down", null);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 final class UnrepairedIndexIT extends ReindexFixture {
     @Test
-    void warningHidesNoOtherCauseAndEndsWithARebuildWithoutAnOverlap() throws Exception {
+    void wrongIndexWarningHidesNoOtherProblemAndEndsWithACleanRebuild() throws Exception {
         startSettledNode();
         Node node = nodes.get(0);
         shop.reindexDuringEachRebuild("--reset", SEARCH);
