@@ -36,7 +36,7 @@ final class CrashReportTest {
         "none,        0, true,  unconfirmed",
         "none,        0, false, nothing"
     })
-    void aMarkerFromAMinuteAgoIsJudgedByTheStoredRecord(
+    void storedNodeRecordDecidesWhetherALeftoverMarkerIsACrash(
             String stored, int ageSeconds, boolean writable, String verdict) {
         FleetHistory unreadable = FleetHistory.of(FleetHistory.Local.NONE);
         CrashReport report = new CrashReport(

@@ -35,7 +35,7 @@ final class EnvPhpWatchTest {
     }
 
     @Test
-    void fileIsEvaluatedOnceAMinuteAndAfterAnEdit() throws Exception {
+    void envPhpIsEvaluatedOnceAMinuteAndAfterAnEdit() throws Exception {
         assertThat(IntStream.range(0, 45).filter(poll -> watch.poll())).containsExactly(0, 20, 40);
         Files.writeString(file, "<?php return ['a' => 10];");
         assertThat(watch.poll()).isTrue();

@@ -46,7 +46,7 @@ final class ForbiddenDirectoryIT {
     }
 
     @Test
-    void runBlamesThePermissions() throws Exception {
+    void failedRunNamesTheDirectoryThatItCannotEnter() throws Exception {
         try (CoordinatorProcess node = start("run")) {
             Eventually.eventually("the node has started", () -> (node.out() + node.err()).contains("started"));
 
@@ -57,7 +57,7 @@ final class ForbiddenDirectoryIT {
     }
 
     @Test
-    void doctorBlamesThePermissions() throws Exception {
+    void doctorNamesThePathsThatItCannotAccess() throws Exception {
         assertThat(failureOf("doctor"))
                 .contains("cannot access " + home + " of inside")
                 .contains("cannot access " + home + "/app of below")

@@ -15,7 +15,7 @@ final class ForeignMessagesTest {
     private final ForeignMessages messages = new ForeignMessages(new DatabaseTag(5));
 
     @Test
-    void problemExpiresAnHourAfterTheLastMessage() {
+    void databaseMismatchProblemExpiresAnHourAfterTheLastMessage() {
         assertThat(messages.accept(Buffer.buffer("price"))).isTrue();
         assertThat(problems("09:00:00")).isEmpty();
 

@@ -79,7 +79,7 @@ final class HostNamesIT {
 
     @ParameterizedTest
     @CsvSource({"redis, standalone", "rediss, standalone", "redis, sentinel", "redis, cluster", "mysql, standalone"})
-    void pendingLookupIsNamed(String scheme, String topology) {
+    void connectionErrorNamesAPendingDnsLookup(String scheme, String topology) {
         assertThat(connect(scheme + "://test@" + HOST + ":" + port + "/0", topology))
                 .contains("DNS", "final dot", HOST + ".")
                 .doesNotContain("TLS");

@@ -25,7 +25,7 @@ final class MinimalHostIT {
     Path folder;
 
     @Test
-    void missingIpv6IsNamed() throws Exception {
+    void nodeReportsThatHttpHostNeedsIpv6() throws Exception {
         try (CoordinatorProcess node = start("env JAVA_TOOL_OPTIONS=-Djava.net.preferIPv4Stack=true", "::1")) {
             assertThat(node.exitCode()).isNotZero();
             assertThat(node.out() + node.err()).contains("http.host", "IPv6").doesNotContain("null");

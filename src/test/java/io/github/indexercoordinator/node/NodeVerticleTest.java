@@ -31,7 +31,7 @@ class NodeVerticleTest {
     private Path folder;
 
     @Test
-    void aNodeWhoseAddressIsTakenLeavesNothingStarted(Vertx vertx) throws Exception {
+    void nodeWhoseHttpPortIsInUseLeavesNothingDeployed(Vertx vertx) throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             NodeVerticle node = new NodeVerticle(
                     configuration(taken.getLocalPort()),

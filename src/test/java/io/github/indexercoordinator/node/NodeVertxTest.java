@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class NodeVertxTest {
     @Test
-    void anAddressThatMovesIsFoundThoughItsOldOneIsStillValid() throws Exception {
+    void changedDnsAddressIsFoundBeforeTheOldRecordExpires() throws Exception {
         try (NameServer names = new NameServer()) {
             Vertx vertx = names.vertx(new DnsSearch(List.of(), 1));
             names.address = 1;
@@ -37,7 +37,7 @@ class NodeVertxTest {
         "domain old|search . svc, redis, redis redis.svc",
         "'', redis, redis.lan redis"
     })
-    void namesAreTriedInTheOrderOfTheCLibrary(String lines, String host, String expected) throws Exception {
+    void searchDomainsAreTriedInTheSameOrderAsByTheCLibrary(String lines, String host, String expected) throws Exception {
         try (NameServer names = new NameServer()) {
             Vertx vertx = names.vertx(DnsSearch.parse(lines.replace('|', '\n'), Map.of(), "web1.lan"));
             answer(((VertxInternal) vertx)

@@ -27,7 +27,7 @@ final class CommandChecksTest {
     private Path root;
 
     @Test
-    void aProgramOfTheShopCanBeStarted() throws Exception {
+    void executableProgramInTheJobsDirectoryPassesTheCheck() throws Exception {
         program("rwxr-xr-x");
         Finding finding = look(ME, "bin/magento");
         assertEquals(Grade.OK, finding.grade(), finding::toString);
@@ -35,13 +35,13 @@ final class CommandChecksTest {
     }
 
     @Test
-    void aProgramThatMayNotBeExecutedIsAProblem() throws Exception {
+    void programWithoutExecutePermissionIsAProblem() throws Exception {
         program("rw-r--r--");
         assertEquals(Grade.PROBLEM, look(ME, "bin/magento").grade());
     }
 
     @Test
-    void aProgramOfAnotherOwnerIsAWarningUnlessThatIsRoot() throws Exception {
+    void programOfAnotherOwnerIsAWarningUnlessRootOwnsIt() throws Exception {
         program("rwxr-xr-x");
         if (ME.equals("root")) {
             assertEquals(Grade.OK, look("somebody-else", "bin/magento").grade());
@@ -57,7 +57,7 @@ final class CommandChecksTest {
     }
 
     @Test
-    void aProgramOfThePathNeedsNoOwner() {
+    void ownerOfAProgramOnThePathIsNotChecked() {
         assertEquals(Grade.OK, look("somebody-else", "sh").grade());
     }
 
@@ -71,7 +71,7 @@ final class CommandChecksTest {
     }
 
     @Test
-    void searchesTheJobsOwnPath() throws Exception {
+    void programIsSearchedOnTheJobsOwnPath() throws Exception {
         program("rwxr-xr-x");
         Duration any = Duration.ofSeconds(1);
         IndexerSettings job = new IndexerSettings(
@@ -82,7 +82,7 @@ final class CommandChecksTest {
     }
 
     @Test
-    void namesWindowsLineEndings() throws Exception {
+    void windowsLineEndingsInAScriptAreAProblem() throws Exception {
         program("rwxr-xr-x");
         Files.writeString(root.resolve("bin/magento"), "#!/bin/sh\r\n");
         Finding finding = look(ME, "bin/magento");

@@ -189,7 +189,7 @@ final class CrontabChecksTest {
     }
 
     @Test
-    void prefixKeepsTheShellOfTheCrontab() throws Exception {
+    void suggestedExecPrefixKeepsTheCrontabsShell() throws Exception {
         assertThat(warnings(SCHEDULED_JOBS, "SHELL=/bin/bash\n@hourly source .env && bin/manual"))
                 .singleElement()
                 .asString()

@@ -33,25 +33,25 @@ final class FleetChecksTest {
         "1.9.0,1.10.0,true",
         "1.9.0,2.0.0,false"
     })
-    void neighboursDifferByOneMinorVersion(String one, String other, boolean neighbours) {
+    void compatibleVersionsDifferByAtMostOneMinorVersion(String one, String other, boolean neighbours) {
         assertEquals(neighbours, Versions.neighbours(one, other));
         assertEquals(neighbours, Versions.neighbours(other, one));
     }
 
     @ParameterizedTest
     @CsvSource({"1000,OK", "-1000,OK", "1001,WARNING", "-1001,WARNING"})
-    void clocksMayBeASecondApart(long millis, Grade grade) {
+    void clockDifferenceAboveOneSecondIsAWarning(long millis, Grade grade) {
         assertEquals(grade, worst(ClockChecks.of(Map.of("redis", Duration.ofMillis(millis)))));
     }
 
     @Test
-    void theStoresClocksAreComparedAsWell() {
+    void storeClocksAreAlsoComparedWithEachOther() {
         Map<String, Duration> clocks = Map.of("redis", Duration.ofMillis(-600), "mysql", Duration.ofMillis(600));
         assertEquals(Grade.WARNING, worst(ClockChecks.of(clocks)));
     }
 
     @Test
-    void theMiddleOfTheQuestionIsCompared() {
+    void clockOffsetIsMeasuredAtTheMidpointOfTheRequest() {
         Instant asked = Instant.parse("2026-11-30T03:10:00Z");
         assertEquals(Duration.ofMillis(50), ClockChecks.ahead(asked, asked.plusMillis(100), asked.plusMillis(100)));
     }
@@ -67,7 +67,7 @@ final class FleetChecksTest {
         "1, GRANT SELECT ON `supermarket`.`process_log` TO `c`, false, WARNING",
         "2, 'GRANT PROCESS, SUPER ON *.* TO `c`', false, WARNING",
     })
-    void aMysqlThatKeepsItsCommitsAndLetsUsEndSessionsIsWell(
+    void mysqlNeedsDurableCommitsAndThePrivilegeToKillSessions(
             long flush, String grant, boolean sharesUser, Grade grade) {
         assertEquals(
                 grade,
@@ -85,7 +85,7 @@ final class FleetChecksTest {
         "8.4.2, 'PROCESS,CONNECTION_ADMIN,SYSTEM_USER', false",
         "10.11.6-MariaDB, 'PROCESS, CONNECTION ADMIN', false"
     })
-    void namesSystemUserWhereMysqlMayNeedIt(String version, String privileges, boolean named) {
+    void systemUserPrivilegeIsNamedWhereMysqlMayNeedIt(String version, String privileges, boolean named) {
         List<String> grants = List.of("GRANT " + privileges + " ON *.* TO `c`");
         List<Finding> findings = MysqlChecks.of(
                 new MysqlServer("m:1", version, Instant.EPOCH, 1, grants),

@@ -26,7 +26,7 @@ final class JobChecksTest {
         maskFile: .env.local                            ¦ ´´                                      ¦ .env.local does not exist
         """)
     @Tag("gate")
-    void silentMistakeIsAWarning(String job, String settings, String warning) throws Exception {
+    void jobMistakeThatWouldGoUnnoticedIsAWarning(String job, String settings, String warning) throws Exception {
         Files.writeString(folder.resolve(".env"), "A=${B}");
         Path file = Files.writeString(
                 folder.resolve("c.yaml"), "jobs: { a: { directory: " + folder + ", " + job + " } }\n" + settings);

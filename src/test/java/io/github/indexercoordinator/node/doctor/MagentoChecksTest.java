@@ -24,7 +24,7 @@ final class MagentoChecksTest {
         "magento/framework,                  2.4.8-beta1, WARNING, Magento Open Source 2.4.8-beta1 has not been tested",
         "magento/product-enterprise-edition, 2.4.8,       WARNING, Adobe Commerce 2.4.8 has not been tested",
     })
-    void versionIsNamed(String otherPackage, String version, Grade grade, String text) throws Exception {
+    void doctorNamesMagentosEditionAndVersion(String otherPackage, String version, Grade grade, String text) throws Exception {
         Files.writeString(root.resolve("composer.lock"), """
                 {"packages": [{"name": "magento/product-community-edition", "version": "%2$s"},
                               {"name": "%1$s", "version": "%2$s"}]}""".formatted(otherPackage, version));
@@ -43,7 +43,7 @@ final class MagentoChecksTest {
     }
 
     @Test
-    void searchOnUpdateOnSaveKeepsNoListings() {
+    void keepUnchangedListingsIsFlaggedIfSearchUpdatesOnSave() {
         assertThat(MagentoChecks.listingsNotKept(List.of("catalog_product_price")))
                 .isEmpty();
         assertThat(MagentoChecks.listingsNotKept(List.of("catalogsearch_fulltext"))

@@ -28,7 +28,7 @@ class PermissionChecksTest {
                 "defaults: { env: { API_KEY: hunter2 } }",
                 "defaults: { command: [a, --password, hunter2] }"
             })
-    void aSecretMayBeReadableByTheGroupOnly(String yaml) throws Exception {
+    void fileWithASecretMayBeGroupReadableButNotWorldReadable(String yaml) throws Exception {
         assertThat(check(yaml, "rw-r-----")).isEmpty();
         assertThat(check(yaml, "rw-r--r--")).singleElement().asString().contains("c.yaml contains a secret");
     }
@@ -46,13 +46,13 @@ class PermissionChecksTest {
     }
 
     @Test
-    void theShippedFileContainsNoSecret() throws Exception {
+    void shippedConfigurationContainsNoSecret() throws Exception {
         assertThat(check(Files.readString(Path.of("conf/coordinator.yaml")), "rw-r--r--"))
                 .isEmpty();
     }
 
     @Test
-    void aPasswordFileIsCheckedToo() throws Exception {
+    void worldReadablePasswordFileIsReported() throws Exception {
         chmod(Files.writeString(folder.resolve("redis.txt"), "hunter2"), "rw-r--r--");
 
         assertThat(check("redis: { passwordFile: redis.txt }", "rw-r--r--"))

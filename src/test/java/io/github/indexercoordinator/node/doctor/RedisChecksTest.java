@@ -28,7 +28,7 @@ final class RedisChecksTest {
             """;
 
     @Test
-    void aHealthyServerIsWell() {
+    void healthyRedisCausesNoWarning() {
         assertEquals(List.of(), troubles(HEALTHY));
     }
 
@@ -41,7 +41,7 @@ final class RedisChecksTest {
         "aof_last_write_status:ok, aof_last_write_status:err, PROBLEM, could not write",
         "aof_enabled:1, '', WARNING, cannot check persistence",
     })
-    void aLineThatDiffersIsFound(String healthy, String ill, Grade grade, String words) {
+    void unhealthyInfoValueIsReportedWithAdvice(String healthy, String ill, Grade grade, String words) {
         List<Finding> troubles = troubles(HEALTHY.replace(healthy, ill));
         assertEquals(1, troubles.size(), troubles::toString);
         assertEquals(grade, troubles.get(0).grade());
@@ -56,7 +56,7 @@ final class RedisChecksTest {
     }
 
     @Test
-    void whatIsRefusedIsNamed() {
+    void commandThatTheAclDeniesIsReportedAsAProblem() {
         List<Finding> troubles = troubles(new RedisFacts(
                 "r:1", RedisFacts.read(HEALTHY), Optional.of(List.of("PTTL indexer_lock:doctor")), MagentoKeys.NONE));
         assertTrue(troubles.get(0).what().contains("may not PTTL indexer_lock:doctor"), troubles::toString);
@@ -71,7 +71,7 @@ final class RedisChecksTest {
     }
 
     @Test
-    void aServerThatTellsNothingIsOnlyDoubted() {
+    void redisThatRevealsNoFactsCausesOnlyWarnings() {
         List<Finding> troubles = troubles(new RedisFacts("r:1", Map.of(), Optional.empty(), MagentoKeys.NONE));
         assertEquals(3, troubles.size(), troubles::toString);
         assertTrue(troubles.stream().allMatch(finding -> finding.grade() == Grade.WARNING), troubles::toString);
@@ -85,7 +85,7 @@ final class RedisChecksTest {
     }
 
     @Test
-    void appendOnlyIsEnabledWithoutARestart() {
+    void adviceEnablesAppendOnlyWithoutARestart() {
         assertThat(troubles(HEALTHY.replace("aof_enabled:1", "aof_enabled:0"))
                         .get(0)
                         .advice())
@@ -95,7 +95,7 @@ final class RedisChecksTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"maxmemory:100\nused_memory:95\nmaxmemory_policy:noeviction", "maxmemory_policy:allkeys-lru"})
-    void locksAreMovedOnlyWhileAllNodesAreStopped(String memory) {
+    void adviceToMoveTheLocksSaysToStopAllNodesFirst(String memory) {
         Map<String, String> info = RedisFacts.read(memory + "\naof_enabled:0");
         assertThat(troubles(new RedisFacts("r:1", info, Optional.of(List.of()), MagentoKeys.CACHE)))
                 .hasSize(3)

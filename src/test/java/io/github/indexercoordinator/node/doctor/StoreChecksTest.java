@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class StoreChecksTest {
     @ParameterizedTest
     @CsvSource({"READONLY,PROBLEM", "NOPERM,PROBLEM", "'',SILENT", "WRONGPASS,SILENT"})
-    void whatWaitingWillNotHealIsAProblem(String code, Grade grade) {
+    void readOnlyOrNoPermissionErrorIsAProblemRatherThanAnOutage(String code, Grade grade) {
         Finding finding = StoreChecks.silence("redis", new LinkFailure(Kind.REFUSED, code, "no"), "it says no");
         assertEquals(grade, finding.grade());
         assertFalse(finding.advice().isEmpty());
@@ -32,7 +32,7 @@ final class StoreChecksTest {
         "mysql,1665,Cannot execute statement,set binlog_format=ROW",
         "redis,OOM,OOM command not allowed when used memory > maxmemory,free memory"
     })
-    void theAdviceFitsTheFault(String store, String code, String why, String advice) {
+    void adviceMatchesTheStoresErrorCode(String store, String code, String why, String advice) {
         Finding finding = StoreChecks.silence(store, new LinkFailure(Kind.REFUSED, code, why), why);
         assertTrue(finding.advice().startsWith(advice), finding.advice());
     }
@@ -52,7 +52,7 @@ final class StoreChecksTest {
     }
 
     @Test
-    void theIndexerThatBearsTheLeastDecidesWhetherAFailoverMayTakeThatLong() {
+    void shortestTtlLimitsTheFailoverTime() {
         List<IndexerSettings> indexers = List.of(indexer("price", 60), indexer("stock", 30));
         Finding slow = StoreChecks.failover(Duration.ofSeconds(30), indexers).orElseThrow();
         assertEquals(Grade.WARNING, slow.grade());

@@ -62,7 +62,7 @@ class AccessTest {
         "2130706433, 421"
     })
     @Tag("gate")
-    void onlyAddressesAndOurOwnNamesAreThisNode(String host, int status) throws Exception {
+    void hostHeaderMustBeAnIpAddressOrTheNodesOwnName(String host, int status) throws Exception {
         String request = "GET /health/live HTTP/1.1\r\nHost: %s\r\nConnection: close\r\n\r\n".formatted(host);
 
         assertEquals(status, new TestNode(vertx).start().exchange(request).status());
@@ -129,7 +129,7 @@ class AccessTest {
 
     @ParameterizedTest
     @CsvSource({"/health/live, 200", "/health/ready, 503"})
-    void headGivesTheHealthWithoutABody(String path, int status) throws Exception {
+    void headRequestReturnsTheHealthStatusWithoutABody(String path, int status) throws Exception {
         TestNode node = new TestNode(vertx);
         node.missing = List.of("no lock store responds");
 
@@ -141,7 +141,7 @@ class AccessTest {
 
     @ParameterizedTest
     @CsvSource({"/health/live, 200", "/health/ready, 503"})
-    void defaultCheckOfHaproxyGivesTheHealth(String path, int status) throws Exception {
+    void haproxysDefaultOptionsCheckReturnsTheHealthStatus(String path, int status) throws Exception {
         TestNode node = new TestNode(vertx);
         node.missing = List.of("no lock store responds");
 
@@ -159,7 +159,7 @@ class AccessTest {
         "http://127.0.0.1, 403",
         "null, 403"
     })
-    void foreignPagesAreKeptOut(String origin, int status) throws Exception {
+    void requestFromAnotherOriginIsForbidden(String origin, int status) throws Exception {
         String request = "GET /api/indexers HTTP/1.1\r\nHost: 127.0.0.1:8085\r\nOrigin: %s\r\nConnection: close\r\n\r\n"
                 .formatted(origin.replace("{host}", "127.0.0.1:8085"));
 
@@ -178,7 +178,7 @@ class AccessTest {
         "/health/live, '', 200",
         "/health/ready, '', 200"
     })
-    void elsewhereThanOnLoopbackTheTokenIsNeeded(String path, String authorization, int status) throws Exception {
+    void apiNeedsTheTokenWhenListeningBeyondLoopback(String path, String authorization, int status) throws Exception {
         RawHttp everywhere = new TestNode(vertx).start("0.0.0.0", Duration.ofSeconds(10));
 
         assertEquals(
@@ -196,7 +196,7 @@ class AccessTest {
 
     @ParameterizedTest
     @MethodSource("loopbackHosts")
-    void onLoopbackItIsNot(String host) throws Exception {
+    void loopbackNeedsNoToken(String host) throws Exception {
         RawHttp local = new TestNode(vertx).start(host, Duration.ofSeconds(10));
 
         assertEquals(
@@ -204,7 +204,7 @@ class AccessTest {
     }
 
     @Test
-    void anUnknownPathAndAWrongMethodAreProblems() throws Exception {
+    void unknownPathMalformedPathAndWrongMethodAreClientErrors() throws Exception {
         RawHttp http = new TestNode(vertx).start();
 
         assertEquals(404, http.get("/nothing").status());
@@ -216,7 +216,7 @@ class AccessTest {
     }
 
     @Test
-    void browsersMayNeitherGuessNorStoreNorFrame() throws Exception {
+    void responseHeadersForbidSniffingCachingAndFraming() throws Exception {
         RawHttp.Answer answer = new TestNode(vertx).start().get("/health/live");
 
         assertTrue(answer.hasHeader("x-content-type-options: nosniff"));
@@ -225,7 +225,7 @@ class AccessTest {
     }
 
     @Test
-    void aHeadThatDripsInIsCutOff() throws Exception {
+    void incompleteRequestHeadersTimeOutAndCloseTheConnection() throws Exception {
         RawHttp impatient = new TestNode(vertx).start("127.0.0.1", Duration.ofMillis(300));
 
         assertEquals(
@@ -234,7 +234,7 @@ class AccessTest {
     }
 
     @Test
-    void aBodyThatDripsInIsCutOff() throws Exception {
+    void incompleteRequestBodyTimesOutWith408() throws Exception {
         RawHttp impatient = new TestNode(vertx).start("127.0.0.1", Duration.ofMillis(300));
 
         RawHttp.Answer answer = impatient.exchange(
@@ -267,7 +267,7 @@ class AccessTest {
 
     @Test
     @Tag("gate")
-    void connectionsThatAreKeptOpenKeepNobodyOut() throws Exception {
+    void idleKeepAliveConnectionsDoNotBlockNewClients() throws Exception {
         RawHttp http = new TestNode(vertx).start("127.0.0.1", Duration.ofMinutes(1));
         byte[] request = "GET /health/live HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
         List<Socket> answered = new ArrayList<>();
@@ -287,7 +287,7 @@ class AccessTest {
     }
 
     @Test
-    void betweenTwoRequestsOfOneClientOthersHaveTheirTurn() throws Exception {
+    void otherTasksRunBetweenPipelinedRequests() throws Exception {
         List<String> order = new CopyOnWriteArrayList<>();
         RawHttp http = serve(request -> {
             order.add("request");
@@ -304,7 +304,7 @@ class AccessTest {
     }
 
     @Test
-    void answersThatNobodyReadsMakeRoomForOthers() throws Exception {
+    void connectionIsClosedWhenUnreadResponsesExceedTheLimit() throws Exception {
         Buffer mebibyte = Buffer.buffer(new byte[1 << 20]);
         RawHttp http = serve(request -> request.end(mebibyte));
         List<Socket> silent = new ArrayList<>();
@@ -337,7 +337,7 @@ class AccessTest {
     }
 
     @Test
-    void whoeverLeavesInMidRequestIsNoErrorOfOurs() throws Exception {
+    void clientThatDisconnectsDuringARequestLogsNoError() throws Exception {
         Promise<Void> gone = Promise.promise();
         HttpVerticle server = new HttpVerticle(
                 new HttpSettings("127.0.0.1", 0, Secret.NONE),
@@ -365,7 +365,7 @@ class AccessTest {
     }
 
     @Test
-    void anAddressInUseIsNamed() throws IOException {
+    void errorNamesTheHttpAddressThatIsInUse() throws IOException {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             HttpSettings settings = new HttpSettings("127.0.0.1", taken.getLocalPort(), Secret.NONE);
             HttpVerticle late =

@@ -41,7 +41,7 @@ class CancelRoutesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {PATH, PATH + "/", "/api//cancellations/stock", "/api/%63ancellations/stock"})
-    void tokenIsRequiredOnLoopback(String path) throws IOException {
+    void cancellationNeedsTheTokenEvenOnLoopback(String path) throws IOException {
         startRun();
 
         assertThat(http.send("POST", path, "").status()).isEqualTo(401);
@@ -51,13 +51,13 @@ class CancelRoutesTest {
     }
 
     @Test
-    void unknownJobIsNotFound() throws IOException {
+    void cancellationOfAnUnknownJobIsNotFound() throws IOException {
         assertThat(http.send("POST", "/api/cancellations/stok", "", TOKEN).status())
                 .isEqualTo(404);
     }
 
     @Test
-    void storeOutageIsUnavailable() throws IOException {
+    void cancellationDuringAStoreOutageReturns503() throws IOException {
         node.locks.silent = true;
 
         assertThat(http.send("POST", PATH, "", TOKEN).status()).isEqualTo(503);

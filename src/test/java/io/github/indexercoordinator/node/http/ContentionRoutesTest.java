@@ -30,7 +30,7 @@ class ContentionRoutesTest {
     }
 
     @Test
-    void withoutAStoreTheNodeTellsWhatItRemembersAndThatThisIsNotAll() throws IOException {
+    void contentionWithoutAStoreComesFromMemoryAndIsMarkedPartial() throws IOException {
         node.recent.addReceived(new JsonObject()
                 .put("event", "skipped")
                 .put("indexer", "price")
@@ -50,14 +50,14 @@ class ContentionRoutesTest {
     }
 
     @Test
-    void aJobThatAReloadHasAddedSinceTheHistoryWasReadIsLeftOut() throws IOException {
+    void jobAddedAfterTheHistoryWasReadIsLeftOutOfTheReport() throws IOException {
         node.jobsWithHistory = List.of("stock");
 
         assertEquals(1, get("").getJsonArray("indexers").size());
     }
 
     @Test
-    void theParametersSayWhatIsWanted() throws IOException {
+    void sinceAndIndexerParametersSelectTheContentionReport() throws IOException {
         assertEquals("2026-11-29T16:05:00.000Z", get("").getString("since"));
         assertEquals("2026-11-30T15:35:00.000Z", get("?since=30m").getString("since"));
         JsonArray both = get("?indexer=stock&indexer=price&indexer=stock").getJsonArray("indexers");
@@ -70,12 +70,12 @@ class ContentionRoutesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"since=yesterday", "since=2027-01-01T00:00:00Z"})
-    void whatCannotBeLookedAtIsRefused(String parameter) throws IOException {
+    void malformedOrFutureSinceIsABadRequest(String parameter) throws IOException {
         assertEquals(400, http.get("/api/contention?" + parameter).status());
     }
 
     @Test
-    void nothingIsKeptForLongerThanThat() throws IOException {
+    void sinceBeyondTheContentionLimitIsABadRequest() throws IOException {
         long days = Limits.CONTENTION_TIME.toDays();
 
         assertEquals(200, http.get("/api/contention?since=" + days + "d").status());
@@ -91,7 +91,7 @@ class ContentionRoutesTest {
     }
 
     @Test
-    void anUnknownIndexerIsNotFound() throws IOException {
+    void contentionOfAnUnknownJobIsNotFound() throws IOException {
         RawHttp.Answer answer = http.get("/api/contention?indexer=stok");
         assertEquals(404, answer.status());
         assertTrue(answer.body().contains("stock"), answer.body());

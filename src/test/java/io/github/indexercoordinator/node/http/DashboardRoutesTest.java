@@ -35,7 +35,7 @@ class DashboardRoutesTest {
         "/dashboard/uplot.js, text/javascript; charset=utf-8",
         "/dashboard/uplot.css, text/css; charset=utf-8"
     })
-    void filesComeWithTheirTypeAndAStrictPolicy(String path, String type) throws IOException {
+    void dashboardFilesHaveTheirContentTypeAndAStrictPolicy(String path, String type) throws IOException {
         RawHttp.Answer answer = http.get(path);
 
         assertEquals(200, answer.status());
@@ -48,7 +48,7 @@ class DashboardRoutesTest {
     }
 
     @Test
-    void aFileThatIsKnownIsNotSentAgain() throws IOException {
+    void matchingEtagReturnsNotModified() throws IOException {
         RawHttp.Answer first = http.get("/");
         Matcher tag = Pattern.compile("(?i)etag: (\\S+)").matcher(first.text());
         assertTrue(tag.find(), first.text());
@@ -70,12 +70,12 @@ class DashboardRoutesTest {
                 "/dashboard/",
                 "/version.properties"
             })
-    void nothingElseIsServed(String path) throws IOException {
+    void pathsOutsideTheDashboardFilesAreNotFound(String path) throws IOException {
         assertEquals(404, http.get(path).status());
     }
 
     @Test
-    void itNamesNoOtherHost() throws IOException {
+    void dashboardPageRefersToNoOtherHost() throws IOException {
         assertTrue(!http.get("/").body().contains("://"), "the page refers to another host");
     }
 }

@@ -53,7 +53,7 @@ class EventRoutesTest {
     }
 
     @Test
-    void eventsOfThisNodeAndOfOthersComeWithIdsAndHeartbeatsDoNot() throws IOException {
+    void streamHasLocalAndRemoteEventsWithIdsButNoHeartbeats() throws IOException {
         Reader reader = read("/api/events");
         JsonObject elsewhere = new EventJson("web2").write(SampleEvents.skipped());
 
@@ -68,7 +68,7 @@ class EventRoutesTest {
     }
 
     @Test
-    void heartbeatsComeToWhoAsksForThem() throws IOException {
+    void heartbeatsAreStreamedOnRequest() throws IOException {
         Reader reader = read("/api/events?heartbeats=true");
 
         node.recent.publish(SampleEvents.heartbeat(), false);
@@ -77,7 +77,7 @@ class EventRoutesTest {
     }
 
     @Test
-    void whoComesBackGetsWhatHappenedMeanwhile() throws IOException {
+    void lastEventIdReplaysMissedEvents() throws IOException {
         node.recent.publish(SampleEvents.won(), true);
         node.recent.publish(SampleEvents.released(), true);
         String seen = node.recent.oldestFirst().get(0).id().toString();
@@ -101,12 +101,12 @@ class EventRoutesTest {
     }
 
     @Test
-    void malformedQueryParameterIsRefused() throws IOException {
+    void malformedLastEventIdParameterIsRefused() throws IOException {
         assertThat(http.get("/api/events?lastEventId=yesterday").status()).isEqualTo(400);
     }
 
     @Test
-    void whatACommandHasPrintedIsForThoseWhoKnowTheToken() throws IOException {
+    void outputTailIsStreamedOnlyWithTheToken() throws IOException {
         Reader stranger = read("/api/events");
         Reader trusted = read("/api/events", "Authorization: Bearer " + TestNode.TOKEN);
 
@@ -117,12 +117,12 @@ class EventRoutesTest {
     }
 
     @Test
-    void anIdThatIsNoneIsRefused() throws IOException {
+    void malformedLastEventIdHeaderIsRefused() throws IOException {
         assertEquals(400, http.get("/api/events", "Last-Event-ID: yesterday").status());
     }
 
     @Test
-    void oneIndexersEventsCanBePickedOut() throws IOException {
+    void eventStreamCanBeFilteredByJob() throws IOException {
         Reader reader = read("/api/events?indexer=price");
 
         node.recent.publish(SampleEvents.storeUp(), false);
@@ -132,7 +132,7 @@ class EventRoutesTest {
     }
 
     @Test
-    void oneReaderTooManyIsSentAwayUntilOneLeaves() throws IOException {
+    void subscriberBeyondTheLimitIsRefused() throws IOException {
         for (int i = 0; i < Limits.EVENT_READERS; i++) {
             read("/api/events");
         }
@@ -145,7 +145,7 @@ class EventRoutesTest {
 
     @Test
     @Tag("gate")
-    void aReaderThatDoesNotReadIsDropped() throws IOException {
+    void subscriberThatDoesNotReadIsDropped() throws IOException {
         Reader reader = read("/api/events");
         int told = 40_000;
         // The kernel may be configured with a receive buffer large enough for all the events.
@@ -159,7 +159,7 @@ class EventRoutesTest {
     }
 
     @Test
-    void stoppingEndsTheStreamAsItShould() throws Exception {
+    void stoppingTheNodeEndsTheEventStreamCleanly() throws Exception {
         Reader reader = read("/api/events");
 
         node.stop();

@@ -17,7 +17,7 @@ class HistoryReadLimiterTest {
     private final List<Promise<String>> begun = new ArrayList<>();
 
     @Test
-    void aFewAreAnsweredAtATimeAndTheNewestFirst() {
+    void concurrentHistoryReadsAreLimitedAndTheNewestGoesFirst() {
         List<Future<String>> answers = ask(Limits.HISTORY_READERS + 2);
         assertEquals(Limits.HISTORY_READERS, begun.size());
 
@@ -30,7 +30,7 @@ class HistoryReadLimiterTest {
     }
 
     @Test
-    void whoHasWaitedLongestIsSentAwayWhenTooManyAsk() {
+    void oldestWaitingReadIsRejectedWhenTheQueueIsFull() {
         List<Future<String>> answers = ask(Limits.HISTORY_READERS + Limits.HISTORY_WAITING + 1);
 
         assertEquals(1, answers.stream().filter(Future::isComplete).count());

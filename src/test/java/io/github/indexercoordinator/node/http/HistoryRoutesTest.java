@@ -45,7 +45,7 @@ class HistoryRoutesTest {
     }
 
     @Test
-    void theParametersSayWhatIsWanted() throws IOException {
+    void queryParametersAreParsedIntoTheHistoryQuery() throws IOException {
         node.history = this::ask;
 
         assertEquals(
@@ -84,7 +84,7 @@ class HistoryRoutesTest {
                 "limit=0",
                 "limit=" + (Limits.HISTORY_EVENTS + 1)
             })
-    void whatCannotBeReadIsRefused(String parameter) throws IOException {
+    void invalidHistoryParameterIsABadRequest(String parameter) throws IOException {
         RawHttp.Answer answer = http.get("/api/history?" + parameter);
 
         assertEquals(400, answer.status());
@@ -92,7 +92,7 @@ class HistoryRoutesTest {
     }
 
     @Test
-    void whileTheStoreIsSilentTheNodeTellsWhatItRemembers() throws IOException {
+    void historyComesFromMemoryWhileTheStoreIsDown() throws IOException {
         History silent = query -> Future.failedFuture("redis is silent");
         node.history = new FleetHistory(List.of(silent), Optional.empty(), LedgerHistory.NONE, node.memory);
         node.recent.publish(SampleEvents.won(), true);
@@ -114,7 +114,7 @@ class HistoryRoutesTest {
     }
 
     @Test
-    void anIncompleteAnswerSaysSinceWhenItIsComplete() throws IOException {
+    void incompleteHistoryStatesSinceWhenItIsComplete() throws IOException {
         Instant loss = Instant.parse("2026-11-30T03:10:00Z");
         node.history = query -> Future.succeededFuture(History.Page.of(query, List.of(), Optional.of(loss)));
 
@@ -136,7 +136,7 @@ class HistoryRoutesTest {
     }
 
     @Test
-    void anOutputThatIsNotKeptIsSaidToBeGone() throws IOException {
+    void outputOfAnUnknownRunIsNotFound() throws IOException {
         RawHttp.Answer answer = output("Authorization: Bearer " + TestNode.TOKEN);
 
         assertEquals(404, answer.status());
@@ -144,14 +144,14 @@ class HistoryRoutesTest {
     }
 
     @Test
-    void whatCommandsPrintIsNotForEveryUserOfThisHost() throws IOException {
+    void runOutputRequiresTheTokenOnLoopback() throws IOException {
         node.outputs.begin("0123456789abcdef").accept("password: s3cret");
 
         assertEquals(401, output("Accept: */*").status());
     }
 
     @Test
-    void norIsItInTheEvents() throws IOException {
+    void historyAndOverviewIncludeOutputOnlyWithTheToken() throws IOException {
         node.recent.addReceived(new JsonObject()
                 .put("event", "released")
                 .put("indexer", "price")

@@ -39,7 +39,7 @@ class IndexerRoutesTest {
     }
 
     @Test
-    void whetherATriggersRunHasCompletedIsToldToWhoAsks() throws IOException {
+    void triggerIdParameterReportsWhetherItsRunIsDone() throws IOException {
         node.locks.remembers("stock", LAST);
         assertEquals(
                 true,
@@ -51,7 +51,7 @@ class IndexerRoutesTest {
     }
 
     @Test
-    void allAreListedInOrderWithTheirStateHere() throws IOException {
+    void allJobsAreListedInOrderWithTheirLocalState() throws IOException {
         assertEquals(
                 "{\"node\":\"web1\",\"indexers\":[{\"indexer\":\"stock\",\"state\":\"racing\",\"nextScheduledAt\":null},"
                         + "{\"indexer\":\"price\",\"state\":\"unknown\",\"nextScheduledAt\":null}]}",
@@ -59,7 +59,7 @@ class IndexerRoutesTest {
     }
 
     @Test
-    void theHolderIsShownWithTheTimeLeft() throws IOException {
+    void heldLockShowsItsHolderAndRemainingTime() throws IOException {
         node.locks.running("stock", WEB2, Duration.ofSeconds(18), Duration.ofSeconds(41));
 
         JsonObject stock = stock();
@@ -75,7 +75,7 @@ class IndexerRoutesTest {
     }
 
     @Test
-    void aForeignHolderHasNoNodeAndPerhapsNoEnd() throws IOException {
+    void externalLockWithoutExpiryShowsNoNodeOrRemainingTime() throws IOException {
         node.locks.held("stock", "tok", Duration.ofSeconds(41));
         node.locks.endless = true;
 
@@ -104,7 +104,7 @@ class IndexerRoutesTest {
     }
 
     @Test
-    void aSilentStoreIsNotMistakenForAFreeLock() throws IOException {
+    void unreachableStoreIsNotMistakenForAFreeLock() throws IOException {
         node.locks.silent = true;
 
         JsonObject stock = stock();
@@ -115,7 +115,7 @@ class IndexerRoutesTest {
     }
 
     @Test
-    void anUnknownIndexerIsNotFound() throws IOException {
+    void unknownJobIsNotFoundAndItsNameIsEscaped() throws IOException {
         RawHttp.Answer answer = http.get("/api/indexers/st%0Aock");
 
         assertEquals(404, answer.status());
@@ -123,7 +123,7 @@ class IndexerRoutesTest {
     }
 
     @Test
-    void liveNeverDependsOnStoresAndReadySaysWhatIsMissing() throws IOException {
+    void livenessIgnoresStoresAndReadinessListsItsReasons() throws IOException {
         node.missing = List.of("redis does not respond");
         node.stopping = true;
 
@@ -136,7 +136,7 @@ class IndexerRoutesTest {
     }
 
     @Test
-    void aSoundNodeIsReady() throws IOException {
+    void healthyNodeIsReady() throws IOException {
         assertEquals(200, http.get("/health/ready").status());
     }
 

@@ -30,7 +30,7 @@ class LockRoutesTest {
     }
 
     @Test
-    void theHolderLosesTheLockAndTheTimeLeftStands() throws IOException {
+    void deleteRevokesARunsLockAndKeepsItsRemainingTime() throws IOException {
         running();
         JsonObject answer = deleted("/api/locks/stock");
         assertEquals(REVOKED, node.locks.owner("stock"));
@@ -42,21 +42,21 @@ class LockRoutesTest {
     }
 
     @Test
-    void theLockOfAnotherProgramIsDeleted() throws IOException {
+    void externalProgramsLockIsDeleted() throws IOException {
         node.locks.held("stock", "shell:42", Duration.ofSeconds(40));
         assertEquals(true, deleted("/api/locks/stock").getBoolean("free"));
         assertEquals("", node.locks.owner("stock"));
     }
 
     @Test
-    void nowDeletesAny() throws IOException {
+    void deleteWithNowFreesARunsLockImmediately() throws IOException {
         running();
         assertEquals(true, deleted("/api/locks/stock?now=true").getBoolean("free"));
         assertEquals("", node.locks.owner("stock"));
     }
 
     @Test
-    void aFreeOrRevokedLockIsLeftAsItIs() throws IOException {
+    void deleteLeavesAFreeOrRevokedLockUnchanged() throws IOException {
         assertEquals(true, deleted("/api/locks/stock").getBoolean("free"));
         running();
         deleted("/api/locks/stock");
@@ -67,7 +67,7 @@ class LockRoutesTest {
     }
 
     @Test
-    void aRevokedLockGoesWhenItIsToBeFreeNow() throws IOException {
+    void deleteWithNowFreesARevokedLock() throws IOException {
         running();
         deleted("/api/locks/stock");
         deleted("/api/locks/stock?now=true");
@@ -75,14 +75,14 @@ class LockRoutesTest {
     }
 
     @Test
-    void theTokenIsNeededOnLoopbackToo() throws IOException {
+    void deletingALockNeedsTheTokenEvenOnLoopback() throws IOException {
         running();
         assertEquals(401, http.send("DELETE", "/api/locks/stock", "").status());
         assertEquals(WEB2, node.locks.owner("stock"));
     }
 
     @Test
-    void anUnknownIndexerIsNotFoundAndASilentStoreUnavailable() throws IOException {
+    void lockDeletionReturns404ForAnUnknownJobAnd503InAnOutage() throws IOException {
         assertEquals(404, http.send("DELETE", "/api/locks/stok", "", TOKEN).status());
         node.locks.silent = true;
         assertEquals(503, http.send("DELETE", "/api/locks/stock", "", TOKEN).status());

@@ -38,7 +38,7 @@ class OverviewRoutesTest {
     }
 
     @Test
-    void theOverviewHasSettingsAndWhatWasHeard() throws IOException {
+    void overviewHasEachJobsSettingsAndRecentEvents() throws IOException {
         node.recent.publish(SampleEvents.won(), true);
 
         JsonObject overview = get("/api/overview");
@@ -54,7 +54,7 @@ class OverviewRoutesTest {
     }
 
     @Test
-    void everyLockIsToldAndHowTheStoresAre() throws IOException {
+    void locksRouteListsEveryLockAndTheStoresHealth() throws IOException {
         node.health.listenerFor("redis").down(new LinkFailure(Kind.NOT_SENT, "", "connection refused"));
 
         JsonObject answer = get("/api/locks");
@@ -74,7 +74,7 @@ class OverviewRoutesTest {
     }
 
     @Test
-    void howeverManyWatchTheStoreIsAskedOnceUntilSomethingHappens() throws IOException {
+    void lockReadsAreCachedUntilAnEventInvalidatesThem() throws IOException {
         get("/api/locks");
         int once = node.locks.asked.get();
         get("/api/locks");

@@ -31,7 +31,7 @@ class PauseRoutesTest {
     }
 
     @Test
-    void aPauseIsKeptWithWhoAndWhyAndForHowLong() throws IOException {
+    void pauseStoresItsAuthorReasonAndDuration() throws IOException {
         RawHttp.Answer answer = put("{\"for\":\"30m\",\"reason\":\"deploy\"}");
 
         assertEquals(200, answer.status(), answer.text());
@@ -43,20 +43,20 @@ class PauseRoutesTest {
     }
 
     @Test
-    void withoutAWordItLastsAnHour() throws IOException {
+    void pauseLastsOneHourByDefault() throws IOException {
         assertEquals(200, put("").status());
         assertEquals(Duration.ofHours(1), left());
     }
 
     @Test
-    void millisecondsDoToo() throws IOException {
+    void pauseDurationCanBeGivenInMilliseconds() throws IOException {
         assertEquals(200, put("{\"forMs\":1500}").status());
         assertEquals(Duration.ofMillis(1500), left());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"[]", "{\"for\":60}", "{\"for\":\"60\"}", "{\"for\":\"8d\"}", "{\"forMs\":0}"})
-    void whatCannotBeMeantIsABadRequest(String body) throws IOException {
+    void invalidPauseBodyIsABadRequest(String body) throws IOException {
         RawHttp.Answer answer = put(body);
 
         assertEquals(400, answer.status(), answer.text());
@@ -74,7 +74,7 @@ class PauseRoutesTest {
         ''          | {"time": "2026-11-30T16:05:00Z"}         | 1
         ''          | {"reason": null, "until": null}          | 1
         """)
-    void lengthComesFromTheBodyOrElseTheQuery(String query, String body, int hours) throws IOException {
+    void pauseDurationComesFromTheBodyOrElseTheQuery(String query, String body, int hours) throws IOException {
         assertThat(http.send("PUT", "/api/pauses/stock" + query, body, TOKEN).status())
                 .isEqualTo(200);
         assertThat(left()).hasHours(hours);
@@ -95,7 +95,7 @@ class PauseRoutesTest {
         ?for=8       | ''                        | for
         ?for=        | ''                        | for
         """)
-    void unusableLengthDoesNotBecomeTheDefault(String query, String body, String field) throws IOException {
+    void unusablePauseDurationIsRefusedRatherThanDefaulted(String query, String body, String field) throws IOException {
         RawHttp.Answer answer = http.send("PUT", "/api/pauses/stock" + query, body, TOKEN);
 
         assertThat(answer.status()).isEqualTo(400);
@@ -104,7 +104,7 @@ class PauseRoutesTest {
     }
 
     @Test
-    void reasonInTheQueryMatchesThatOfTheResume() throws IOException {
+    void resumeByReasonMatchesAPauseWithItsReasonInTheQuery() throws IOException {
         assertThat(http.send("PUT", "/api/pauses/stock?for=8h&reason=deploy", "", TOKEN)
                         .status())
                 .isEqualTo(200);
@@ -130,7 +130,7 @@ class PauseRoutesTest {
     }
 
     @Test
-    void lengthInAFormIsRefused() throws IOException {
+    void pauseDurationInAMultipartFormIsRefused() throws IOException {
         String form = "--b\r\nContent-Disposition: form-data; name=\"for\"\r\n\r\n8h\r\n--b--\r\n";
         String type = "Content-Type: multipart/form-data; boundary=b";
 
@@ -149,12 +149,12 @@ class PauseRoutesTest {
     }
 
     @Test
-    void aBodyMayNotBeLarge() throws IOException {
+    void oversizedPauseBodyIsRefused() throws IOException {
         assertEquals(413, put(" ".repeat(Limits.BODY_BYTES) + "{}").status());
     }
 
     @Test
-    void deleteEndsItAndMayBeRepeated() throws IOException {
+    void deleteEndsThePauseAndIsIdempotent() throws IOException {
         assertEquals(200, put("").status());
         assertEquals(200, http.send("DELETE", "/api/pauses/stock", "", TOKEN).status());
         assertEquals(Duration.ZERO, left());
@@ -163,14 +163,14 @@ class PauseRoutesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"PUT", "DELETE"})
-    void theTokenIsNeededOnLoopbackToo(String method) throws IOException {
+    void pauseAndResumeNeedTheTokenEvenOnLoopback(String method) throws IOException {
         assertEquals(401, http.send(method, "/api/pauses/stock", "").status());
         assertEquals(Duration.ZERO, left());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"PUT", "DELETE"})
-    void anUnknownIndexerIsNotFound(String method) throws IOException {
+    void pauseOrResumeOfAnUnknownJobIsNotFound(String method) throws IOException {
         assertEquals(404, http.send(method, "/api/pauses/stok", "", TOKEN).status());
     }
 

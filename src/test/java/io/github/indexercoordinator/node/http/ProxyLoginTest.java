@@ -51,7 +51,7 @@ class ProxyLoginTest {
         "POST /api/cancellations/price, jobs.example.com:8443, https://jobs.example.com:8443, 403"
     })
     @Tag("gate")
-    void userNeedsThePublicHostAndForChangesItsOrigin(String request, String host, String origin, int status)
+    void proxyUserNeedsThePublicHostAndChangesNeedItsOrigin(String request, String host, String origin, int status)
             throws IOException {
         RawHttp.Answer answer =
                 send(request, "Host: " + host, origin.isEmpty() ? "" : "Origin: " + origin, TOKEN, ALICE);
@@ -60,7 +60,7 @@ class ProxyLoginTest {
     }
 
     @Test
-    void nameWithoutTheTokenIsRefusedWithoutEndingTheLogin() throws IOException {
+    void proxyUserWithoutTheTokenIsRefusedWithoutEndingTheLogin() throws IOException {
         for (String token : new String[] {"", "Coordinator-Authorization: Bearer wrong"}) {
             RawHttp.Answer answer = send("POST /api/triggers/price", HOST, ORIGIN, token, ALICE);
 
@@ -71,7 +71,7 @@ class ProxyLoginTest {
     }
 
     @Test
-    void nameRequiresThePublicUrl(Vertx vertx) throws Exception {
+    void proxyUserRequiresThePublicUrl(Vertx vertx) throws Exception {
         RawHttp.Answer answer = new TestNode(vertx).start().get("/api/locks", TOKEN, ALICE);
 
         assertThat(answer.status()).isEqualTo(403);
@@ -79,7 +79,7 @@ class ProxyLoginTest {
     }
 
     @Test
-    void emptyOrRepeatedNameIsRefused() throws IOException {
+    void emptyOrRepeatedProxyUserIsRefused() throws IOException {
         assertThat(send(PAUSE, HOST, ORIGIN, TOKEN, "Coordinator-User: ").status())
                 .isEqualTo(400);
         assertThat(send(PAUSE, HOST, ORIGIN, TOKEN, "Coordinator-User: bob", ALICE)

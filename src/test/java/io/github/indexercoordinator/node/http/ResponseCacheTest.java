@@ -19,7 +19,7 @@ class ResponseCacheTest {
     private final AtomicInteger made = new AtomicInteger();
 
     @Test
-    void whoAsksTheSameMeanwhileSharesTheAnswer(Vertx vertx) {
+    void concurrentRequestsForTheSameKeyShareOneResponse(Vertx vertx) {
         ResponseCache<String> shared = new ResponseCache<>(vertx);
 
         assertSame(shared.get("24h", this::make), shared.get("24h", this::make));
@@ -29,7 +29,7 @@ class ResponseCacheTest {
     }
 
     @Test
-    void afterAWhileItIsMadeAnew(Vertx vertx) throws Exception {
+    void cachedResponseIsRecomputedAfterItExpires(Vertx vertx) throws Exception {
         ResponseCache<String> shared = new ResponseCache<>(vertx);
         answer.complete("old");
 

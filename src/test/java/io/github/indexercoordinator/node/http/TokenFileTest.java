@@ -46,7 +46,7 @@ class TokenFileTest {
     }
 
     @Test
-    void theFirstStartMakesItForTheOwnerOnly() throws IOException {
+    void firstStartCreatesATokenFileThatOnlyItsOwnerCanRead() throws IOException {
         TokenFile file = new TokenFile(folder.resolve("state/http-token"));
 
         Secret made = file.readOrCreate(random);
@@ -59,7 +59,7 @@ class TokenFileTest {
     }
 
     @Test
-    void nodesThatStartAtOnceShareOne() throws Exception {
+    void nodesThatStartConcurrentlyShareOneToken() throws Exception {
         TokenFile file = new TokenFile(folder.resolve("http-token"));
         ExecutorService nodes = Executors.newFixedThreadPool(8);
         Callable<Secret> start = () -> file.readOrCreate(random);
@@ -77,7 +77,7 @@ class TokenFileTest {
     }
 
     @Test
-    void aFileThatOthersMayReadIsRefused() throws IOException {
+    void tokenFileThatOthersCanReadIsRefused() throws IOException {
         Path file = Files.writeString(folder.resolve("http-token"), "known to all");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
 
@@ -87,7 +87,7 @@ class TokenFileTest {
     }
 
     @Test
-    void aFileOfAnotherUserIsRefused() throws IOException {
+    void tokenFileOfAnotherUserIsRefused() throws IOException {
         Assumptions.assumeTrue(ThisUser.isRoot(), "only root can give a file away");
         TokenFile file = new TokenFile(folder.resolve("http-token"));
         var unused = file.readOrCreate(random);
@@ -97,7 +97,7 @@ class TokenFileTest {
     }
 
     @Test
-    void aLinkIsRefused() throws IOException {
+    void symbolicLinkAsTokenFileIsRefused() throws IOException {
         TokenFile file = new TokenFile(folder.resolve("http-token"));
         var unused = file.readOrCreate(random);
         Path link = Files.createSymbolicLink(folder.resolve("link"), file.path());
@@ -106,7 +106,7 @@ class TokenFileTest {
     }
 
     @Test
-    void anEmptyFileIsRefused() throws IOException {
+    void emptyTokenFileIsRefused() throws IOException {
         Path file = Files.writeString(folder.resolve("http-token"), "\n");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
 
@@ -114,7 +114,7 @@ class TokenFileTest {
     }
 
     @Test
-    void thePlaceIsTheStateFolder() throws IOException {
+    void defaultTokenFileIsInTheStateDirectory() throws IOException {
         Path home = folder.resolve("home");
         Path absent = folder.resolve("absent");
         Path system = Files.createDirectory(folder.resolve("lib"));

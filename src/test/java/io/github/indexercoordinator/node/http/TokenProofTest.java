@@ -43,7 +43,7 @@ class TokenProofTest {
     }
 
     @Test
-    void anAnswerIsGoodForOneRequestAndAShortTime() {
+    void proofIsValidOnlyForItsRequestAndAShortTime() {
         String answer = TokenProof.answer(TOKEN, node.challenge(), REQUEST);
 
         assertTrue(node.accepts(answer, REQUEST));
@@ -53,7 +53,7 @@ class TokenProofTest {
     }
 
     @Test
-    void itNeedsTheTokenAndAChallengeOfThisFleet() {
+    void proofNeedsTheTokenAndAChallengeOfThisFleet() {
         TokenProof other = new TokenProof(TOKEN, TestKeys.inMemory());
 
         assertNotEquals(node.challenge(), other.challenge());
@@ -141,7 +141,7 @@ class TokenProofTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "Proof", "Proof 1-2 3", "Proof  ", "Basic a-token", "Proof 999999999999999999999-aa 1"})
-    void anythingElseIsNoAnswer(String header) {
+    void malformedProofIsRejected(String header) {
         assertFalse(node.accepts(header, REQUEST));
     }
 }

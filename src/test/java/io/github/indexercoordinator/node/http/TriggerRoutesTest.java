@@ -63,7 +63,7 @@ class TriggerRoutesTest {
     }
 
     @Test
-    void aBodyThatCallsItselfAFormIsReadAllTheSame() throws IOException {
+    void jsonBodyWithAFormContentTypeIsAccepted() throws IOException {
         RawHttp.Answer answer = http.send(
                 "POST", "/api/triggers/stock", "{\"id\":\"t-3\"}", "Content-Type: application/x-www-form-urlencoded");
 
@@ -71,7 +71,7 @@ class TriggerRoutesTest {
     }
 
     @Test
-    void whoAsksIsToldWhatTheJobHasDecided() throws IOException {
+    void decisionParameterReturnsTheDecision() throws IOException {
         RawHttp.Answer answer = http.send("POST", "/api/triggers/stock?id=t-4&decision=true", "");
 
         assertEquals("{\"triggerId\":\"t-4\",\"decision\":{\"event\":\"lock-won\"}}", answer.body());
@@ -94,7 +94,7 @@ class TriggerRoutesTest {
                 "{\"source\":{}}",
                 "\0\1\2"
             })
-    void aBadBodyIsABadRequest(String body) throws IOException {
+    void invalidTriggerBodyIsABadRequest(String body) throws IOException {
         RawHttp.Answer answer = http.send("POST", "/api/triggers/stock", body);
 
         assertProblem(400, answer);
@@ -102,7 +102,7 @@ class TriggerRoutesTest {
     }
 
     @Test
-    void depthIsABadRequest() throws IOException {
+    void deeplyNestedJsonIsABadRequest() throws IOException {
         assertProblem(400, http.send("POST", "/api/triggers/stock", "{\"a\":".repeat(800)));
         assertProblem(400, http.send("POST", "/api/triggers/stock", "[".repeat(4_000)));
     }
@@ -113,7 +113,7 @@ class TriggerRoutesTest {
     }
 
     @Test
-    void aBodyMayNotBeLarge() throws IOException {
+    void oversizedTriggerBodyIsRefused() throws IOException {
         String blanks = " ".repeat(Limits.BODY_BYTES - 2);
 
         assertEquals(
@@ -126,7 +126,7 @@ class TriggerRoutesTest {
     }
 
     @Test
-    void anUnknownIndexerIsNotFoundAndTold() throws IOException {
+    void triggerOfAnUnknownJobIsNotFoundAndPublishedAsRejected() throws IOException {
         RawHttp.Answer answer = http.send("POST", "/api/triggers/stick", "");
 
         assertProblem(404, answer);
@@ -137,7 +137,7 @@ class TriggerRoutesTest {
     }
 
     @Test
-    void aStoppingNodeTakesNothing() throws IOException {
+    void stoppingNodeRefusesHttpTriggers() throws IOException {
         node.stopping = true;
 
         RawHttp.Answer answer = http.send("POST", "/api/triggers/stock", "");
@@ -181,12 +181,12 @@ class TriggerRoutesTest {
     }
 
     @Test
-    void aTriggerThatNobodyTakesIsNotAccepted() throws IOException {
+    void triggerWithoutAConsumerReturns503() throws IOException {
         assertProblem(503, http.send("POST", "/api/triggers/price", ""));
     }
 
     @Test
-    void aSlowDecisionIsNotWaitedFor(Vertx vertx) throws IOException {
+    void triggerIsAcceptedWithoutWaitingForASlowDecision(Vertx vertx) throws IOException {
         vertx.eventBus().consumer(TriggerRouter.address("price"), message -> {});
 
         assertEquals(202, http.send("POST", "/api/triggers/price", "").status());

@@ -55,7 +55,7 @@ final class CounterIT extends DoorSite {
     }
 
     @Test
-    void neverTwoAtATimeWhileProgramsNodesAndRedisAreKilled() throws Exception {
+    void lockStaysExclusiveWhileProgramsNodesAndRedisAreKilled() throws Exception {
         for (int i = 1; i <= NODES; i++) {
             nodes.add(node("web" + i, TERMS));
         }

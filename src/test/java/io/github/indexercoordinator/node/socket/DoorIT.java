@@ -49,7 +49,7 @@ final class DoorIT extends DoorSite {
     @ParameterizedTest
     @ValueSource(strings = {"python", "shell"})
     @Tag("quiet") // The test allows no unexpected warning, and Vert.x warns when a starved node loads its classes.
-    void aRestartOfTheNodeFreesNothing(String language) throws Exception {
+    void socketLockSurvivesNodeRestarts(String language) throws Exception {
         CoordinatorProcess node = node("web1", LONG);
         Process program = program(language);
         assertEquals("True", say(program, "lock"));
@@ -77,7 +77,7 @@ final class DoorIT extends DoorSite {
     }
 
     @Test
-    void aRestartWhileNoStoreRespondsFreesNothing() throws Exception {
+    void socketLockSurvivesANodeRestartDuringAStoreOutage() throws Exception {
         CoordinatorProcess node = node("web1", LONG);
         Process program = program("python");
         assertEquals("True", say(program, "lock"));
@@ -94,7 +94,7 @@ final class DoorIT extends DoorSite {
     }
 
     @Test
-    void aProgramThatDiedWithoutANodeIsNoHolder() throws Exception {
+    void restartedNodeForgetsAHolderThatDiedWhileItWasDown() throws Exception {
         CoordinatorProcess node = node("web1", LONG);
         Process program = program("python");
         assertEquals("True", say(program, "lock"));
@@ -109,7 +109,7 @@ final class DoorIT extends DoorSite {
 
     @ParameterizedTest
     @ValueSource(strings = {"python", "shell"})
-    void aProgramLearnsThatItsNodeWasFrozenForTooLong(String language) throws Exception {
+    void programLearnsThatItLostItsLockWhileItsNodeWasFrozen(String language) throws Exception {
         CoordinatorProcess node = node("web1", SHORT);
         node("web2", SHORT);
         Process program = program(language);
@@ -125,7 +125,7 @@ final class DoorIT extends DoorSite {
     }
 
     @Test
-    void whatAScriptHasStartedKeepsTheLock() throws Exception {
+    void childProcessOfAKilledScriptKeepsTheLock() throws Exception {
         node("web1", LONG);
         Process script =
                 shell(". " + CLIENTS.resolve("door.sh") + "; door lock 0 price || exit 1; sleep 600 & echo $!; wait");
@@ -140,7 +140,7 @@ final class DoorIT extends DoorSite {
     }
 
     @Test
-    void itExcludesExecAndRuns() throws Exception {
+    void socketLockExcludesExecAndRuns() throws Exception {
         node("web1", LONG);
         try (Program program = new Program(socket("web1"))) {
             assertTrue(String.valueOf(program.ask("lock 0 price stock")).startsWith("ok "));
@@ -155,7 +155,7 @@ final class DoorIT extends DoorSite {
     }
 
     @Test
-    void aPersonFreesWhatAProgramHolds() throws Exception {
+    void operatorCanReleaseANamedSocketLock() throws Exception {
         node("web1", LONG);
         try (Program program = new Program(socket("web1"))) {
             assertTrue(String.valueOf(program.ask("lock 0 report")).startsWith("ok "));
@@ -169,7 +169,7 @@ final class DoorIT extends DoorSite {
     }
 
     @Test
-    void aForkedChildBeginsWithoutLocksAndAScriptCanWaitForIts() throws Exception {
+    void forkedChildInheritsNoLockAndShellWaitDoesNotHang() throws Exception {
         node("web1", LONG);
         Process python = start("python3", "-uc", """
                 import os, sys; sys.path.insert(0, "%s"); sys.dont_write_bytecode = True
@@ -189,7 +189,7 @@ final class DoorIT extends DoorSite {
     }
 
     @Test
-    void oneStoreIsEnough() throws Exception {
+    void socketLocksWorkOnMysqlWhileRedisIsDown() throws Exception {
         try (MariadbProcess mariadb = new MariadbProcess().start()) {
             new MysqlProbe(vertx, mariadb.uri("door")).close(); // creates the database
             node("web1", SHORT + "\nmysql: { uri: \"" + mariadb.uri("door") + "\" }");
@@ -205,7 +205,7 @@ final class DoorIT extends DoorSite {
     }
 
     @Test
-    void cronNeedsNoJava() throws Exception {
+    void launcherHandlesCommonCronCallsWithoutAJvm() throws Exception {
         CoordinatorProcess node = node("web1", LONG);
         Path script = install();
         assertEquals(0, withoutJava(script, "trigger", "-q", "--slot=10m", "price"));

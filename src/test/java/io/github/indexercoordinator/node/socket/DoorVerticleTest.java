@@ -71,7 +71,7 @@ final class DoorVerticleTest {
     }
 
     @Test
-    void aConnectionHoldsOneSetOfNames() throws Exception {
+    void socketConnectionHoldsOneSetOfLocksAtATime() throws Exception {
         try (Program program = connect();
                 Program other = connect()) {
             String held = ask(program, "lock 0 price stock");
@@ -117,7 +117,7 @@ final class DoorVerticleTest {
     }
 
     @Test
-    void anyNameIsALock() throws Exception {
+    void anyNameCanBeLockedAsANamedSocketLock() throws Exception {
         try (Program program = connect();
                 Program other = connect()) {
             assertTrue(ask(program, "lock 0 price cron_index d41d8cd98f00b204e9800998ecf8427e")
@@ -130,7 +130,7 @@ final class DoorVerticleTest {
     }
 
     @Test
-    void whoHoldsWhatIsShown() throws Exception {
+    void locksApiShowsWhichProgramHoldsANamedSocketLock() throws Exception {
         try (Program program = connect()) {
             long pid = ProcessHandle.current().pid();
             assertEquals("ok", ask(program, "process " + pid));
@@ -144,7 +144,7 @@ final class DoorVerticleTest {
     }
 
     @Test
-    void ofManyTheFirstAreShown() throws Exception {
+    void locksApiLimitsTheNumberOfNamedSocketLocksShown() throws Exception {
         List<Program> holders = new ArrayList<>();
         try {
             for (int i = 0; i <= Limits.DOOR_LOCKS_SHOWN / Limits.DOOR_NAMES; i++) {
@@ -164,7 +164,7 @@ final class DoorVerticleTest {
     }
 
     @Test
-    void namesHaveLimits() throws Exception {
+    void lockNamesAreLimitedInLengthCharactersAndNumber() throws Exception {
         try (Program program = connect()) {
             String longest = "n".repeat(Limits.LOCK_NAME_CHARACTERS);
             assertEquals(
@@ -184,7 +184,7 @@ final class DoorVerticleTest {
     }
 
     @Test
-    void whoWaitsGetsTheLockOfWhoLeaves() throws Exception {
+    void waitingClientGetsTheLockWhenTheHolderDisconnects() throws Exception {
         try (Program other = connect()) {
             try (Program program = connect()) {
                 assertTrue(ask(program, "lock 0 a b").startsWith("ok "));
@@ -196,7 +196,7 @@ final class DoorVerticleTest {
     }
 
     @Test
-    void whoLeavesWhileWaitingHoldsNothing() throws Exception {
+    void clientThatDisconnectsWhileWaitingHoldsNoLock() throws Exception {
         try (Program program = connect()) {
             assertTrue(ask(program, "lock 0 price").startsWith("ok "));
             try (Program impatient = connect()) {
@@ -210,7 +210,7 @@ final class DoorVerticleTest {
     }
 
     @Test
-    void whatItDoesNotKnowIsAnError() throws Exception {
+    void invalidSocketRequestsAreAnsweredWithAnError() throws Exception {
         try (Program program = connect()) {
             assertEquals("error unknown indexer \"prise\"; did you mean \"price\"?", ask(program, "trigger 0 prise"));
             assertTrue(ask(program, "trigger 600").contains("the trigger names no job"));
@@ -225,7 +225,7 @@ final class DoorVerticleTest {
 
     @Test
     @Tag("gate")
-    void whoIsNotInTheGroupCannotConnect() throws Exception {
+    void userOutsideTheSocketsGroupCannotConnect() throws Exception {
         assumeTrue(ThisUser.isRoot(), "only root can become another user");
         assumeTrue(HostPrograms.succeeds("setpriv", "perl", "-MSocket", "-e1"), "needs setpriv and Perl");
         Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -252,7 +252,7 @@ final class DoorVerticleTest {
     }
 
     @Test
-    void whoSaysTooMuchIsClosed() throws Exception {
+    void overlongLineOrTooManyPendingLinesCloseTheConnection() throws Exception {
         try (Program program = connect()) {
             assertNull(program.ask("x".repeat(Limits.DOOR_LINE_BYTES + 1)));
         }
@@ -267,7 +267,7 @@ final class DoorVerticleTest {
     }
 
     @Test
-    void aFloodOfConnectionsClosesTheIdle() throws Exception {
+    void connectionFloodClosesIdleConnectionsButNotHolders() throws Exception {
         List<Program> flood = new ArrayList<>();
         try (Program holder = connect()) {
             assertTrue(ask(holder, "lock 0 price").startsWith("ok "));

@@ -31,7 +31,7 @@ final class ExecCallIT extends DoorSite {
     private static final int KILLED = 137;
 
     @Test
-    void theCommandKeepsItsStreamsItsDirectoryAndItsExitCode() throws Exception {
+    void execPreservesTheCommandsStreamsDirectoryAndExitCode() throws Exception {
         node("web1", LONG);
         Process exec = call(
                 install(),
@@ -51,7 +51,7 @@ final class ExecCallIT extends DoorSite {
     }
 
     @Test
-    void signalsReachIt() throws Exception {
+    void execForwardsSignalsToTheCommand() throws Exception {
         node("web1", LONG);
         Process exec = sleeping(NONE, "trap 'exit 42' TERM");
         Signal.send("TERM", exec.pid());
@@ -59,7 +59,7 @@ final class ExecCallIT extends DoorSite {
     }
 
     @Test
-    void aLostLockEndsIt() throws Exception {
+    void lostLockStopsTheExecCommand() throws Exception {
         node("web1", LONG);
         Process exec = sleeping(NONE, ":");
         probe.tell("set", KEY, "thief", "px", 600_000);
@@ -80,7 +80,7 @@ final class ExecCallIT extends DoorSite {
     }
 
     @Test
-    void itGoesOnWithoutTheNode() throws Exception {
+    void execRenewsItsLockWithAJvmAfterTheNodeStops() throws Exception {
         CoordinatorProcess node =
                 node("web1", "lock: { ttl: 30s, heartbeat: 1s, killGrace: 500ms }"); // the JVM needs time to start
         Process exec = sleeping(JAVA, "trap 'exit 5' TERM");
@@ -96,7 +96,7 @@ final class ExecCallIT extends DoorSite {
     }
 
     @Test
-    void aRestartedNodeGoesOn() throws Exception {
+    void restartedNodeResumesRenewingAnExecsLock() throws Exception {
         CoordinatorProcess node = node("web1", LONG);
         Process exec = sleeping(NONE, "trap 'exit 5' TERM");
         String owner = probe.tell("get", KEY);
@@ -111,7 +111,7 @@ final class ExecCallIT extends DoorSite {
     }
 
     @Test
-    void whatHasEndedMeanwhileIsFreedByTheNextNode() throws Exception {
+    void restartedNodeReleasesTheLockOfAnExecThatEndedMeanwhile() throws Exception {
         CoordinatorProcess node = node("web1", LONG);
         Process exec = sleeping(NONE, "trap 'exit 5' TERM");
         node.close();
@@ -122,14 +122,14 @@ final class ExecCallIT extends DoorSite {
     }
 
     @Test
-    void aProgramThatIsMissingEndsAsInAShell() throws Exception {
+    void execOfAMissingProgramExitsWith127() throws Exception {
         node("web1", LONG);
         assertEquals(127, withoutJava(install(), "exec", "price", "--", "/no/such/program"));
         assertEquals("null", probe.tell("get", KEY));
     }
 
     @Test
-    void closedStreamsLeadNowhere() throws Exception {
+    void writesToClosedOutputStreamsAreDiscarded() throws Exception {
         node("web1", LONG);
         Path script = install();
         Process shell = shell(
@@ -140,7 +140,7 @@ final class ExecCallIT extends DoorSite {
     }
 
     @Test
-    void withNeitherNodeNorJavaItIsEndedInTime() throws Exception {
+    void execIsStoppedIfNeitherANodeNorAJvmCanRenewItsLock() throws Exception {
         CoordinatorProcess node = node("web1", SHORT);
         Process exec = sleeping(NONE, ":");
         node.close();
@@ -148,7 +148,7 @@ final class ExecCallIT extends DoorSite {
     }
 
     @Test
-    void whatAKilledGuardHasLeftIsEnded() throws Exception {
+    void processesLeftByAKilledGuardAreKilled() throws Exception {
         node("web1", LONG);
         Process exec = sleeping(NONE, "setsid sleep 600 & echo $! >left");
         long left = Long.parseLong(Files.readString(folder.resolve("left")).strip());
@@ -159,7 +159,7 @@ final class ExecCallIT extends DoorSite {
     }
 
     @Test
-    void alsoOnceTheLockIsLost() throws Exception {
+    void processesLeftByAKilledGuardAreKilledEvenAfterALostLock() throws Exception {
         node("web1", LONG);
         Process exec = sleeping(NONE, "(trap '' TERM; while :; do sleep 0.05; done) & echo $! >left");
         long left = Long.parseLong(Files.readString(folder.resolve("left")).strip());
@@ -171,7 +171,7 @@ final class ExecCallIT extends DoorSite {
     }
 
     @Test
-    void whoeverStopsTheCallEndsTheCommandAndAtLastTheLock() throws Exception {
+    void suspendedExecsCommandIsKilledBeforeItsLockExpires() throws Exception {
         node("web1", SHORT);
         Process exec = sleeping(NONE, "echo $$ >command");
         long command =

@@ -31,7 +31,7 @@ final class ExecSlotIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void onRedis(boolean withNodes) throws Exception {
+    void execSlotRunsOncePerSlotOnRedisAndFailsWithoutIt(boolean withNodes) throws Exception {
         try (RedisProcess redis = new RedisProcess().start();
                 SlotSite site = new SlotSite(folder, "redis: { uris: [%s] }".formatted(redis.uri()))) {
             playCrontab(site, withNodes);
@@ -46,7 +46,7 @@ final class ExecSlotIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void onMysql(boolean withNodes) throws Exception {
+    void execSlotRunsOncePerSlotOnMysql(boolean withNodes) throws Exception {
         Vertx vertx = Vertx.vertx();
         try (MariadbProcess mariadb = new MariadbProcess().start();
                 SlotSite site = new SlotSite(
@@ -184,7 +184,7 @@ final class ExecSlotIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void failsWithoutASharedStore(boolean withNode) throws Exception {
+    void execSlotFailsWithoutASharedStore(boolean withNode) throws Exception {
         try (SlotSite site = new SlotSite(folder, "redis: { topology: none }")) {
             if (withNode) {
                 site.startNode("web1");

@@ -80,7 +80,7 @@ final class FirstConnectionIT {
     }
 
     @Test
-    void refusedPasswordEndsEveryForm() throws Exception {
+    void refusedPasswordFailsEveryKindOfCallWithoutWaiting() throws Exception {
         try (RedisProcess redis = new RedisProcess().start();
                 SlotSite site = redisSite("redis://jobs:secret@127.0.0.1:" + redis.port())) {
             assertThat(redis.ask("acl", "setuser", "jobs", "on", ">secret", "~*", "&*", "+@all"))
@@ -183,7 +183,7 @@ final class FirstConnectionIT {
     }
 
     @Test
-    void openLoginNoticesThatMysqlHasRecovered() throws Exception {
+    void waitingCallLogsInWhenAFrozenMysqlRecovers() throws Exception {
         try (MariadbProcess mariadb = new MariadbProcess().start();
                 SlotSite site = mysqlSite(mariadb.uri("mysql"))) {
             mariadb.freeze();

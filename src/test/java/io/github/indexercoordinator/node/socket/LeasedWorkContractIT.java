@@ -45,7 +45,7 @@ final class LeasedWorkContractIT extends DoorSite {
 
     @ParameterizedTest
     @EnumSource
-    void renewsWhenTheStoreReconnectsAndReleasesAtTheEnd(HolderKind kind) throws Exception {
+    void holderRenewsWhenTheStoreReconnectsAndReleasesAtTheEnd(HolderKind kind) throws Exception {
         startNode(RARE_HEARTBEATS);
         Process caller = begin(kind, WORK);
         String owner = redis.ask("GET", KEY);

@@ -34,7 +34,7 @@ final class MagentoLocksIT extends DoorSite {
     }
 
     @Test
-    void phpUnderstandsAllThatIsInTheJar() throws Exception {
+    void allPackagedPhpFilesPassTheSyntaxCheck() throws Exception {
         try (Stream<Path> files = Files.walk(Path.of("src", "main"))) {
             for (Path file :
                     files.filter(each -> each.toString().endsWith(".php")).toList()) {
@@ -45,7 +45,7 @@ final class MagentoLocksIT extends DoorSite {
     }
 
     @Test
-    void itIsALockManagerAsMagentoExpects() throws Exception {
+    void moduleBehavesAsMagentosLockManager() throws Exception {
         node("web1", LONG);
         Process program = php("web1");
         Process other = php("web1");
@@ -64,7 +64,7 @@ final class MagentoLocksIT extends DoorSite {
     }
 
     @Test
-    void whatWasJustFreedCanBeLockedAgain() throws Exception {
+    void releasedLockCanBeAcquiredAgainImmediately() throws Exception {
         node("web1", LONG);
         Process program = php("web1");
         for (String name : List.of("a", "b", "c")) {
@@ -82,7 +82,7 @@ final class MagentoLocksIT extends DoorSite {
     }
 
     @Test
-    void whoWaitsWithoutEndGetsTheLockOfWhoIsKilled() throws Exception {
+    void unlimitedWaitGetsTheLockWhenItsHolderIsKilled() throws Exception {
         node("web1", LONG);
         Process program = php("web1");
         Process other = php("web1");
@@ -93,7 +93,7 @@ final class MagentoLocksIT extends DoorSite {
     }
 
     @Test
-    void aForkedChildFreesNothing() throws Exception {
+    void forkedChildCannotReleaseItsParentsLock() throws Exception {
         node("web1", LONG);
         Process program = php("web1");
         assertEquals("true", say(program, "lock CRON_a 0"));
@@ -102,7 +102,7 @@ final class MagentoLocksIT extends DoorSite {
     }
 
     @Test
-    void aRestartOfTheNodeFreesNothing() throws Exception {
+    void magentoLockSurvivesANodeRestart() throws Exception {
         CoordinatorProcess node = node("web1", LONG);
         Process program = php("web1");
         assertEquals("true", say(program, "lock CRON_a 0"));
@@ -113,7 +113,7 @@ final class MagentoLocksIT extends DoorSite {
     }
 
     @Test
-    void withoutANodeNothingIsOurs() throws Exception {
+    void withoutANodeCronLocksAreRefusedExceptDuringSetup() throws Exception {
         Process program = php("web1");
         assertEquals("false", say(program, "lock CRON_a 0"));
         assertEquals("true", say(program, "isLocked CRON_a"), "for nobody can say");
@@ -124,7 +124,7 @@ final class MagentoLocksIT extends DoorSite {
     }
 
     @Test
-    void whatNoNodeWasToldToFreeIsFreedLater() throws Exception {
+    void lockUnlockedWhileTheNodeIsDownIsFreedAfterItsRestart() throws Exception {
         CoordinatorProcess node = node("web1", LONG);
         Process program = php("web1");
         assertEquals("true", say(program, "lock CRON_a 0"));
@@ -135,7 +135,7 @@ final class MagentoLocksIT extends DoorSite {
     }
 
     @Test
-    void whatNoStoreKnowsMayBeLocked() throws Exception {
+    void isLockedReturnsTrueWhileNoStoreResponds() throws Exception {
         node("web1", LONG);
         Process program = php("web1");
         assertEquals("true", say(program, "lock CRON_a 0"));
@@ -144,7 +144,7 @@ final class MagentoLocksIT extends DoorSite {
     }
 
     @Test
-    void withTheShopsOwnProviderAServerWithoutANodeExcludesToo() throws Exception {
+    void shopsOwnProviderStillExcludesWhileTheNodeIsDown() throws Exception {
         CoordinatorProcess node = node("web1", LONG);
         Process program = php("web1", "defaults");
         Process other = php("web1", "defaults");
@@ -235,7 +235,7 @@ final class MagentoLocksIT extends DoorSite {
     }
 
     @Test
-    void bothKilledFreeTheLockAfterItsLease() throws Exception {
+    void lockExpiresWhenBothTheProgramAndItsNodeAreKilled() throws Exception {
         CoordinatorProcess node = node("web1", "lock: { ttl: 3s, heartbeat: 500ms, killGrace: 100ms }");
         node("web2", "lock: { ttl: 3s, heartbeat: 500ms, killGrace: 100ms }");
         Process program = php("web1");

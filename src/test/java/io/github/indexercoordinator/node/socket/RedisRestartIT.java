@@ -17,7 +17,7 @@ final class RedisRestartIT extends DoorSite {
     private static final String JAVA_HOME = System.getProperty("java.home");
 
     @Test
-    void holdersRenewAndNothingNewIsGranted() throws Exception {
+    void holdersRenewAfterARedisRestartButNoNewLockIsGranted() throws Exception {
         // No regular heartbeat is due during this test.
         node("web1", "lock: { ttl: 20m, heartbeat: 5m }");
         Path launcher = install();

@@ -59,7 +59,7 @@ final class SlotOutageIT {
     }
 
     @Test
-    void everyFormRunsOnceAfterTheOutage() throws Exception {
+    void everyKindOfSlotCallRunsOnceAfterTheOutage() throws Exception {
         SlotSite.avoidFullHour();
         site.startNode("web1");
         cutOffRedis();
@@ -87,7 +87,7 @@ final class SlotOutageIT {
     }
 
     @Test
-    void everyFormGivesUpAfterItsGracePeriodAndIsListedAsMissed() throws Exception {
+    void slotCallsGiveUpAfterTheirGracePeriodAndAreListedAsMissed() throws Exception {
         site.startNode("web1");
         cutOffRedis();
         Process longer = site.exec("web1", "-q --slot daily", "echo ran");

@@ -50,7 +50,7 @@ final class SocketClientIT {
     }
 
     @Test
-    void compilesUnderStrict() throws Exception {
+    void socketClientCompilesUnderPerlStrict() throws Exception {
         Process check = new ProcessBuilder("perl", "-x", "-c", "-w", "-Mstrict", LAUNCHER.toString()).start();
         assertThat(check.errorReader().lines()).containsExactly(LAUNCHER + " syntax OK");
     }
@@ -81,7 +81,7 @@ final class SocketClientIT {
                 "{\"door\": {\"socket\": \"%s\"}}",
                 "mysql:\n  socket: /none/a\ndoor:\r\n  # socket: /none/b\r\n\r\n  mode: '600'\r\n  socket: %s\r\n"
             })
-    void findsTheSocketInAnyYamlStyle(String configuration) throws Exception {
+    void launcherFindsTheSocketInAnyYamlStyle(String configuration) throws Exception {
         assertThat(call(configuration, "trigger -q --slot=10m a b", "ok [{\"event\":\"lock-won\"}]"))
                 .isEqualTo(new Call("trigger-slot 0 600 a b", 0, ""));
     }

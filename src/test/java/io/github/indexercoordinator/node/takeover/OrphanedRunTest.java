@@ -111,7 +111,7 @@ final class OrphanedRunTest {
     }
 
     @Test
-    void waitsForEveryKindOfProcess() throws IOException {
+    void orphanedLockIsKeptWhileAnyProcessOfTheRunIsAlive() throws IOException {
         OrphanedRun run = orphan("");
         write("200/stat", stat("S", 100, 1));
         assertThat(frees(run)).as("in the run's session").isFalse();
@@ -133,7 +133,7 @@ final class OrphanedRunTest {
     }
 
     @Test
-    void waitsUntilAKilledSessionHasRolledBack() {
+    void orphanedLockIsKeptUntilAKilledSessionHasRolledBack() {
         database.sessions.put(OWN, false);
         OrphanedRun run = orphan("");
         assertThat(frees(run)).isFalse();
@@ -143,7 +143,7 @@ final class OrphanedRunTest {
     }
 
     @Test
-    void waitsForAnUnknownStatementAndSparesAReusedPort() {
+    void unknownSessionOnTheRunsPortIsAwaitedButNotKilled() {
         Session other = new Session(6, OWN.client());
         database.sessions.put(other, true);
         OrphanedRun run = orphan("");
@@ -155,7 +155,7 @@ final class OrphanedRunTest {
     }
 
     @Test
-    void killsStatementsEvenIfTheLockStays() {
+    void orphanedStatementsAreKilledEvenIfTheLockIsKept() {
         database.sessions.put(OWN, true);
         OrphanedRun run = orphan("its command names ssh");
         assertThat(frees(run)).isFalse();
@@ -166,7 +166,7 @@ final class OrphanedRunTest {
     }
 
     @Test
-    void freesNothingAfterTableMaintenance() {
+    void orphanedLockIsKeptAfterTableMaintenance() {
         database.sessions.put(OWN, true);
         database.inMaintenance.add(OWN);
         OrphanedRun run = orphan("");
@@ -177,7 +177,7 @@ final class OrphanedRunTest {
     }
 
     @Test
-    void distrustsSessionsThatWereRecordedBehindAProxy() {
+    void sessionsRecordedBehindAProxyAreNotTrusted() {
         database.sessions.put(OWN, false);
         database.behindProxy = true;
         OrphanedRun run = orphan("");
@@ -187,19 +187,19 @@ final class OrphanedRunTest {
     }
 
     @Test
-    void needsTheProcessPrivilege() {
+    void earlyTakeoverNeedsTheProcessPrivilege() {
         database.hasProcessPrivilege = false;
         assertThat(frees(orphan(""))).isFalse();
     }
 
     @Test
-    void obeysTheSettingsAfterTheRestart() {
+    void earlyTakeoverObeysTheSettingsOfTheRestartedNode() {
         allowed = false;
         assertThat(frees(orphan(""))).isFalse();
     }
 
     @Test
-    void distrustsARecordThatIsOlderThanTheLastRenewal() {
+    void runRecordOlderThanTheLastRenewalIsNotTrusted() {
         OrphanedRun run = orphan("");
         time.advance(Duration.ofSeconds(10));
         redis.held("dump", TOKEN, TTL);
@@ -207,7 +207,7 @@ final class OrphanedRunTest {
     }
 
     @Test
-    void freesAStoreThatReturnsLater() {
+    void orphanedLockIsFreedInAStoreThatRecoversLater() {
         OrphanedRun run = orphan("");
         redis.silent = true;
         assertThat(frees(run)).isFalse();
@@ -218,7 +218,7 @@ final class OrphanedRunTest {
     }
 
     @Test
-    void leavesAnotherOwnersLock() {
+    void earlyTakeoverLeavesAnotherOwnersLockAlone() {
         redis.forget();
         redis.held("dump", "web1:8:fedcba9876543210", TTL);
         assertThat(frees(orphan(""))).isFalse();
@@ -252,7 +252,7 @@ final class OrphanedRunTest {
     }
 
     @Test
-    void freesTheLockOfARunThatWasBeingCancelled() {
+    void orphanedLockOfACancelledRunIsFreed() {
         redis.forget();
         redis.held("dump", OwnerToken.REVOKED + TOKEN, TTL);
         assertThat(frees(orphan(""))).isTrue();
