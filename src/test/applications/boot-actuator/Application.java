@@ -6,7 +6,10 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** Actuator finds the Prometheus registry that the library brings, and activates it. */
+/**
+ * An application with Spring Boot Actuator, which finds and activates the Prometheus registry that the library depends
+ * on.
+ */
 @SpringBootApplication
 public class Application {
     public static void main(String[] arguments) throws Exception {

@@ -5,7 +5,7 @@ import io.lettuce.core.RedisClient;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 
-/** Chooses its own versions of Netty and Prometheus, which Maven prefers to the library's. */
+/** An application that chooses its own versions of Netty and Prometheus, which Maven prefers to the library's. */
 public class Application {
     public static void main(String[] arguments) throws Exception {
         PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);

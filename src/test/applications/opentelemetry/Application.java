@@ -8,7 +8,10 @@ import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The SDK works only with the API of its own version, which Gradle would raise to the library's. */
+/**
+ * An application with its own OpenTelemetry SDK. The SDK works only with the API of the same version, and Gradle would
+ * raise that API to the library's version.
+ */
 public class Application {
     public static void main(String[] arguments) throws Exception {
         InMemorySpanExporter exporter = InMemorySpanExporter.create();

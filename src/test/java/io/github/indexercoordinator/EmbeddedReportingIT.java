@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
-/** What an application learns from a node without HTTP or alert targets. */
+/** Tests how a node without HTTP or alert targets reports to the application that embeds it. */
 @Tag("gate")
 final class EmbeddedReportingIT {
     @AutoClose

@@ -21,7 +21,9 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 final class HandlerLauncherTest {
-    /** Only the command line calls {@code checkHost}, and it has no handlers. */
+    /**
+     * {@code checkHost} is not forwarded, because only the command line calls it, and the command line has no handlers.
+     */
     @Test
     void forwardsJobsThatHaveACommand() throws Exception {
         Consumer<String> output = line -> {};

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
-/** The lease as a handler sees it, when nothing but the clock reports its end. */
+/** Tests a handler's view of its lease, when only the clock shows that the lease has expired. */
 final class HandlerRunTest {
     private Duration now = Duration.ZERO;
     private final HandlerRun run = new HandlerRun(

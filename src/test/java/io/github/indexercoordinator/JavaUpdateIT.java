@@ -69,7 +69,10 @@ final class JavaUpdateIT {
         }
     }
 
-    /** Loses its spawn helper before it looks for the guard's tools and asks a program, as it would ask Magento. */
+    /**
+     * Deletes its JDK's spawn helper, then searches for the guard's tools and starts a program, as Magento discovery
+     * does.
+     */
     static final class LateStart {
         private LateStart() {}
 
@@ -169,7 +172,7 @@ final class JavaUpdateIT {
     private void updateDuringFirstRun(Update update, String... arguments) throws Exception {
         ProcessBuilder builder = new ProcessBuilder(folder + "/jdk/bin/java", "-XX:TieredStopAtLevel=1");
         builder.command().addAll(List.of(arguments));
-        // More than the pipe to the spawn helper holds, like the command of a Magento job.
+        // Exceeds the capacity of the pipe to the spawn helper, as the command of a Magento job does.
         builder.environment().put("PADDING", "x".repeat(100_000));
         builder.environment().put("XDG_STATE_HOME", folder.toString());
         node = builder.directory(folder.toFile())

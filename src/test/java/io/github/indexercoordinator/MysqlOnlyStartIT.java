@@ -8,7 +8,7 @@ import io.github.indexercoordinator.testing.Ports;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** What a Java user finds in the log of a node that has only MySQL. */
+/** Tests the log of an embedded node whose only lock store is MySQL. */
 final class MysqlOnlyStartIT {
 
     @Test
