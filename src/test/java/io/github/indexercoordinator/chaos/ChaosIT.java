@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The short form of {@code scripts/chaos}: other faults each time, the seed is printed. */
+/** A short version of {@code scripts/chaos}. The faults differ each time, and the random seed is printed. */
 @Tag("slow")
 @Tag("quiet")
 @Tag("chaos")
