@@ -31,8 +31,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The README's crontab line in cron's environment, against three real nodes with Redis and MariaDB. Under every fault,
- * a call either runs the job or fails visibly. Each call has a job of its own, so that calls never share a slot.
+ * Runs the README's crontab line in cron's environment, against three real nodes with Redis and MariaDB. Under every
+ * fault, a call either runs the job or fails visibly. Each call has its own job, so that calls never share a slot.
  */
 @Tag("slow")
 @ExtendWith(VertxExtension.class)
@@ -169,7 +169,7 @@ final class CrontabIT {
         Files.createFile(home.resolve(".cache"));
     }
 
-    /** Runs the line on all servers at once. */
+    /** Runs the crontab line on all servers at once. */
     private List<Call> cron(String options, String testCase) throws Exception {
         Map<String, Process> processes = new LinkedHashMap<>();
         for (String server : SERVERS) {

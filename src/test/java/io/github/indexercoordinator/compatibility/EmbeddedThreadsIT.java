@@ -66,7 +66,9 @@ final class EmbeddedThreadsIT {
     }
 
     static final class Application {
-        /** These belong to the JDK or to static fields of Netty and Vert.x, which end them. */
+        /**
+         * Threads that the JDK or static fields of Netty and Vert.x own. The node is not responsible for stopping them.
+         */
         private static final String SHARED_THREADS =
                 "process reaper.*|globalEventExecutor.*|Cleaner-.*|Keep-Alive-Timer";
 
@@ -213,7 +215,7 @@ final class EmbeddedThreadsIT {
             assertThat(folder.resolve("delivered")).exists();
         }
 
-        /** Starts the program itself, because a node that runs as root never asks Magento. */
+        /** Starts the discovery program directly, because a node that runs as root never queries Magento. */
         private void stopDuringDiscovery() throws Exception {
             EmbeddedNode node = start(node(EmbeddedNode.builder()));
             BoundedProcess magento = new BoundedProcess(System.getenv(), Duration.ofMinutes(2));
@@ -283,7 +285,9 @@ final class EmbeddedThreadsIT {
                     .toList();
         }
 
-        /** Vert.x reports that a thread has ended just before it exits. */
+        /**
+         * Waits for the threads of Vert.x, because Vert.x reports that a thread has ended just before the thread exits.
+         */
         private void assertOnlyThreads(String... expected) throws Exception {
             assertThat(newThreads())
                     .filteredOn(name -> !name.matches(VERTX_THREADS + "|" + WORKER_POOLS))

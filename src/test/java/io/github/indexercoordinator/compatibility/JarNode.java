@@ -102,7 +102,10 @@ final class JarNode implements AutoCloseable {
         return new JsonObject(http("GET", path, "").body());
     }
 
-    /** Triggers a job and returns the event that answers the trigger; empty if the node did not accept it. */
+    /**
+     * Triggers a job and returns the event with the node's decision, or an empty object if the node did not accept the
+     * trigger.
+     */
     @CanIgnoreReturnValue
     JsonObject trigger(String job, String id) throws IOException, InterruptedException {
         String body = http("POST", "/api/triggers/" + job + "?decision=true&id=" + id, "")

@@ -114,7 +114,7 @@ final class JavaApiIT {
         listedTypes().forEach(type -> options.getFilters().getIncludes().add(new JavaDocLikeClassFilter(type)));
         List<JApiClass> compared = new JarArchiveComparator(options)
                 .compare(new JApiCmpArchive(older.toFile(), "older"), new JApiCmpArchive(newer.toFile(), "newer"));
-        // Whatever the option above says, japicmp counts the removal of a package-private member as a break.
+        // Regardless of the access-modifier option, japicmp counts the removal of a package-private member as a break.
         for (JApiClass type : compared) {
             type.getMethods().removeIf(JavaApiIT::wasPackagePrivate);
             type.getConstructors().removeIf(JavaApiIT::wasPackagePrivate);
@@ -126,7 +126,10 @@ final class JavaApiIT {
         return member.getAccessModifier().getOldModifier().equals(Optional.of(AccessModifier.PACKAGE_PROTECTED));
     }
 
-    /** The methods of {@code node.Servers} are internal. Those of the other opaque types keep their linkage. */
+    /**
+     * Describes the incompatible changes, or returns an empty string. The methods of {@code node.Servers} are internal
+     * and may change. The other opaque types need only binary compatibility.
+     */
     private static String incompatibilities(List<JApiClass> compared) throws IOException {
         List<String> opaque = opaqueTypes();
         List<JApiClass> broken = new ArrayList<>(compared);

@@ -67,7 +67,7 @@ final class LateTelemetryIT {
         }
     }
 
-    /** Prints the name of each span. The SDK would need the API of its own version. */
+    /** Prints the name of each span. Replaces the SDK, which works only with the API of the same version. */
     private static final class PrintingTelemetry implements OpenTelemetry {
         @Override
         public TracerProvider getTracerProvider() {

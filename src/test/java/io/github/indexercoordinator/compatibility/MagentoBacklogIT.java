@@ -18,12 +18,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A run of one version is killed or yields in the middle of a backlog, and the other version finishes it. */
+/**
+ * Tests that the current version and an earlier release can finish each other's backlog after a run is killed or
+ * yields.
+ */
 @Tag("slow")
 final class MagentoBacklogIT {
     private static final String PRICE = "catalog_product_price";
     private static final String SEARCH = "catalogsearch_fulltext";
-    /** More than two slices. */
+    /** Enough products for more than two slices. */
     private static final int PRODUCTS = 1200;
 
     private static final int UNFINISHED = 75;
@@ -240,7 +243,7 @@ final class MagentoBacklogIT {
         assertThat(flags()).doesNotContain("unpurged_customer_grid", "search_outage_in_rebuild");
     }
 
-    /** A node of 0.6.0 yields by stopping PHP at the line of a slice. */
+    /** A node of 0.6.0 yields by stopping PHP when PHP prints the line that reports a completed slice. */
     @Test
     void currentVersionTakesOverAfterACompletedSlice() throws Exception {
         Process php = new ProcessBuilder(released(Release.V0_6))

@@ -81,7 +81,7 @@ final class MagentoRepairsIT {
         overlapOnce(first, PRICE, STOCK);
         shop.set("fault-" + point, "kill");
         rebuild(first, KILLED);
-        // A takeover resets the marks of the killed run.
+        // A takeover resets the statuses that the killed run has left.
         shop.database().tell("UPDATE m2_indexer_state SET status = 'invalid' WHERE status = 'working'");
         shop.database().tell("UPDATE m2_mview_state SET status = 'idle'");
 

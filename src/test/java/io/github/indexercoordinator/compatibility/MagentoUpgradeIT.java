@@ -43,10 +43,10 @@ final class MagentoUpgradeIT {
     private static final String GRID = "customer_grid";
     private static final String AFTER_PRICES = "after-" + PRICE;
     private static final String PRICE_REBUILD = "rebuild-" + PRICE;
-    /** More than the first slice takes. */
+    /** More products than fit in the first slice. */
     private static final int PRODUCTS = 1200;
 
-    /** The schedule is rare, so that every run has a known cause. */
+    /** The schedule almost never fires, so that every run has a known cause. */
     private static final String SETTINGS = """
             magento: { root: ., indexCron: true }
             jobs:
@@ -226,7 +226,10 @@ final class MagentoUpgradeIT {
         }
     }
 
-    /** The nodes build the prices during a manual rebuild of their source, which ends after the last restart. */
+    /**
+     * Replaces both nodes after they have built the price index during a manual rebuild of its source. The manual
+     * rebuild ends after the last restart.
+     */
     private void replaceNodesWhileARepairWaits(Path jar) throws Exception {
         shop.set("fault-manual-" + STOCK, "pause");
         PhpRun manual = shop.reindexManually(STOCK);
@@ -317,7 +320,7 @@ final class MagentoUpgradeIT {
         shop.addPages();
         Map<String, Object> before = shop.cachedPages();
         startNodes(Release.CURRENT_JAR);
-        // An outage of this age is a problem, and its purges are still held.
+        // An outage of this age is reported as a problem, but its purges are still held.
         shop.set("time", Long.toString(Instant.now().minusSeconds(360).getEpochSecond()));
         shop.set("search", "down");
         sellOut(1);

@@ -41,7 +41,10 @@ final class MixedFleetIT {
               export: { command: [sh, -c, 'echo export >> journal; sleep 600 &'], waitForChildren: 0s }
             """;
 
-    /** Runs while the file {@code NAME.hold} exists. Everything except {@code payments} excludes everything else. */
+    /**
+     * A script that runs while the file {@code NAME.hold} exists. It records an overlap of any two jobs other than
+     * {@code payments}.
+     */
     private static final String WORK = """
             exec 7>>shop
             [ "$1" = payments ] || flock --nonblock 7 || echo "$1" >> overlaps
@@ -247,7 +250,8 @@ final class MixedFleetIT {
         run(node, "export", "leaves-children");
 
         startLongRun(node, "price", "cancelled");
-        // Only ids that want the same token need idOrder. The id that started the run may want an earlier one.
+        // The ledger has idOrder only if two ids wait for the same fencing token. The id that started the run may wait
+        // for an earlier token, so two more ids are needed.
         node.trigger("price", "covered");
         node.trigger("price", "also-covered");
         Process failing = start(node, "exec", "--all", "--wait=1m", "--", "false");
@@ -289,7 +293,7 @@ final class MixedFleetIT {
         assertNoUnexpectedError(old);
     }
 
-    /** Both tests leave a run that must not be repeated, which the node that finds it reports. */
+    /** Ignores the error about a run that must not be repeated, because some tests leave such a run on purpose. */
     private static void assertNoUnexpectedError(JarNode node) throws IOException {
         assertThat(node.logWithoutSlowStarts())
                 .filteredOn(line -> !line.contains("the run will not be repeated"))

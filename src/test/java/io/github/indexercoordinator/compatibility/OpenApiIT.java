@@ -110,7 +110,8 @@ final class OpenApiIT {
             try (CoordinatorProcess deployment =
                     CoordinatorProcess.start(folder, "-c", "web1.yaml", "exec", "--all", "--wait=5m", "--", "false")) {
                 eventually("the deployment waits", () -> deployment.err().contains("waiting for queued"));
-                // This job has never run. One that has just run may skip its read, and miss the reservation for 1 s.
+                // Uses a job that has never run. A job that has just run may skip its read of the lock store, and miss
+                // the reservation for 1 s.
                 assertThat(node.trigger("waiting", "held-back").getString("reason"))
                         .isEqualTo("deployment");
                 // A busy node returns its previous report.
@@ -274,7 +275,10 @@ final class OpenApiIT {
                 .isTrue();
     }
 
-    /** The published schemas allow further fields, for later versions. This version must not have any. */
+    /**
+     * Makes the schema strict. The published schemas allow additional fields for later versions, but this version must
+     * not send any.
+     */
     private static void forbidUndocumentedFields(JsonObject schema) {
         schema.getJsonObject("items", schema).put("unevaluatedProperties", false);
     }

@@ -10,7 +10,7 @@ import java.util.List;
 final class OperationsScenario {
     static final String FIXTURES = "operations-";
 
-    /** Just enough that the output gets a file of its own. */
+    /** Just enough lines for the output to be stored in a separate file. */
     static final int REPORT_LINES = 3600;
 
     static final String SETTINGS = """

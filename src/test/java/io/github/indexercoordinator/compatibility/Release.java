@@ -41,17 +41,17 @@ enum Release {
         this.commit = commit;
     }
 
-    /** Whether it has job policies, shared records, problems and Magento flags. */
+    /** Whether the release has job policies, shared records, problems and Magento flags. */
     boolean hasPolicies() {
         return compareTo(V0_2) >= 0;
     }
 
-    /** Whether it stores deployments, silences and runs on disk. */
+    /** Whether the release stores deployments, silences and runs on disk. */
     boolean storesOperations() {
         return compareTo(V0_3) >= 0;
     }
 
-    /** Whether it repairs the indexes that a manual reindex has overlapped. */
+    /** Whether the release repairs the indexes whose rebuild has overlapped a manual reindex. */
     boolean repairsOverlaps() {
         return compareTo(V0_9) >= 0;
     }

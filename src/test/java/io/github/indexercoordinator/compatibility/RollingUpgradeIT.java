@@ -58,7 +58,7 @@ final class RollingUpgradeIT {
         nodes.forEach(JarNode::stop);
     }
 
-    /** A class of its own, so that {@code .ci/gate-tests} can name it. */
+    /** A separate class, so that {@code .ci/gate-tests} can select this test. */
     @Nested
     final class LastRelease {
         @Test

@@ -76,7 +76,7 @@ final class Scenario {
 
     void observeProblems() throws Exception {
         pollSlowly("the failure is a problem", () -> node.problems().contains("failing failed"));
-        // A busy node answers with its previous evaluation, which may be older than the pause.
+        // A busy node responds with its previous report, which may be older than the pause.
         pollSlowly("the pause is shown", () -> node.get("/api/status").encode().contains("\"reason\":\"deploy\""));
         request("GET", "/api/status", "");
     }
@@ -155,7 +155,7 @@ final class Scenario {
         }
     }
 
-    /** Events look alike wherever they appear, so their fields are listed once. */
+    /** Lists the fields of an event only once, because events have the same fields wherever they appear. */
     private void describeFields(String path, JsonObject object) {
         boolean isEvent = object.containsKey("v") && object.containsKey("event");
         if (isEvent) {

@@ -22,7 +22,10 @@ final class StoredData {
     private static final Pattern RELATIVE = Pattern.compile("<now([+-]\\d+)(ms|us|iso)>");
     private static final Pattern ISO_TIME = Pattern.compile("2\\d{3}-\\d\\d-\\d\\dT[\\d:.]{8,}Z");
 
-    /** Rows name their database, and a node treats rows from a different one as a restored backup. */
+    /**
+     * The placeholder for the database name. Rows contain the name of their database, and a node treats rows from a
+     * different database as a restored backup.
+     */
     private static final String DATABASE = "<database>";
 
     private StoredData() {}
@@ -89,12 +92,12 @@ final class StoredData {
         }
     }
 
-    /** The run ids on disk must be those in the stores. */
+    /** Each setup has its own fixture, because the run ids on disk must match those in the stores. */
     private static String runsFixture(Setup setup) {
         return setup.hasRedis() ? "runs.jsonl" : "runs-mysql-only.jsonl";
     }
 
-    /** Next to Redis, MySQL does not receive every pending trigger. */
+    /** Each setup has its own fixture, because MySQL does not receive every pending trigger when Redis is also used. */
     private static String sqlFixture(Setup setup) {
         return setup.hasRedis() ? "mysql.sql" : "mysql-only.sql";
     }
