@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** That {@code scripts/demo --magento} tells the truth: every act checks what it tells. */
+/** Runs the story of {@code scripts/demo --magento}, in which every step verifies what it prints. */
 @Tag("slow")
 final class MagentoDemoIT {
     @Test
