@@ -16,7 +16,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An {@code exec} holds the locks of jobs, but does their work only if it names exactly one. */
+/**
+ * An {@code exec} holds the locks of the jobs that it names, but counts as a run of a job only if it names exactly one.
+ */
 @Tag("gate")
 final class DeploymentTest {
     private final VirtualFleet fleet;

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code exec --slot} beside nodes, which must report what it loses and never run the job's command in its place. */
+/**
+ * Tests {@code exec --slot} in a fleet with nodes. The nodes must report its missed and interrupted runs, and must
+ * never run the job's command in its place.
+ */
 @Tag("gate")
 final class ExecSlotTest {
     private static final String JOBS = "indexers: { a: { retries: [1s], group: g }, b: { group: g } }";

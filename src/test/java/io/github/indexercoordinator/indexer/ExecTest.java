@@ -35,7 +35,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Waiting for locks, in virtual time. The requests share only the store, as if each came through a different node. */
+/**
+ * Tests how {@code exec} requests wait for locks, in virtual time. The requests share only the store, as if each came
+ * through a different node.
+ */
 final class ExecTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
 

@@ -30,7 +30,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 
-/** Nodes with the real job logic on Redis and optional MySQL, in virtual time. Each has its own links, and receives no events. */
+/**
+ * Nodes with the real job logic on Redis and optional MySQL, in virtual time. Each node has its own store connections,
+ * and receives no events.
+ */
 final class FallbackFleet {
     final VirtualTime time = new VirtualTime();
     final SilenceableStore redis = store("redis");

@@ -97,7 +97,7 @@ final class HeadStartTest {
         assertThat(fleet.trigger("web1", "b", "t1")).isEqualTo("lock-won trigger");
     }
 
-    /** Only web1 has the slot here, so nothing but its stored state can save the run. */
+    /** Only web1 receives the slot, so only the state that web1 has stored can keep the run from being lost. */
     @ParameterizedTest
     @ValueSource(strings = {"nothing", "stop", "kill", "reload", "pause", "deployment"})
     @Tag("gate")

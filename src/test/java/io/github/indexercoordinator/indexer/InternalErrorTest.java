@@ -426,7 +426,10 @@ final class InternalErrorTest {
                 /* hostIsClosing= */ () -> false);
     }
 
-    /** A run cannot tell that a faulty plan has only one command. */
+    /**
+     * Wraps the plan only for faults in its own steps, because a run does not recognize a wrapped plan as a single
+     * command.
+     */
     private RunPlan plan(RunStart run, IndexerSettings job) {
         RunPlan plan = RunPlans.ONE_COMMAND.of(run, job);
         return faultyStep.startsWith("RunPlan.") ? faulty(RunPlan.class, plan) : plan;

@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** What one indexer of a node does when it hears nonsense, or is stopped in the middle. */
+/** Tests how a {@link JobWorker} handles false or late events, stops, restarts and reconnects. */
 final class JobWorkerTest {
     private static final Duration TTL = Duration.ofSeconds(60);
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The tries of an {@code exec --slot} that has waited for the lock stores. */
+/** Tests the attempts of an {@code exec --slot} call that has waited for the lock stores. */
 final class LateExecTest {
     /** The recovery time of 11 s, and the time for a write-back. */
     private static final Duration WAIT = Duration.ofSeconds(15);
@@ -130,7 +130,7 @@ final class LateExecTest {
         assertThat(verdict(after.late(WAIT))).isEqualTo(Kind.GRANTED);
     }
 
-    /** Only web2 knows the run. The late call's server has reached the new primary at once. */
+    /** Only web2 remembers the run. The server of the late call reaches the new primary at once. */
     @ParameterizedTest
     @ValueSource(ints = {0, 11})
     void callDoesNotRepeatARunThatTheStoreHasLost(int web2ReconnectsAfter) {

@@ -134,7 +134,7 @@ final class OnInterruptTest {
         assertThat(shop.messages()).containsExactly("opened interrupted a");
     }
 
-    /** No node is left to notice the expiry before the deployment takes the lock. A new one starts afterwards. */
+    /** No node is left to notice the expiry before the deployment takes the lock. A new node starts afterwards. */
     private ObservedFleet deploymentAfterCrash() throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, JOBS);
         fleet.trigger("web1", "a", "t1");

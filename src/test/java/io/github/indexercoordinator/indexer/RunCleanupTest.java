@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** When a plan may clean up after a run that has timed out, and for how long. */
+/** Tests when and for how long a run plan may clean up after its run has timed out. */
 final class RunCleanupTest {
     private static final String REMEDY = "reset the view";
 

@@ -115,7 +115,7 @@ final class RunPassesTest {
         assertThat(Interruptions.of(fleet.ledger("views"))).isZero();
     }
 
-    /** It would start again at once, and the deployment would still wait for the run that awaits it. */
+    /** If the run yielded, it would restart at once, and the deployment would still wait for the run that awaits it. */
     @Test
     void runThatAnotherRunAwaitsDoesNotYield() throws Exception {
         startRun("repeat");

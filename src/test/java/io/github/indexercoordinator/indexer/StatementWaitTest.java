@@ -88,7 +88,7 @@ final class StatementWaitTest {
         assertThat(fleet.runs()).hasSize(2).last().asString().startsWith("work@web2");
     }
 
-    /** An exec has no other way to publish it. */
+    /** An {@code exec} has no other way to publish its result. */
     @Test
     void resultOfALockThatIsLeftToExpireIsPublishedWithItsWrite() throws Exception {
         database.behindProxy = true;

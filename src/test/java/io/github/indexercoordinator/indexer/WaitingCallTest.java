@@ -41,7 +41,7 @@ final class WaitingCallTest {
         fleet = new VirtualFleet(folder);
     }
 
-    /** Starts web1 and web2, and returns five seconds before the line runs. */
+    /** Starts web1 and web2, and advances the clock to five seconds before the crontab line runs. */
     private void start(String keys) throws Exception {
         operator = new ObservedFleet(fleet, "indexers: { a: { scheduleZone: UTC, " + keys + " } }");
         LiveConfiguration live = new LiveConfiguration(fleet.configuration("web1"));
@@ -63,7 +63,7 @@ final class WaitingCallTest {
         fleet.reconnect("web2");
     }
 
-    /** Repeats its request as the launcher does, until the trigger is decided or no grace is left. */
+    /** A call that repeats its request as the launcher does, until the trigger is decided or the grace period ends. */
     private final class Call {
         private final String node;
         private final String id;
@@ -308,7 +308,7 @@ final class WaitingCallTest {
         assertThat(fleet.published("skipped", "reason")).doesNotContain("unavailable");
     }
 
-    /** The last run's result is missing, so the node first waits for that, and then for the restarted store. */
+    /** The last run's result is missing, so the node waits first for that result, and then for the restarted store. */
     @Test
     void waitsAfterARestartDoNotUseUpTheGracePeriod() throws Exception {
         start("onInterrupt: fail");

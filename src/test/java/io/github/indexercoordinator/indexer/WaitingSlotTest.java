@@ -46,7 +46,10 @@ final class WaitingSlotTest {
         return "triggers: { remember: 10s }\nindexers: { a: { scheduleZone: UTC, " + keys + " } }";
     }
 
-    /** Starts web1 and web2, of which only these receive the slots. Returns five seconds before the daily slot. */
+    /**
+     * Starts web1 and web2, and advances the clock to five seconds before the daily slot. Only the nodes in
+     * {@code scheduling} receive the slots.
+     */
     private void start(String keys, String... scheduling) throws Exception {
         operator = new ObservedFleet(fleet, yaml(keys));
         advanceTo(-5);
@@ -389,7 +392,9 @@ final class WaitingSlotTest {
         assertThat(operator.cancel("a").dismissedMissedRun()).isFalse();
     }
 
-    /** Only web2 remembers the run, and it restores the whole ledger only after the wait for holders. */
+    /**
+     * Only web2 remembers the run, and web2 restores the whole ledger only after the recovery wait for lock holders.
+     */
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
     void slotIsNotRepeatedAfterTheStoreHasLostItsRun(int secondsEarlyOnWeb2) throws Exception {
@@ -445,7 +450,7 @@ final class WaitingSlotTest {
         assertThat(fleet.runs()).containsExactly("a@web2#1");
     }
 
-    /** After 400 s, the slot no longer waits, and only the catch-up asks for it. */
+    /** After 400 s, the slot no longer waits, and only the catch-up requests its run. */
     @ParameterizedTest
     @CsvSource({"30, 5", "400, 0", "400, 5", "400, 11"})
     void catchUpDoesNotRepeatARunThatTheStoreHasLost(int failoverAt, int later) throws Exception {
