@@ -31,7 +31,10 @@ final class CatalogRulesIT extends PhpScriptFixture {
                 UPDATE m2_mview_state SET mode = 'enabled' WHERE view_id = 'catalogrule_rule'""");
     }
 
-    /** Product 2 loses its rule to 6, and the price of 3 changes. That of 4 changes only tomorrow. */
+    /**
+     * The rule moves from product 2 to product 6, and the rule price of product 3 changes. The rule price of product 4
+     * changes only tomorrow.
+     */
     private void applyRules() throws Exception {
         sql("""
                 UPDATE m2_catalogrule_product_price SET product_id = 6 WHERE product_id = 2;

@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Since Magento 2.4.7, a view gets its ids from us, unless an extension has changed its walker. */
+/**
+ * Since Magento 2.4.7, the coordinator supplies a view's entity ids, unless an extension has changed the view's
+ * changelog walker.
+ */
 @Tag("slow")
 final class ChangelogWalkIT extends PhpScriptFixture {
     @BeforeEach

@@ -8,7 +8,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Without any setting, what was built too early beside a manual reindex is rebuilt, and only once. */
+/**
+ * An index that was built too early because of a concurrent manual reindex is rebuilt exactly once. This needs no
+ * setting.
+ */
 @Tag("slow")
 final class CollisionRepairIT extends ManualReindexFixture {
     @Test

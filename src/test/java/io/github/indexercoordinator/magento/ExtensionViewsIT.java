@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An extension's indexer declares no dependency, and still never overtakes the catalog indexes before it. */
+/** An extension's indexer that declares no dependency still never overtakes the catalog indexes that precede it. */
 @Tag("slow")
 final class ExtensionViewsIT extends PhpScriptFixture {
 
@@ -288,7 +288,7 @@ final class ExtensionViewsIT extends PhpScriptFixture {
         assertThat(shop.database().state("feed")).isEqualTo("valid");
     }
 
-    /** A class of its own, so that {@code .ci/gate-tests} can name it. */
+    /** A separate class, so that {@code .ci/gate-tests} can select these tests. */
     @Nested
     final class WhenBehind {
         @Test

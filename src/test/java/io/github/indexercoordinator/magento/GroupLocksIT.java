@@ -11,7 +11,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** With {@code use_application_lock}, our rebuilds and manual ones take turns, and no pass waits for a lock. */
+/**
+ * With {@code use_application_lock}, the coordinator's rebuilds and manual rebuilds take turns, and no pass waits for a
+ * lock.
+ */
 @Tag("slow")
 final class GroupLocksIT extends ManualReindexFixture {
     @BeforeEach

@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/** A folder that looks like an installation of Magento. */
+/** A directory that looks like a Magento installation. */
 final class InstallationTree {
     private final Path root;
 
@@ -58,14 +58,14 @@ final class InstallationTree {
         Files.writeString(path, text);
     }
 
-    /** Puts a script in the place of a program. */
+    /** Writes an executable shell script that replaces a program. */
     @CanIgnoreReturnValue
     Path program(String file, String script) throws IOException {
         write(file, "#!/bin/sh\n" + script);
         return Files.setPosixFilePermissions(root.resolve(file), PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
-    /** What {@code bin/magento} does. */
+    /** Sets the shell script that runs as {@code bin/magento}. */
     void magento(String script) throws IOException {
         program("bin/magento", script);
     }

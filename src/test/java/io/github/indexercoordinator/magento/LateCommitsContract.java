@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Rows that commit after a higher one reach the index, on each database server. Changes global settings. */
+/**
+ * Tests, on each database server, that a changelog row that commits after a row with a higher version still reaches the
+ * index. Changes the server's global settings.
+ */
 abstract class LateCommitsContract extends PhpScriptFixture {
     private void setGlobal(String assignment) throws Exception {
         shop.database().tell("SET GLOBAL " + assignment);
@@ -27,7 +30,7 @@ abstract class LateCommitsContract extends PhpScriptFixture {
         return shop.database().ask("SELECT entity_id FROM m2_catalog_product_price_cl");
     }
 
-    /** Leaves product 1 uncommitted behind the view's version. */
+    /** Leaves an uncommitted change of product 1 whose version is below the view's version. */
     private MysqlProbe overtakenChange() throws Exception {
         MysqlProbe slow = beginChange(PRICE, 1);
         shop.change(PRICE, 2);
@@ -131,7 +134,7 @@ abstract class LateCommitsContract extends PhpScriptFixture {
     void permanentGapsLeaveNoStateBehindAndCleanupWaitsForNoWriter() throws Exception {
         setGlobal("auto_increment_increment = 3");
         MysqlProbe slow = beginChange(PRICE, 9999);
-        // The size of a batch decides whether the server would rather scan the table, and wait for the open row.
+        // Depending on the batch size, the server may choose a table scan, which would wait for the uncommitted row.
         for (int size : new int[] {2, 30, 700, 3}) {
             beginChange(PRICE, 8888).tell("ROLLBACK");
             changeMany(PRICE, size);

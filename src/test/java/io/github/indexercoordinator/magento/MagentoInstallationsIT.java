@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Installations as they lie on a disk, with programs of our own in the place of PHP and Magento. */
+/** Reads Magento installations from disk, with shell scripts in place of PHP and {@code bin/magento}. */
 final class MagentoInstallationsIT {
     private static final String INFO = """
             [ "$1" = indexer:info ] || exit 9

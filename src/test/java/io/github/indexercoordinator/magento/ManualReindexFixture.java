@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 
-/** Pauses our rebuilds and manual ones at chosen indexes, to put them in any order. */
+/**
+ * Pauses the coordinator's rebuilds and manual rebuilds at chosen indexes, so that a test can put them in any order.
+ */
 abstract class ManualReindexFixture extends PhpScriptFixture {
     static final String TWIN = "catalogrule_product";
 
@@ -76,7 +78,10 @@ abstract class ManualReindexFixture extends PhpScriptFixture {
         run(0, PhpScript.REINDEX_INVALID, PRICE, SEARCH, "--reset=" + String.join(",", marked));
     }
 
-    /** What the nodes rebuild in the next three minutes. They start a rebuild only for an invalid index. */
+    /**
+     * Returns the rebuilds of the next three simulated minutes. As on a node, a rebuild starts only if an index is
+     * invalid.
+     */
     List<String> laterRebuilds() throws Exception {
         int earlier = shop.rebuilds().size();
         for (int minute = 0; minute < 3; minute++) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What we add to Magento's indexing may fail without stopping it. */
+/** The steps that the coordinator adds to Magento's indexing may fail without stopping the indexing. */
 @Tag("slow")
 final class OptionalStepsIT extends PhpScriptFixture {
 
@@ -74,7 +74,9 @@ final class OptionalStepsIT extends PhpScriptFixture {
         assertThat(scheduledRun()).contains(name + " of " + view + ": completed");
     }
 
-    /** Version 1.0 retries each entry of that row, and fails on a name that it does not know. */
+    /**
+     * Version 1.0 retries each entry of the {@code skipped_repairs} flag, and fails on a name that it does not know.
+     */
     @Test
     void skippedRepairThatVersion1LacksStaysOutOfItsRow() throws Exception {
         breakMethod("SalableAgain::watch");

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The choice of the next pass. */
+/** Tests how the next pass is chosen. */
 @Tag("gate")
 final class PassPlanIT {
     /** Prints the pass that follows each result. Brackets hold its views, and "!" marks a final attempt. */

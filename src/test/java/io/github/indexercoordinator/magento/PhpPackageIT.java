@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The PHP package reaches PHP whole, and names only types that exist. */
+/** The PHP package reaches PHP intact, and refers only to types that exist. */
 final class PhpPackageIT {
     private static final Path SOURCES = Path.of("src/main/resources/magento").toAbsolutePath();
     private static final Path FAKES = Path.of("src/test/php").toAbsolutePath();
@@ -48,7 +48,7 @@ final class PhpPackageIT {
         assertThat(sizes.stream().mapToInt(size -> size).sum()).isLessThan(COMMAND_BYTES / 2);
     }
 
-    /** A node can pass other characters only in a UTF-8 locale. */
+    /** A node can pass non-ASCII characters only in a UTF-8 locale. */
     @ParameterizedTest
     @EnumSource
     void commandIsAscii(PhpScript script) {
@@ -140,7 +140,10 @@ final class PhpPackageIT {
         assertThat(run("<?php var_export(is_file(__FILE__));", List.of())).isEqualTo("false");
     }
 
-    /** As with su -c or ssh. The whole command then has the limit of one argument. */
+    /**
+     * Wrappers such as {@code su -c} and {@code ssh} join the arguments. The whole command must then fit in the size
+     * limit of one argument.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"php", "as-shop-user"})
     void wrapperMayJoinTheArguments(String name, @TempDir Path bin) throws Exception {

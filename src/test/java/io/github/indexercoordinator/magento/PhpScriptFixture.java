@@ -78,7 +78,7 @@ abstract class PhpScriptFixture {
         return finish(exitCode, php);
     }
 
-    /** Sets the clock to this many seconds after that of {@link #prepareForSlices}, and clears the trace. */
+    /** Sets the clock to this many seconds after the time that {@link #prepareForSlices} sets, and clears the trace. */
     void continueAt(int seconds) throws IOException {
         shop.set("time", Integer.toString(1_900_000_000 + seconds));
         shop.set("trace", "");

@@ -10,7 +10,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What view updates do about the changes that a full reindex has skipped, and about the indexes that read them. */
+/**
+ * Tests how view updates handle the changes that a full reindex has skipped, and the dependent indexes that need those
+ * changes.
+ */
 @Tag("slow")
 final class RebuildRecoveryIT extends PhpScriptFixture {
     @BeforeEach
@@ -20,7 +23,8 @@ final class RebuildRecoveryIT extends PhpScriptFixture {
     }
 
     private void rebuild(String indexer) throws Exception {
-        // These tests suspend a view only to hold it back. On an invalid index, that is the mark of a foreign rebuild.
+        // These tests suspend a view only to delay it. On an invalid index, a suspended view would indicate another
+        // process's rebuild.
         setView(indexer, "idle");
         shop.setStatus(indexer, "invalid");
         run(0, PhpScript.REINDEX_INVALID, indexer);

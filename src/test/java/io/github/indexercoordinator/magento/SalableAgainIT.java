@@ -474,7 +474,7 @@ final class SalableAgainIT extends PhpScriptFixture {
         assertThat(salabilityChecks()).isEmpty();
     }
 
-    /** Version 1.1 retries each entry of the rows that it knows, and has no repair for the rule view. */
+    /** Version 1.1 retries each entry of the flag rows that it knows, and has no repair for the rule view. */
     @Test
     void skippedRepairOfTheRuleViewHasARowOfItsOwn() throws Exception {
         addRule(true, STOCK_CONDITION);
@@ -719,7 +719,7 @@ final class SalableAgainIT extends PhpScriptFixture {
 
     @Test
     void shopWithoutMultiSourceInventorySendsNoQuery() throws Exception {
-        // Each part of the repair first reads its record, and this one would fail the run.
+        // Each part of the repair first reads its record, so this record would fail the run if the repair started.
         sql("UPDATE m2_flag SET flag_data = '{\"overflow\": true}' WHERE flag_code = 'indexer_coordinator_unsalable'");
         shop.set("storefront", "");
         shop.set("traced-statement", "cataloginventory_stock_item");
@@ -748,7 +748,7 @@ final class SalableAgainIT extends PhpScriptFixture {
         scheduledRun();
     }
 
-    /** As a shipment or a stock feed does. */
+    /** Logs a change of the product's stock, as a shipment or a stock feed does. */
     private void saveStock(int stock, int product) throws Exception {
         if (stock == 1) {
             shop.change(STOCK, product);
@@ -774,7 +774,10 @@ final class SalableAgainIT extends PhpScriptFixture {
         }
     }
 
-    /** A shop that shows sold-out products keeps them. A missing price would queue the rule view by itself. */
+    /**
+     * Restores all price rows, as in a shop that shows sold-out products. A missing price alone would queue the product
+     * for the rule view.
+     */
     private void restorePrices() throws Exception {
         sql("DELETE FROM m2_price_ws1; INSERT INTO m2_price_ws1 SELECT * FROM m2_catalog_product_website");
     }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A backlog is indexed in slices. The first two have 500 products, and their families. */
+/** A backlog is indexed in slices. The first two slices have 500 products each, plus their parents and children. */
 @Tag("slow")
 final class SlicesIT extends PhpScriptFixture {
     private static final int BACKLOG = 1500;

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** That the stand-in keeps to what is known of Magento's commands, troubles included: what is tried on it must mean something. */
+/**
+ * Verifies that the stand-in behaves like Magento's commands, including their faults. Otherwise, the tests that use the
+ * stand-in would prove nothing.
+ */
 @Tag("slow")
 final class StandInMagentoIT {
     private static final String PRICE = "catalog_product_price";
@@ -152,7 +155,7 @@ final class StandInMagentoIT {
         assertTrue(one.exitCode() + other.exitCode() > 0, () -> one.output() + other.output());
         assertTrue((one.output() + other.output()).contains("1213 Deadlock found"), one.output() + other.output());
         assertEquals(2, shop.builds(PRICE), "the same work is done twice");
-        // Of the dependents, which both rebuild too, the two may meet as well.
+        // Both processes also rebuild the dependent indexes, so there may be further overlaps.
         List<String> faults = shop.faults().stream()
                 .map(fault -> fault.replaceAll(" \\(.*?\\)", ""))
                 .toList();

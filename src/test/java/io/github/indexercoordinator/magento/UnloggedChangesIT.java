@@ -218,7 +218,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
         assertThat(scheduledRun()).doesNotContain("invalidated");
     }
 
-    /** A rebuild may store a suspended index at the same time, under another lock. */
+    /** A rebuild may write the record of another suspended index at the same time, under a different lock. */
     @Test
     void resumingAnIndexRewritesNoRecordOfAnother() throws Exception {
         addConfigurableProduct();
@@ -494,12 +494,12 @@ final class UnloggedChangesIT extends PhpScriptFixture {
         assertThat(indexed(SEARCH)).containsExactly(7);
     }
 
-    /** Of the two views, only that of categories has a trigger on a product's websites. */
+    /** Only the category view has a database trigger on a product's websites. The attribute view has none. */
     @Test
     void changeOfWebsitesReachesTheAttributeIndexOnce() throws Exception {
         shop.change(CATEGORIES, 1);
         shop.change(CATEGORIES, 2);
-        shop.change(CATEGORIES, 3); // It has no parent.
+        shop.change(CATEGORIES, 3); // Product 3 has no parent.
         shop.change(ATTRIBUTES, 2);
         watchRun();
         assertThat(indexed(ATTRIBUTES)).containsExactlyInAnyOrder(1, 2);
@@ -577,7 +577,10 @@ final class UnloggedChangesIT extends PhpScriptFixture {
         assertThat(indexed(RULES)).as("removed before the update").containsExactly(1);
     }
 
-    /** On 2.4.6, a rule can match without ever getting a row. Its view leads back to search, which would be endless. */
+    /**
+     * On Magento 2.4.6, a rule can match a product without ever getting a row. The rule view queues the product for
+     * search again, which would cause an endless loop.
+     */
     @Test
     void bundleChildInSearchIsNotQueuedForRules() throws Exception {
         addConfigurableProduct();
@@ -662,7 +665,10 @@ final class UnloggedChangesIT extends PhpScriptFixture {
         assertThat(parentIsInStock()).isEqualTo(inStock);
     }
 
-    /** A new or newly enabled child has no status until the stock view has indexed it. A disabled one never has. */
+    /**
+     * A new or newly enabled child has no stock status until the stock view has indexed it. A disabled child never has
+     * one.
+     */
     @ParameterizedTest
     @CsvSource({"1, true, true", "1, false, true", "2, true, false"})
     void childWithoutStockStatusCountsIfItIsEnabled(int status, boolean hasStockItem, boolean inStock)
@@ -710,7 +716,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
                 INSERT INTO m2_catalog_product_relation VALUES (9100, 1), (19100, 1)""");
     }
 
-    /** The tables that an import of stock and prices needs. All products are in stock. */
+    /** Adds the tables that an import of stock and prices needs. All products are in stock. */
     private void addStockAndPrices() throws Exception {
         addConfigurableProduct();
         sql("""
@@ -747,7 +753,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
         return indexed(PRICE);
     }
 
-    /** Stores a file as Magento does before it imports it. */
+    /** Stores the rows of an import file, as Magento does before the import. */
     private void check(int product) throws Exception {
         check(product, ", \"custom_options\": null");
     }
@@ -764,7 +770,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
         save(product, 0);
     }
 
-    /** Magento's triggers ignore the time of saving. */
+    /** Sets the product's {@code updated_at} without a changelog row, because Magento's triggers ignore that column. */
     private void save(int product, int seconds) throws Exception {
         sql("DROP TRIGGER m2_trg_catalog_product_entity_after_update");
         sql("UPDATE m2_catalog_product_entity SET updated_at = FROM_UNIXTIME(%d) WHERE entity_id = %d"

@@ -16,11 +16,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Which runs touch each other. */
+/** Tests which indexes a reindex rebuilds, and which indexers must therefore share a group. */
 final class IndexerGraphTest {
     private final IndexerGraph graph = stock();
 
-    /** As Magento Open Source declares them. */
+    /** The indexers as Magento Open Source declares them. */
     private static IndexerGraph stock() {
         IndexerGraph graph = new IndexerGraph();
         for (String alone : List.of("catalog_product_attribute", "customer_grid", "design_config_grid")) {
@@ -74,7 +74,10 @@ final class IndexerGraphTest {
         assertEquals(Set.of("catalog"), Set.copyOf(graph.groups().values()));
     }
 
-    /** The stand-in of Magento declares what Magento does, and so the shipped groups are those that would be found. */
+    /**
+     * The Magento stand-in declares the same indexers as Magento, so discovery must find the groups of the shipped
+     * configuration.
+     */
     @Test
     void theShippedGroupsAreThoseThatAreFound() throws Exception {
         PhpFiles files = new PhpFiles("", new BoundedProcess(Map.of(), Duration.ZERO), false);
@@ -106,7 +109,7 @@ final class IndexerGraphTest {
         assertFalse(graph.groups().containsKey("never_installed"));
     }
 
-    /** What this whole thing is for: two runs that could touch the same index are never in different groups. */
+    /** The purpose of the graph: two runs that could write the same index are never in different groups. */
     @Test
     void whateverTwoRunsBothReindexIsInTheirCommonGroup() {
         for (String one : graph.ids()) {

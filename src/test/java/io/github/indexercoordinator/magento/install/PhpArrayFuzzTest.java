@@ -6,7 +6,7 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Tag;
 
-/** The web server's user can write env.php. */
+/** Fuzzes the reader, because the web server's user can write {@code env.php}. */
 @Tag("slow")
 class PhpArrayFuzzTest {
     @FuzzTest

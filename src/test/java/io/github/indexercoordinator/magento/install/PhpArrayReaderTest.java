@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** PHP's arrays without PHP. */
+/** Tests the parsing of PHP array files without running PHP. */
 final class PhpArrayReaderTest {
     @Test
     void arraysOfBothFormsAreRead() {

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** The plans that {@link MagentoPlans} puts around a reindex pass on its output and its results. */
+/** The plans that {@link MagentoPlans} wraps around a reindex forward its output and its results. */
 final class PlanDecoratorsTest {
     private final List<String> output = new ArrayList<>();
 

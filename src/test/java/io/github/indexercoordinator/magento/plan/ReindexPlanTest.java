@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The commands of a run, one after the other, without processes. */
+/** Tests the sequence of commands in a reindex run, without starting processes. */
 final class ReindexPlanTest {
     private static final Instant NOW = Instant.parse("2026-11-30T10:00:00.400Z");
     private static final String SUCCESS = "Product Price index has been rebuilt successfully in 00:00:01";
@@ -49,7 +49,7 @@ final class ReindexPlanTest {
         return plan(REINDEX, before);
     }
 
-    /** @param before the run that ours repeats; NONE: there was none */
+    /** @param before the run that this run repeats, or {@code RunInfo.NONE} */
     private RunStart run(RunInfo before) {
         String previous = before.equals(RunInfo.NONE) ? "" : "bbbb";
         RunInfo info = new RunInfo(

@@ -11,7 +11,7 @@ final class UnbuiltIndexersTest {
     private static final IndexerState EARLIER = new IndexerState("valid", "2026-11-30 09:00:00");
     private static final IndexerState LATER = new IndexerState("valid", "2026-11-30 10:00:05");
 
-    /** What is not built of price, which search is built with. */
+    /** Returns the indexers that count as unbuilt after a reindex of price, which also rebuilds search. */
     private static Set<String> unbuilt(IndexerState price, IndexerState search) {
         return UnbuiltIndexers.of(
                 Set.of("price"),

@@ -6,7 +6,7 @@ import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The table of outcomes, with the words that Magento's versions use. */
+/** Maps exit codes and the output of different Magento versions to verdicts. */
 final class VerdictTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The changelog of the stand-in's price view, sound and corrupt. */
+/** Reads the backlog of the Magento stand-in's price view, with a healthy and a corrupt changelog. */
 @Tag("slow")
 final class BacklogsIT {
     private static final String PRICE = "catalog_product_price";

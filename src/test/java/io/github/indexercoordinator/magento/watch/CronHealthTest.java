@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Decisions about a simulated cron_schedule table that is cleaned up as Magento does it. */
+/** Tests the cron health rules on a simulated {@code cron_schedule} table, which is cleaned up as Magento does. */
 final class CronHealthTest {
     private static final int DAY = 24 * 60;
 

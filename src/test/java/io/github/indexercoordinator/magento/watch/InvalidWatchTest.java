@@ -39,7 +39,10 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** For what the watch asks, in a shop whose indexers rule, price and search share a group, and grid has none. */
+/**
+ * Tests which jobs {@link InvalidWatch} triggers. The indexers rule, price and search share a group, and grid has its
+ * own.
+ */
 final class InvalidWatchTest {
     private static final Instant NOW = Instant.parse("2026-11-30T10:00:20Z");
 

@@ -27,7 +27,9 @@ import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** When the wait for session 812, which holds the locks of prices, becomes a problem. */
+/**
+ * Tests when a wait for database session 812, which holds the application locks of the price index, becomes a problem.
+ */
 final class LockProblemsTest {
     private static final Instant DEFERRED_AT = Instant.parse("2030-01-01T10:00:00Z");
 

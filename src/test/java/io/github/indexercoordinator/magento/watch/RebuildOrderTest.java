@@ -253,7 +253,7 @@ final class RebuildOrderTest {
         assertThat(poll()).containsExactlyInAnyOrder(CATEGORIES, RULES);
     }
 
-    /** Runs each job that is triggered. Its index then has this status. */
+    /** Runs each job that is triggered, and then sets its index to {@code status}. */
     private List<String> rebuildForMinutes(int minutes, String status) {
         List<String> runs = new ArrayList<>();
         for (int minute = 0; minute < minutes; minute++) {

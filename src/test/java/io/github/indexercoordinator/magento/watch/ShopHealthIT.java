@@ -58,7 +58,7 @@ final class ShopHealthIT {
         assertThat(invalidIndexes(fleet)).hasSize(open ? 1 : 0);
     }
 
-    /** @param idleMinutes since the end of the other job's run; empty while it lasts */
+    /** @param idleMinutes the time since the other job's run ended, or null while that run is in progress */
     @ParameterizedTest
     @CsvSource({
         "catalog_product_category, catalog_product_attribute, , true, false",

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Plays ten minutes of polling against a job that also runs once a minute. */
+/** Simulates ten minutes of polling for a job that also runs on schedule once a minute. */
 final class WatchPacingTest {
     private static final long START = 600_000;
     private static final long END = 1_200_000;
