@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Makes up the history of the indexer {@code price}, from the events that nodes would have told. */
+/** Builds a history of the job {@code price} from the events that nodes would have published. */
 final class Sketch {
     static final Instant START = Instant.parse("2026-11-30T00:00:00Z");
     private static final Instant END = START.plus(Duration.ofHours(24));
@@ -18,20 +18,20 @@ final class Sketch {
     private final TimelineCollector timelines = new TimelineCollector(List.of("price"), START);
     private int runs;
 
-    /** A run that a trigger began; the result is its id. */
+    /** Adds a run that a trigger started, and returns the run's id. */
     @CanIgnoreReturnValue
     String won(Duration at, String node) {
         return began(at, node, event().put("reason", "trigger"));
     }
 
-    /** An hour's counter of the skips on one node because the lock was held. */
+    /** Adds an hourly counter of the triggers that one node skipped because the lock was held. */
     void countedHeld(Duration hour, String node, Optional<String> holder, long count) {
         SkipCounts.Cause held = new SkipCounts.Cause("price", "held");
         SkipCounts.Detail detail = new SkipCounts.Detail(held, node, holder);
         timelines.count(new SkipCounts(START.plus(hour), Map.of(held, count), Map.of(detail, count), 0));
     }
 
-    /** An hour's counters of triggers that both web1 and web2 skipped. */
+    /** Adds the hourly counters of triggers that both web1 and web2 skipped. */
     void countedOnBothNodes(Duration hour, String reason, long triggers) {
         SkipCounts.Cause cause = new SkipCounts.Cause("price", reason);
         Map<SkipCounts.Detail, Long> details = Map.of(
@@ -40,12 +40,12 @@ final class Sketch {
         timelines.count(new SkipCounts(START.plus(hour), Map.of(cause, 2 * triggers), details, 0));
     }
 
-    /** A trigger that waits for its turn. */
+    /** Adds a trigger that is queued because the lock is held. */
     void waited(Duration at, String node) {
         tell("queued", at, node, event().put("reason", "held"));
     }
 
-    /** The run that is made for those who waited. */
+    /** Adds the run that serves the queued triggers. */
     void begunForThoseWhoWaited(Duration at, String node) {
         began(at, node, event().put("reason", "queued"));
     }
@@ -58,7 +58,7 @@ final class Sketch {
                 event().put("reason", "group").put("source", "schedule").put("triggerId", slot));
     }
 
-    /** The run of a schedule slot that was stored before it started. */
+    /** Adds the run of a schedule slot that was stored before it started. */
     void storedSlotStarted(Duration at, String node, String slot) {
         began(
                 at,
@@ -66,17 +66,17 @@ final class Sketch {
                 event().put("reason", "queued").put("source", "schedule").put("triggerId", slot));
     }
 
-    /** A run that begins again what a dead node had begun. */
+    /** Adds a takeover of a run whose node died. */
     void takenOver(Duration at, String node, String from) {
         began(at, node, event().put("reason", "takeover").put("previousNode", from));
     }
 
-    /** A run that begins again what a stopping node had interrupted. */
+    /** Adds a handoff of a run that a stopping node interrupted. */
     void handedOff(Duration at, String node, String from) {
         began(at, node, event().put("reason", "handoff").put("previousNode", from));
     }
 
-    /** One trigger with an id that two nodes hear, one of them with a delay. */
+    /** Adds one trigger with an id that two nodes receive. The loser receives it after {@code delay}. */
     void heardByTwo(Duration at, String winner, String loser, Duration delay, String id) {
         String run = began(at, winner, event().put("reason", "trigger").put("triggerId", id));
         held(
@@ -114,7 +114,7 @@ final class Sketch {
                 event().put("runId", run).put("outcome", outcome).put("durationMs", worked.toMillis()));
     }
 
-    /** A trigger that found another's run at work. */
+    /** Adds a trigger that is skipped because {@code holder} has been running the job for the duration {@code into}. */
     void held(Duration at, String node, String holder, Duration into) {
         held(at, node, event().put("holder", holder).put("intoRunMs", into.toMillis()));
     }

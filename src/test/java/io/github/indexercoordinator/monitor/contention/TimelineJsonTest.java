@@ -75,7 +75,7 @@ class TimelineJsonTest {
                 .containsEntry("tries", 2L);
     }
 
-    /** Anybody may write into the history. */
+    /** Any Redis client can write to the history. */
     @Test
     void whatCannotHaveBeenIsPassedOver() {
         for (Instant never : List.of(Instant.MIN, Instant.MAX)) {

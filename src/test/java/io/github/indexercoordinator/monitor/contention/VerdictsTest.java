@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Each verdict by a history that earns it, and one that is near it and does not. */
+/** Tests each verdict with a history that causes it, and with a similar history that does not. */
 class VerdictsTest {
     private final Sketch sketch = new Sketch();
 
@@ -275,7 +275,7 @@ class VerdictsTest {
         assertTrue(text.matches("Did not run between \\S+:01:00Z and \\S+:31:00Z: .* to web1, web3\\. .*"), text);
     }
 
-    /** Two nodes ask at once, and the first wins. */
+    /** Triggers both nodes at once at each interval. The nodes take turns winning the lock. */
     private void everyMinutes(int minutes, int times, Duration work) {
         for (int i = 0; i < times; i++) {
             Duration at = ofMinutes((long) minutes * i);
@@ -285,7 +285,7 @@ class VerdictsTest {
         }
     }
 
-    /** Every 5 min somebody asks; each run takes 8. */
+    /** Triggers the job every 5 min. Each run takes 8 min, so every second trigger is skipped. */
     private void lateEveryOther(int times) {
         for (int i = 0; i < times; i++) {
             Duration at = ofMinutes(10L * i);

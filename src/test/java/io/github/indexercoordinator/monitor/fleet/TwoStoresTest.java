@@ -32,7 +32,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The heartbeats, health rules and notifiers of nodes whose links to Redis and an optional MySQL can break. */
+/**
+ * Tests the heartbeats, health rules and notifiers of nodes whose connections to Redis and an optional MySQL can fail.
+ */
 @Tag("gate")
 final class TwoStoresTest {
     private static final Instant START = Instant.parse("2027-01-04T03:00:00Z");

@@ -27,7 +27,7 @@ final class FleetHistoryTest {
     private static final SampleRun OLD = SampleRun.failed("price", 1, START);
     private static final SampleRun NEW = SampleRun.succeeded("price", 2, START.plusSeconds(60));
 
-    /** A source that calls itself complete, and records each event this much later than it happened. */
+    /** A source that reports itself as complete, and records each event {@code delayMs} after it happened. */
     private static History with(int delayMs, SampleRun... runs) {
         List<EventEntry> events = Stream.of(runs)
                 .<CoordinatorEvent>flatMap(run -> Stream.of(run.won(), run.released()))

@@ -72,7 +72,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
 
-/** What every source of the history must do. Each one is filled with the same runs, and read through its interface. */
+/** The contract of every history source. Each source is filled with the same runs, and read through its interface. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class HistoryContractIT {
     private static final Instant START = Instant.parse("2020-11-30T16:00:00Z");

@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Runs that do not end as they should. */
+/** Tests the spans of runs that end abnormally. */
 class RunTracesTest {
     @RegisterExtension
     private static final OpenTelemetryExtension TELEMETRY = OpenTelemetryExtension.create();

@@ -35,8 +35,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Five nodes with real heartbeats and health rules, a mail target and a webhook, in virtual time. Each node's link to
- * each store can break. The first node is the sender.
+ * Five nodes with real heartbeats and health rules, a mail target and a webhook, in virtual time. Each node's
+ * connection to each store can fail. The first node is the sender.
  */
 abstract class OutageFixture {
     private static final Instant START = Instant.parse("2027-01-04T03:00:00Z");
@@ -96,7 +96,7 @@ abstract class OutageFixture {
         return node;
     }
 
-    /** Takes the store names separated by spaces, as do the methods below. */
+    /** Stops stores for all nodes. Here and in the methods below, {@code names} are store names separated by spaces. */
     void stop(String names) {
         downStores.addAll(names(names));
         nodes.forEach(node -> node.lose(names));
@@ -136,7 +136,10 @@ abstract class OutageFixture {
                 .collect(Collectors.joining(" "));
     }
 
-    /** The webhook has received these statuses for each store, and the mail target one message for each status. */
+    /**
+     * Asserts that the webhook has received these statuses for each store, and the mail target one message for each
+     * status.
+     */
     void assertSent(String names, String... statuses) {
         List<String> expectedMails = new ArrayList<>();
         List<String> expectedHooks = new ArrayList<>();
@@ -152,7 +155,7 @@ abstract class OutageFixture {
         return names(names).stream().sorted().collect(Collectors.joining(" "));
     }
 
-    /** What a webhook's receiver that keys on kind and subject believes to be open. */
+    /** The problems that a webhook receiver considers open, if it identifies problems by kind and subject. */
     Set<Problem.Key> openAtReceiver() {
         Set<Problem.Key> open = new HashSet<>();
         for (Notification message : hooks) {

@@ -31,7 +31,8 @@ final class RedlockOutageIT {
                     indexers: { report: { command: ['true'], directory: . } }
                     """.formatted(first.uri(), second.uri(), third.uri());
             answer(EmbeddedNode.start(vertx, Files.writeString(folder.resolve("coordinator.yaml"), yaml)));
-            // The node was never the sender, so it first leaves the outage to one that may exist.
+            // The node was never the sender, so it first waits in case another node is the sender and reports the
+            // outage.
             expectMessages(sink, 0, "opened redis-2", "opened redis-3");
 
             // With a majority, the elected sender continues the incident of the remaining server.

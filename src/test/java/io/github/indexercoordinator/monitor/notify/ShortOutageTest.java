@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A store outage of under 30 seconds notifies nobody, unless it recurs or splits the fleet. */
+/** A store outage of under 30 seconds causes no notification, unless it recurs or splits the fleet. */
 @Tag("gate")
 final class ShortOutageTest extends OutageFixture {
     @ParameterizedTest
@@ -99,7 +99,7 @@ final class ShortOutageTest extends OutageFixture {
         assertThat(openAtReceiver()).isEmpty();
     }
 
-    /** Such a sender would not notify the runs that the outage has dropped. */
+    /** A sender of an earlier release would not report the runs that the outage has dropped. */
     @Test
     void nodeThatFollowsASenderOfAnEarlierReleaseReportsItsOwnOutageAtOnce() throws Exception {
         use(Setup.REDIS);

@@ -115,7 +115,7 @@ final class WeekTest {
                 send(new Trigger("erp", Optional.empty(), "cli"));
             }
             if (ofDay == minute(0, 1, 55)) {
-                deploy(); // The backup's slot lies inside it.
+                deploy(); // The backup's slot falls within this deployment.
             } else if (ofDay == minute(0, 13, 21)) {
                 shop.killNode(nodes.removeFirst());
             } else if (ofDay == minute(0, 13, 22)) {

@@ -30,7 +30,7 @@ public final class PollerBridge {
         return poller.poll(MAX_AGE).onSuccess(snapshot -> nodesWithAllStores = snapshot.nodesWithAllStores());
     }
 
-    /** As of the last round. */
+    /** The nodes that reached all stores in the last monitoring round. */
     public List<String> nodesWithAllStores() {
         return nodesWithAllStores;
     }

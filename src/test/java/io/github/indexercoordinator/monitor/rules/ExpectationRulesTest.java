@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The settings and silences that fit the rules to a fleet. The time is Tuesday, 12:00 UTC. */
+/** Tests the settings and silences that adapt the health rules to a fleet. The time is Tuesday, 12:00 UTC. */
 final class ExpectationRulesTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """

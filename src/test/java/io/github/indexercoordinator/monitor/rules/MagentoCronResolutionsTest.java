@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The settings for Magento's cron, and what they mean for a problem that has ended. */
+/** Tests the settings that monitor Magento's cron, and how they affect the resolution of a cron problem. */
 final class MagentoCronResolutionsTest {
     private final Path root;
 

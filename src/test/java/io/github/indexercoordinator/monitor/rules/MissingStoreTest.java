@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What {@code store-down} says when some or all nodes lack Redis or an optional MySQL. */
+/** Tests the text of {@code store-down} when some or all nodes cannot reach Redis or an optional MySQL. */
 final class MissingStoreTest {
     private static final String HEAD_START = "leaves its runs to the nodes that reach both stores for up to 30 s";
 

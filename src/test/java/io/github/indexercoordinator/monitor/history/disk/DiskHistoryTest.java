@@ -93,7 +93,7 @@ final class DiskHistoryTest {
             return end(begin(job, "succeeded", "http", lines));
         }
 
-        /** The whole text, with the last chunk's notice. */
+        /** Returns the whole output, with the notice of its last chunk. */
         OutputChunk full(SampleRun run) {
             StringBuilder text = new StringBuilder();
             OutputChunk chunk = new OutputChunk("", "", Optional.of(0L), Optional.empty());

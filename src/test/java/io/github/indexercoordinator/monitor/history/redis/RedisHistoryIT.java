@@ -198,7 +198,7 @@ class RedisHistoryIT {
         assertEquals(List.of("of-a-later-version"), events(Optional.empty(), 0, 9, false));
     }
 
-    /** Anybody who may write there could fill the memory of whoever reads it. */
+    /** Otherwise, any client that can write to the stream could exhaust the reader's memory. */
     @Test
     void whatWouldTakeTooMuchMemoryIsPassedOver() throws Exception {
         append(NAMES.stream(), "1-0", "price", "lock-won");

@@ -140,7 +140,7 @@ class SkipCountersIT {
                 .hasStackTraceContaining("WRONGTYPE");
     }
 
-    /** Counts one skip for each of this many nodes, as every release does while the hour has room. */
+    /** Counts one skip for each of {@code nodes} nodes, as every release does until the hour's hash is full. */
     private void count(EventNames names, Instant hour, String job, String nodePrefix, int nodes) throws Exception {
         String script = """
                 for node = 1, ARGV[3] do
