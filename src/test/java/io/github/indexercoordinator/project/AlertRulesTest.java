@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The alerts and the dashboard that are shipped can be loaded. */
+/** Checks the shipped Prometheus alert rules and Grafana dashboard. */
 class AlertRulesTest {
     @Test
     @Tag("gate")

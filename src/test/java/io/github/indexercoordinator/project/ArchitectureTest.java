@@ -181,7 +181,7 @@ final class ArchitectureTest {
     static final ArchRule oneWayOfLogging =
             noClasses().should().dependOnClassesThat().resideInAPackage("java.util.logging..");
 
-    /** {@code LogLine} prints an entry if the log fails. */
+    /** {@code LogLine} is exempt, because it prints an entry to the terminal if logging fails. */
     @ArchTest
     static final ArchRule onlyCommandsSpeakToTheTerminal = noClasses()
             .that(not(resideInAPackage(ROOT + ".cli..")))
