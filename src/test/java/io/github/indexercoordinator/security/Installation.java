@@ -64,7 +64,11 @@ final class Installation implements AutoCloseable {
         return environment;
     }
 
-    /** @param command the arguments for {@link Form#COMMAND}; a node instead is awaited until it serves HTTP */
+    /**
+     * Starts the product in the given form. For a node, waits until the node serves HTTP.
+     *
+     * @param command the arguments for {@link Form#COMMAND}, which the other forms ignore
+     */
     @CanIgnoreReturnValue
     CoordinatorProcess start(Form form, String settings, String... command) throws Exception {
         String socket = form == Form.NODE_WITH_SOCKET ? file("door").toString() : "";

@@ -145,7 +145,7 @@ final class LocalAccessIT {
         return PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
     }
 
-    /** Omits drafts, which may be renamed at any moment. */
+    /** Lists the files, except temporary {@code .new} files, which may be renamed at any moment. */
     private List<Path> files(String directory) {
         return Stream.ofNullable(installation.file(directory).toFile().listFiles())
                 .flatMap(Stream::of)
