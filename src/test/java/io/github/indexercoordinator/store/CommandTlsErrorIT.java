@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Logins over TLS to a MySQL server that does not offer it. */
+/** Tests logins over TLS to a MySQL server that does not offer TLS. */
 @Tag("gate")
 final class CommandTlsErrorIT {
     private final Vertx vertx = Vertx.vertx();

@@ -7,7 +7,7 @@ import java.util.List;
 public final class LinkFailures {
     private LinkFailures() {}
 
-    /** A failed name lookup of one server among several, wrapped as on its way out of a link. */
+    /** A failed name lookup of one server among several, wrapped as a connection reports it to its caller. */
     public static LinkFailure unknownHost() {
         LinkFailure lookup = RedisErrors.of(new UnknownHostException("radis"));
         LinkFailure all = LinkFailure.combine(List.of(LinkFailure.notSent("connection refused"), lookup));

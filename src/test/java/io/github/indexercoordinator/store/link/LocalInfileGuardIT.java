@@ -14,7 +14,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The guard tells a real server's file requests from its rows. */
+/** {@link LocalInfileGuard} distinguishes a real server's file requests from its result rows. */
 final class LocalInfileGuardIT {
     @Test
     void rowsThatStartWithNullPassButAFileRequestDoesNot(@TempDir Path folder) throws Exception {

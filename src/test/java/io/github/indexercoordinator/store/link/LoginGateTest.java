@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A node's five sessions during a long outage. */
+/** Tests the login rate of a node's five MySQL sessions during a long outage. */
 final class LoginGateTest {
     private static final Duration MOMENT = Duration.ofSeconds(2);
 

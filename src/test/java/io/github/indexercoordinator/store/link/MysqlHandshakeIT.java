@@ -53,7 +53,10 @@ final class MysqlHandshakeIT {
                 uri, () -> "", TlsSettings.STANDARD, Duration.ofSeconds(2), Duration.ofMinutes(1), "test");
     }
 
-    /** Opens a link, which stays open, and waits until it has failed this many times. */
+    /**
+     * Opens a reconnecting MySQL connection, waits until {@code attempts} attempts have failed, and returns the last
+     * failure. The connection is not closed.
+     */
     private LinkFailure failure(int port, int attempts) throws Exception {
         List<LinkFailure> failures = new CopyOnWriteArrayList<>();
         LinkListener listener = new LinkListener() {

@@ -105,7 +105,7 @@ final class MysqlSessionsIT {
         assertThat(other.tell("SELECT 1")).isEqualTo("1");
     }
 
-    /** As after a restart of the server, when a later run gets the same id and port. */
+    /** This can happen after a restart of the server, when a later run gets the same session id and port. */
     @Test
     void sessionWhoseClientIsConnectedIsNoOrphan() throws Exception {
         String uri = MariadbProcess.shared().uri("shop");
@@ -237,7 +237,10 @@ final class MysqlSessionsIT {
         }
     }
 
-    /** Only MySQL 9 has the error. To reproduce it, point {@code MYSQL_84_HOME} at that version. */
+    /**
+     * Only MySQL 9 fails to list its sessions while a statement contains an emoji. To reproduce the error, point
+     * {@code MYSQL_84_HOME} at that version.
+     */
     @Tag("slow")
     @Test
     void emojiInAnotherClientsStatementPreventsNoKill() throws Exception {

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A store's host name gets a new address while the connections to the old one stay open. */
+/** A store's host name gets a new address while the connections to the old address stay open. */
 @Tag("gate")
 final class NameWatchIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);

@@ -49,7 +49,10 @@ class PacedAcceptsIT {
         }
     }
 
-    /** Those that a process has: of the others the kernel shows no inode. */
+    /**
+     * Counts the sockets on the port that a process owns. The kernel shows no inode for a connection that has not been
+     * accepted.
+     */
     private static long taken(int port) {
         String local = "0100007F:%04X".formatted(port);
         return Stream.of("tcp", "tcp6")

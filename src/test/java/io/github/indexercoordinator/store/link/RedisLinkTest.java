@@ -19,7 +19,7 @@ class RedisLinkTest {
     private final AtomicInteger asked = new AtomicInteger();
     private Runnable moved = () -> {};
 
-    /** One whose address nobody ever tells. */
+    /** A server whose address lookup never completes. */
     private final class Moving implements RedisServer {
         @Override
         public String title() {
@@ -49,7 +49,7 @@ class RedisLinkTest {
         }
     }
 
-    /** A sentinel that is not to be trusted could otherwise end every node. */
+    /** Otherwise, a faulty or malicious sentinel could crash every node. */
     @Test
     void aFloodOfMovesIsLookedAtOnce(Vertx vertx) {
         var unused = new RedisLink(vertx, new Moving(), new Random(1), LinkListener.NONE);

@@ -21,7 +21,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Only a primary will do: an address may lead to a replica, and a server that becomes one keeps its clients. */
+/**
+ * Locks need a primary. An address may lead to a replica, and a primary that is demoted keeps its clients connected.
+ */
 @Tag("gate")
 class RedisRoleIT {
     private final RedisProcess primary = new RedisProcess();
@@ -42,7 +44,7 @@ class RedisRoleIT {
         replica.close();
     }
 
-    /** A link as a user who may do little. */
+    /** Connects as a user with minimal permissions. */
     private RedisLink link(RedisProcess server) throws Exception {
         new RedisProbe(vertx, server.uri())
                 .tell("acl", "setuser", "node", "on", ">pw", "allkeys", "+ping", "+select", "+eval", "+set");
@@ -98,7 +100,7 @@ class RedisRoleIT {
             eventually("lost", () -> !link.isUp());
         }
         eventually("connected", link::isUp);
-        // 100 ms, doubled each time, and at least half of that.
+        // The delay starts at 100 ms and doubles each time. Jitter shortens it by at most half.
         assertTrue(System.nanoTime() - begun
                 >= Duration.ofMillis(50 + 100 + 200 + 400 + 800).toNanos());
     }

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server is trusted by its certificate and its name, and may want to know who asks. */
+/** Tests the verification of a Redis server's certificate and host name, and the use of client certificates. */
 @Tag("slow")
 class RedisTlsIT {
     private final Vertx vertx = Vertx.vertx();
@@ -146,7 +146,7 @@ class RedisTlsIT {
 
     @Test
     void aServerWithoutTlsIsNamedAsAPossibleCause() throws Exception {
-        // Like Redis, it waits for the end of what it takes for a command.
+        // This server never replies, like a Redis without TLS that takes the handshake for an unfinished command.
         try (ServerSocket plain = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
             RedisLink link = link(plain.getInetAddress().getHostAddress(), TlsSettings.STANDARD);
             eventually("refused", () -> !refusals.isEmpty());

@@ -52,7 +52,10 @@ final class SubscriptionKeepAliveIT {
             eventually("it has subscribed", subscription::isConfirmed);
         }
 
-        /** Leaves the keep-alive on its way to the server. */
+        /**
+         * Receives a message while the proxy holds back a keep-alive. The keep-alive is still held when this method
+         * returns.
+         */
         void receiveDuringKeepAlive(Callable<?> publish) throws Exception {
             int events = recorder.told().size();
             network.holdRequests();
@@ -67,7 +70,7 @@ final class SubscriptionKeepAliveIT {
         }
 
         void assertSurvives(Callable<?> publish) throws Exception {
-            awaitKeepAlive(); // The next one follows a quiet interval.
+            awaitKeepAlive(); // The next keep-alive follows a quiet interval.
             receiveDuringKeepAlive(publish);
             network.deliver();
             awaitKeepAlive();

@@ -4,7 +4,7 @@ import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Writes down what a subscription tells, in order. */
+/** Records a subscription's callbacks in order. */
 final class SubscriptionRecorder implements RedisSubscription.Listener {
     private final List<String> told = new CopyOnWriteArrayList<>();
     private final List<LinkFailure> losses = new CopyOnWriteArrayList<>();

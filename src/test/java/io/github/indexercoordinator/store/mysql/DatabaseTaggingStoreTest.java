@@ -36,7 +36,7 @@ final class DatabaseTaggingStoreTest {
         assertThat(store.read(PRICE).result().ledgerText()).isSameAs(first);
     }
 
-    /** MySQL publishes no events and reports no data loss. */
+    /** Two methods are not forwarded, because MySQL publishes no events and reports no data loss. */
     @Test
     void forwardsCallsThatConcernNoLedger() throws Exception {
         Delegate<LockStore> inner = new Delegate<>(LockStore.class);

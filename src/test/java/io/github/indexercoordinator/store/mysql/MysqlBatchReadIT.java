@@ -27,7 +27,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What repeated batch reads cost the server. It has no other clients, because its counters are global. */
+/**
+ * Measures what repeated batch reads cost the server. The server has no other clients, because its counters are global.
+ */
 @Tag("gate")
 class MysqlBatchReadIT {
     private static final MariadbProcess SERVER = new MariadbProcess();

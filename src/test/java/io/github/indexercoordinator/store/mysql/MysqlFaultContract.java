@@ -67,7 +67,7 @@ abstract class MysqlFaultContract {
     /** A server that writes a binary log and is not started yet. */
     protected abstract MariadbProcess newServer();
 
-    /** The prefix of its variables for semisynchronous replication. */
+    /** The prefix of the server's variables for semisynchronous replication. */
     protected abstract String semiSync();
 
     @BeforeAll
@@ -435,7 +435,7 @@ abstract class MysqlFaultContract {
                 .isEqualTo("winner");
     }
 
-    /** Wins the lock after a read has seen the free row, and before it asks for the holder of GET_LOCK. */
+    /** Wins the lock after a read has seen the free row, and before that read queries the holder of GET_LOCK. */
     private String ownerWhenWonDuringRead(Runnable win) throws Exception {
         try (SqlProxy proxy = new SqlProxy(server.port())) {
             MysqlLockStore loser = open(uri(proxy.port()));
@@ -484,7 +484,7 @@ abstract class MysqlFaultContract {
         return new MysqlAddress(uri, () -> "secret", TlsSettings.STANDARD, TIMEOUT, TTL, "faults");
     }
 
-    /** Returns once it is up. From then on {@link #isDown} refers to this store. */
+    /** Opens a store and waits until it is up. From then on, {@link #isDown} refers to this store. */
     @CanIgnoreReturnValue
     private MysqlLockStore open(String uri) throws Exception {
         MysqlLockStore store = connect(uri);

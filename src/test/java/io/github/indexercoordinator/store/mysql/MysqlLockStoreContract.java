@@ -39,18 +39,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The contract on a MySQL or MariaDB, and what holds there beside it. */
+/** The lock store contract on MySQL or MariaDB, and the behavior that is specific to those servers. */
 abstract class MysqlLockStoreContract extends LockStoreContract {
     private static final String GET_LOCK = "'contract|indexer_lock:price'";
     private static final List<String> PRICE = List.of("price");
     private static final String LEDGER_OF_A = "{\"run\":\"a\"}";
 
-    // Set before each test: one instance may serve many.
+    // Set before each test, because one instance may run many tests.
     private Vertx vertx = Vertx.vertx();
     private @Nullable LockStore store;
     private @Nullable MysqlProbe probe;
 
-    /** With the database {@code contract}. */
+    /** The server's URI, with the database {@code contract}. */
     protected abstract String serverUri();
 
     @BeforeEach

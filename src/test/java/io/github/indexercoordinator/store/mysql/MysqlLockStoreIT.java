@@ -18,10 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.testcontainers.containers.GenericContainer;
 
-/** The contract on each MySQL and MariaDB that can be had. */
+/** Runs the lock store contract on each available version of MySQL and MariaDB. */
 @Tag("gate")
 final class MysqlLockStoreIT {
-    /** One that is installed, or else that of Maven Central, which runs wherever the build does. */
+    /** An installed MariaDB, or else the one from Maven Central, which runs wherever the build runs. */
     @Nested
     final class Mariadb extends MysqlLockStoreContract {
         private static String uri = "";

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The contract on a Redis, and what holds there beside it. */
+/** The lock store contract on Redis, and the behavior that is specific to Redis. */
 abstract class RedisLockStoreContract extends LockStoreContract {
     /** The first connection of a JVM also loads the client, which takes seconds on a busy machine. */
     static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(30);
@@ -58,7 +58,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
             Duration.ofDays(1),
             new DatabaseTag(0));
 
-    // Set before each test: one instance may serve many.
+    // Set before each test, because one instance may run many tests.
     private Vertx vertx = Vertx.vertx();
     private @Nullable LockStore store;
     private @Nullable RedisProbe probe;
@@ -66,7 +66,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
     /** The server that has the locks. */
     protected abstract String serverUri();
 
-    /** Stands before each key. */
+    /** The prefix of every key. */
     protected String namespace() {
         return "";
     }
@@ -403,7 +403,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
         answer(subscriber.close());
     }
 
-    /** Uses tokens with characters that are special in a Lua pattern, and of which one starts with the other. */
+    /** The tokens contain characters that are special in a Lua pattern, and one token is a prefix of the other. */
     @Test
     void eachEventOfEachRunIsStoredOnceEvenIfRepeatedLater() throws Exception {
         for (int attempt = 0; attempt < 2; attempt++) {

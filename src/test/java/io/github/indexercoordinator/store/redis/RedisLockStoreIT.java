@@ -17,9 +17,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 import org.testcontainers.containers.GenericContainer;
 
-/** The contract on each Redis that can be had. */
+/** Runs the lock store contract on each available version of Redis and Valkey. */
 final class RedisLockStoreIT {
-    /** That of Maven Central, which runs wherever the build does. */
+    /** The Redis from Maven Central, which runs wherever the build runs. */
     @Nested
     final class Redis62 extends RedisLockStoreContract {
         private static final RedisProcess REDIS = new RedisProcess();
@@ -40,7 +40,7 @@ final class RedisLockStoreIT {
         }
     }
 
-    /** The server that has the slot of our keys. */
+    /** A Redis Cluster, in which the store uses the server that owns the hash slot of the lock keys. */
     @Nested
     @TestInstance(TestInstance.Lifecycle.PER_CLASS)
     @Tag("gate")
