@@ -87,7 +87,7 @@ final class EmbeddedReportingIT {
     }
 
     @Test
-    void awaitedMonoFailsTheRun() throws Exception {
+    void errorOfAnAwaitedMonoFailsTheRun() throws Exception {
         Mono<Void> work = Mono.error(new IllegalStateException("disk full"));
         Promise<String> outcome = Promise.promise();
         EmbeddedNode node = start(node("app")

@@ -25,7 +25,7 @@ final class HandlerLauncherTest {
      * {@code checkHost} is not forwarded, because only the command line calls it, and the command line has no handlers.
      */
     @Test
-    void forwardsJobsThatHaveACommand() throws Exception {
+    void handlerLauncherForwardsJobsThatHaveACommand() throws Exception {
         Consumer<String> output = line -> {};
         Delegate<CommandLauncher> commands = new Delegate<>(
                 CommandLauncher.class,

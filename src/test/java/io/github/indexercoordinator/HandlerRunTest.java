@@ -44,7 +44,7 @@ final class HandlerRunTest {
     }
 
     @Test
-    void completionAfterTheLeaseIsNoResult() {
+    void handlerThatCompletesAfterItsLeaseCountsAsStopped() {
         now = Duration.ofSeconds(10);
 
         run.completed(Future.succeededFuture());

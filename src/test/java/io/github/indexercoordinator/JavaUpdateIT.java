@@ -157,7 +157,7 @@ final class JavaUpdateIT {
     }
 
     @Test
-    void otherProcessStartsNameTheUpdate() throws Exception {
+    void toolSearchAndDiscoveryErrorsMentionTheJavaUpdate() throws Exception {
         String classPath = System.getProperty("java.class.path");
         node = new ProcessBuilder(folder + "/jdk/bin/java", "-cp", classPath, LateStart.class.getName())
                 .directory(folder.toFile())

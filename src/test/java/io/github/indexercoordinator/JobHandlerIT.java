@@ -125,7 +125,7 @@ final class JobHandlerIT {
     }
 
     @Test
-    void nodeWithoutTheHandlerLeavesItsRunsToOneThatHasIt() throws Exception {
+    void nodeWithoutTheHandlerLeavesRunsToANodeWithTheHandler() throws Exception {
         String yaml = stores.yaml(Setup.REDIS) + JOB;
         Application plain = start("plain", yaml, Map.of());
         pollSlowly(
