@@ -19,7 +19,7 @@ class ChaosIT {
 
     @ParameterizedTest
     @EnumSource(names = "EITHER", mode = EnumSource.Mode.EXCLUDE)
-    void noTwoRunsMeetAndEveryTriggerIsRun(Stores stores) throws Exception {
+    void runsNeverOverlapAndNoTriggerIsLostUnderRandomFaults(Stores stores) throws Exception {
         long seed = new SecureRandom().nextLong();
         assertEquals(List.of(), Chaos.play(new ChaosOptions(SHORT, 3, stores, seed)), "seed " + seed);
     }

@@ -29,13 +29,13 @@ final class CheckerTest {
     }
 
     @Test
-    void fleetWithoutRunsFails() {
+    void fleetWithoutRunsFailsTheProgressChecks() {
         assertThat(checker().noProgress()).isPresent();
         assertThat(checker().lostSlots(1, 130_000_000)).hasSize(2);
     }
 
     @Test
-    void detectsUnsafeRuns() {
+    void checkerDetectsUnsafeRuns() {
         Checker checker = checker(
                 run(Job.PRICE, 1, 9, "end"),
                 run(Job.STOCK, 2, 9, "end"),
@@ -55,7 +55,7 @@ final class CheckerTest {
     }
 
     @Test
-    void detectsLostRetriesAndDependentRuns() {
+    void checkerDetectsLostRetriesAndDependentRuns() {
         RunSeen success = run(Job.IMPORT, 1, 5, "end");
 
         assertThat(checker(run(Job.IMPORT, 1, 5, "fail")).missingFollowUp()).isPresent();

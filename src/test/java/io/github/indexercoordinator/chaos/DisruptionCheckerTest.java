@@ -57,7 +57,7 @@ final class DisruptionCheckerTest {
         "lock-lost, '', UNAVOIDABLE",
         "succeeded, web1-mysql web2-redis-0, DOCUMENTED_EXCEPTION"
     })
-    void aRepeatNeedsAResultThatWasNotStored(String outcome, String targets, Verdict verdict) {
+    void repeatedRunIsAViolationUnlessAFaultExplainsIt(String outcome, String targets, Verdict verdict) {
         DisruptionChecker checker = new DisruptionChecker(
                 List.of(run(Job.PRICE, 100, "end"), run(Job.PRICE, 110, "end")),
                 List.of(line("released", "outcome=" + outcome)),
@@ -67,7 +67,7 @@ final class DisruptionCheckerTest {
     }
 
     @Test
-    void retriesAndTakeoversAreNoRepeats() {
+    void retriesAndTakeoversDoNotCountAsRepeatedRuns() {
         List<RunSeen> runs =
                 List.of(run(Job.IMPORT, 100, "fail"), run(Job.IMPORT, 110, "beat"), run(Job.IMPORT, 120, "end"));
 
@@ -76,7 +76,7 @@ final class DisruptionCheckerTest {
     }
 
     @Test
-    void faultsOfTwoStoresAreNoExceptionOnceTheStoresHaveConverged() {
+    void faultsOfTwoStoresExcuseNothingAfterTheStoresHaveConverged() {
         FaultLog faults = new FaultLog(
                 Stores.FALLBACK,
                 List.of(
