@@ -99,7 +99,7 @@ final class ApplicationLibrariesIT {
     }
 
     @Test
-    void agentWithoutTheApiCausesAWarning() throws Exception {
+    void openTelemetryAgentWithoutTheApiCausesAWarning() throws Exception {
         Path agent = library("io.opentelemetry.javaagent:opentelemetry-javaagent:2.20.1");
 
         assertThat(runJobs(without("opentelemetry-") + ":" + agent)).containsOnlyOnce(LOST_SPANS);
@@ -113,13 +113,13 @@ final class ApplicationLibrariesIT {
     }
 
     @Test
-    void deployedVerticleWarnsOfTheMixtureToo() throws Exception {
+    void deployedVerticleWarnsOfMixedNettyVersions() throws Exception {
         assertThat(run(CLASS_PATH + ":" + library(UNUSED_NETTY_4_1), Start.class, "verticle"))
                 .contains(MIXTURE, "the node started");
     }
 
     @Test
-    void mixtureInAMergedJarCausesTheWarning() throws Exception {
+    void mixedNettyVersionsInAMergedJarCauseAWarning() throws Exception {
         Path merged = Files.copy(Release.CURRENT_JAR, folder.resolve("merged application.jar"));
         addMissingFiles(library(UNUSED_NETTY_4_1), merged);
 
@@ -127,7 +127,7 @@ final class ApplicationLibrariesIT {
     }
 
     @Test
-    void relocatedNettyIsNoMixture() throws Exception {
+    void relocatedNettyCausesNoVersionWarning() throws Exception {
         assertThat(runJobs(library("io.grpc:grpc-netty-shaded:1.68.1") + ":" + CLASS_PATH))
                 .doesNotContain(MIXTURE);
     }

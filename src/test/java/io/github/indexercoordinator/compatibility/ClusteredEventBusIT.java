@@ -72,7 +72,7 @@ final class ClusteredEventBusIT {
     }
 
     @Test
-    void eachAddressReachesAsFarAsDocumented() throws Exception {
+    void eachEventBusAddressHasItsDocumentedScopeInACluster() throws Exception {
         EventBus first = node("app1").eventBus();
         EventBus second = node("app2").eventBus();
         EventBus plain = join().eventBus();

@@ -50,7 +50,7 @@ final class EmbeddedThreadsIT {
 
     @ParameterizedTest
     @EnumSource
-    void noThreadIsLeft(Scenario scenario, @TempDir Path folder) throws Exception {
+    void stoppedNodeLeavesNoThread(Scenario scenario, @TempDir Path folder) throws Exception {
         stores.redis().tell("PING");
 
         String output = Programs.run(Programs.java(

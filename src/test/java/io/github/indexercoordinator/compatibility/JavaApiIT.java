@@ -99,7 +99,7 @@ final class JavaApiIT {
     }
 
     @Test
-    void removalsAreDetected() throws Exception {
+    void compatibilityCheckDetectsRemovedApiTypes() throws Exception {
         // In this direction, the settings that were added since 0.2 count as removed.
         assertThat(incompatibilities(compare(Release.CURRENT_JAR, Release.V0_2.jar())))
                 .contains("NotifySettings$Mail");

@@ -19,13 +19,13 @@ final class LateTelemetryIT {
 
     @Test
     @Tag("gate")
-    void applicationReceivesTheLaterSpans() throws Exception {
+    void lateRegisteredTelemetryReceivesLaterSpans() throws Exception {
         assertReceivesSpans(CLASS_PATH);
     }
 
     @Test
     @Tag("slow")
-    void applicationWithAnOlderApiReceivesThemToo() throws Exception {
+    void lateRegisteredTelemetryReceivesSpansWithAnOlderApi() throws Exception {
         String older = CLASS_PATH.replaceFirst(
                 "[^:]*/opentelemetry-api-1[^/:]*", "target/opentelemetry-1.49/opentelemetry-api-1.49.0.jar");
 

@@ -186,7 +186,7 @@ final class MagentoBacklogIT {
     }
 
     @Test
-    void failedRowsThatTheLastReleaseHasAcknowledgedAreCoveredAfterwards() throws Exception {
+    void failedRowsThatTheLastReleaseAcknowledgedAreRepairedAfterAnUpgrade() throws Exception {
         shop.change("inventory", 502);
         shop.set("fault-inventory", "always-throw");
         runPasses(current(), Integer.MAX_VALUE, 0);
@@ -223,7 +223,7 @@ final class MagentoBacklogIT {
     }
 
     @Test
-    void currentVersionCompletesTheRecoveryFromAnOutageThatEndedUnderTheLastRelease() throws Exception {
+    void upgradeCompletesTheRecoveryFromASearchOutageThatHasEnded() throws Exception {
         shop.addPages();
         shop.change(PRICE, 2);
         shop.set("search", "down");

@@ -113,7 +113,7 @@ final class MagentoRepairsIT {
     }
 
     @Test
-    void unrepairedIndexIsFoundAfterARollbackAndStaysRecordedUntilThisVersionRebuildsIt() throws Exception {
+    void unrepairedIndexStaysRecordedUntilTheCurrentVersionRebuildsIt() throws Exception {
         shop.reindexDuringEachRebuild(STOCK);
         shop.setStatus(SEARCH, "invalid");
         assertThat(rebuildsUntilQuiet(Php.NEW)).containsExactly(SEARCH, SEARCH);
@@ -132,7 +132,7 @@ final class MagentoRepairsIT {
     }
 
     @Test
-    void unendedCollisionIsFoundAfterARollbackAndRepairedAfterTheNextUpgrade() throws Exception {
+    void openCollisionSurvivesARollbackAndIsRepairedAfterAnUpgrade() throws Exception {
         shop.set("shared-rules", "on");
         shop.setStatus(TWIN, "working");
         shop.setStatus(RULE, "invalid");

@@ -34,7 +34,7 @@ final class MagentoSalableIT {
     }
 
     @Test
-    void upgradeReturnsAProductThatTheReleaseHasHidden() throws Exception {
+    void upgradeRestoresAProductThatTheReleaseHasHidden() throws Exception {
         runRelease(Release.V1_0);
         reserveAndShip();
         runRelease(Release.V1_0);
@@ -68,7 +68,7 @@ final class MagentoSalableIT {
     }
 
     @Test
-    void upgradeKeepsTheRecordOfUnsalableProductsAndReturnsThem() throws Exception {
+    void upgradeKeepsTheRecordOfUnsalableProductsAndRestoresThem() throws Exception {
         runRelease(Release.V1_1);
         reserveAndShip();
         runRelease(Release.V1_1);
@@ -87,7 +87,7 @@ final class MagentoSalableIT {
     }
 
     @Test
-    void rollbackReturnsAProductThatTheCurrentVersionHasRecorded() throws Exception {
+    void rollbackRestoresAProductThatTheCurrentVersionHasRecorded() throws Exception {
         addRuleOnTheStock();
         runCurrent();
         reserveAndShip();

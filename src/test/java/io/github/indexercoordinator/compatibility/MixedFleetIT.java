@@ -115,7 +115,7 @@ final class MixedFleetIT {
         "V1_0, BOTH",
         "V1_1, BOTH"
     })
-    void failuresAddUpAcrossReleasesAndSurviveTheWayBack(Release release, Setup setup) throws Exception {
+    void failureCountSurvivesAnUpgradeAndARollback(Release release, Setup setup) throws Exception {
         String settings = stores.yaml(setup) + """
                 lock: { minInterval: 0s }
                 jobs: { feed: { directory: ., command: [test, -e, fixed] } }
@@ -143,7 +143,7 @@ final class MixedFleetIT {
     }
 
     @Test
-    void neitherDoctorWarnsAboutTheStepFromTheLastRelease() throws Exception {
+    void doctorAcceptsAMixOfTheCurrentAndTheLastRelease() throws Exception {
         String settings = stores.yaml(Setup.REDIS) + "jobs: { feed: { directory: ., command: ['true'] } }\n";
         JarNode old = new JarNode("web1", folder, settings);
         JarNode current = new JarNode("web2", folder, settings);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class OldNodeStatusIT {
     @Test
-    void showsTheNodesRunsWhileTheStoresAreDown(@TempDir Path folder) throws Exception {
+    void statusShowsTheRunsOfAnOldNodeWhileTheStoresAreDown(@TempDir Path folder) throws Exception {
         try (RedisProcess redis = new RedisProcess()) {
             redis.start();
             try (JarNode node = new JarNode("web1", folder, """

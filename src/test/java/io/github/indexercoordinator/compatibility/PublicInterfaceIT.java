@@ -39,7 +39,7 @@ final class PublicInterfaceIT {
 
     @ParameterizedTest
     @EnumSource
-    void nothingWasRemoved(Release release) throws Exception {
+    void nothingWasRemovedFromThePublicInterface(Release release) throws Exception {
         List<String> missing = new ArrayList<>(Files.readAllLines(release.fixture("interface.txt")));
         missing.removeAll(observed);
         assertThat(missing).isEmpty();

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class ReleasedConfigurationTest {
     @ParameterizedTest
     @CsvSource({"FORMAT_1, 97a0a55b", "FORMAT_2, 2625b8fa", "V0_2, b273eae6", "V0_3, d373a4ec"})
-    void theHashIsTheOneThatEarlierReleasesCompute(Release release, String hash) throws Exception {
+    void configurationHashMatchesThatOfEarlierReleases(Release release, String hash) throws Exception {
         assertThat(TestStores.configuration(release.read("coordinator.yaml")).hash())
                 .isEqualTo(hash);
     }

@@ -62,7 +62,7 @@ final class RollingUpgradeIT {
     @Nested
     final class LastRelease {
         @Test
-        void isUpgradedAndRolledBackWithBothStores() throws Exception {
+        void lastReleaseIsUpgradedAndRolledBackWithBothStores() throws Exception {
             aBusyFleetIsUpgradedAndRolledBackNodeByNode(Release.V1_1, Setup.BOTH);
         }
     }

@@ -153,7 +153,7 @@ final class SpringBootIT {
     }
 
     @Test
-    void nettyOfBoot3IsNamed() throws Exception {
+    void startErrorNamesTheOutdatedNettyOfSpringBoot3() throws Exception {
         build(BOOT_3, ITS_OWN_NETTY);
 
         assertThat(failedStart("app", Map.of()))

@@ -75,7 +75,7 @@ final class StoredDataIT {
         "V1_1,MYSQL",
         "V1_1,BOTH"
     })
-    void everyStateIsRead(Release release, Setup setup) throws Exception {
+    void everyJobStateThatAnEarlierReleaseStoredIsRead(Release release, Setup setup) throws Exception {
         StoredData.restore(release, stores, setup);
         assertScenarioState(connect(setup));
     }
@@ -150,7 +150,7 @@ final class StoredDataIT {
     }
 
     @Test
-    void noOldDataIsDeleted() throws Exception {
+    void migrationDeletesNoOldData() throws Exception {
         StoredData.restore(Release.FORMAT_1, stores, Setup.BOTH);
         List<String> keys = stores.redis().list("KEYS", "{indexer_lock:*");
         String oldColumns = "SELECT GROUP_CONCAT(fence, outcome, paused_until, pending_mark) FROM indexer_lock";
@@ -163,7 +163,7 @@ final class StoredDataIT {
     }
 
     @Test
-    void aFenceAheadOfTheClockIsKept() throws Exception {
+    void migrationKeepsAFencingTokenThatIsAheadOfTheClock() throws Exception {
         stores.redis().tell("SET", "{indexer_lock:price}:fence", "4000000000000000");
         LockStatus status = answer(connect(Setup.REDIS).status("price"));
         assertThat(status.ledger().fence()).isEqualTo(4_000_000_000_000_000L);
@@ -171,7 +171,7 @@ final class StoredDataIT {
     }
 
     @Test
-    void withoutTheAlterPrivilegeTheErrorGivesTheStatement() throws Exception {
+    void migrationWithoutTheAlterPrivilegeReportsTheStatementToRun() throws Exception {
         StoredData.restore(Release.FORMAT_1, stores, Setup.MYSQL);
         stores.mysql().tell("CREATE USER IF NOT EXISTS unprivileged@'127.0.0.1'");
         stores.mysql().tell("GRANT SELECT, INSERT, UPDATE, DELETE, CREATE ON * TO unprivileged@'127.0.0.1'");
