@@ -29,7 +29,7 @@ final class DemoIT {
     private Path folder;
 
     @Test
-    void staysUpForAJobOfOnesOwnUntilCtrlC() throws Exception {
+    void demoRunsAUserDefinedJobAndStaysUpUntilCtrlC() throws Exception {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/script")), "needs the program script");
         Path screen = folder.resolve("screen");
         Process terminal = shell("exec script --quiet --return --command 'exec scripts/demo' /dev/null")

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 final class MagentoDemoIT {
     @Test
-    void theCronsOfAShopCollideUntilTheyGoThroughTheCoordinator() throws Exception {
+    void magentoCronJobsCollideUntilTheyUseTheCoordinator() throws Exception {
         ByteArrayOutputStream told = new ByteArrayOutputStream();
         Narrator narrator = new Narrator(new PrintStream(told, true, StandardCharsets.UTF_8), false);
         try (Site site = new Site("magento-demo")) {
