@@ -28,7 +28,7 @@ final class CancelTest {
     }
 
     @Test
-    void stopsTheRunAndDropsTheQueuedTrigger() throws Exception {
+    void cancelStopsTheRunAndDropsTheQueuedTrigger() throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: { whenBusy: queue, retries: [5s] } }");
         fleet.trigger("web1", "a", "t1");
         fleet.advanceSeconds(1);
@@ -64,7 +64,7 @@ final class CancelTest {
     }
 
     @Test
-    void leavesADeploymentAloneAndDoesNotAffectLaterTriggers() throws Exception {
+    void cancelAffectsNeitherADeploymentNorLaterTriggers() throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: {} }");
         ExecProcess deployment = shop.exec("--all");
         fleet.trigger("web1", "a", "t1");

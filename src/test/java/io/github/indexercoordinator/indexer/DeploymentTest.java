@@ -188,7 +188,7 @@ final class DeploymentTest {
     }
 
     @Test
-    void jobThatARunningJobWaitsForPassesAWaitingDeploymentOnce() throws Exception {
+    void jobAwaitedByARunBypassesAWaitingDeploymentOnce() throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, "indexers: { importer: {}, b: {} }");
         fleet.trigger("web1", "importer", "t1");
         shop.exec("--all");

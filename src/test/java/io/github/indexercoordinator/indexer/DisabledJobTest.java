@@ -28,7 +28,7 @@ final class DisabledJobTest {
     }
 
     @Test
-    void triggerIsSkippedButExecTakesTheLock() throws Exception {
+    void disabledJobSkipsTriggersButExecTakesItsLock() throws Exception {
         ObservedFleet shop = start(GROUP.formatted(false));
         assertThat(fleet.trigger("web1", "a", "t1")).isEqualTo("skipped disabled");
         shop.exec("a").exit(0);
@@ -48,7 +48,7 @@ final class DisabledJobTest {
     }
 
     @Test
-    void queuedRunWaitsWithoutAnAlertAndStartsWhenEnabled() throws Exception {
+    void queuedRunOfADisabledJobWaitsWithoutAnAlertUntilEnabled() throws Exception {
         ObservedFleet shop = disableWhileQueued();
         fleet.exit(0, 0);
         fleet.advanceSeconds(4000);
@@ -62,7 +62,7 @@ final class DisabledJobTest {
     }
 
     @Test
-    void waitCountsFromTheMomentOfEnabling() throws Exception {
+    void blockedTimeCountsFromTheMomentTheJobIsEnabled() throws Exception {
         ObservedFleet shop = disableWhileQueued();
         fleet.advanceSeconds(600);
         shop.reload(GROUP.formatted(true));
@@ -73,7 +73,7 @@ final class DisabledJobTest {
     }
 
     @Test
-    void cancelDropsTheQueuedRun() throws Exception {
+    void cancelDropsTheQueuedRunOfADisabledJob() throws Exception {
         ObservedFleet shop = disableWhileQueued();
         fleet.exit(0, 0);
         fleet.advanceSeconds(120);

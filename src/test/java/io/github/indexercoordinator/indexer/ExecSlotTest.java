@@ -64,7 +64,7 @@ final class ExecSlotTest {
     }
 
     @Test
-    void failureIsFinalAndNotRetried() throws Exception {
+    void failedExecSlotRunIsFinalAndNotRetried() throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, JOBS);
         shop.attempt("a", shop.slotCall()).exit(1);
         fleet.advanceSeconds(120);
@@ -97,7 +97,7 @@ final class ExecSlotTest {
     }
 
     @Test
-    void messageNamesTheRunningDeployment() throws Exception {
+    void refusalOfASlotCallNamesTheRunningDeployment() throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, JOBS);
         shop.exec("--all");
 
@@ -108,7 +108,7 @@ final class ExecSlotTest {
     }
 
     @Test
-    void waitsWhileADeploymentWaitsAndThroughThePauseOfAFailedOne() throws Exception {
+    void slotCallWaitsThroughADeploymentAndThePauseAfterItsFailure() throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: {}, b: {} }");
         fleet.trigger("web1", "b", "t1");
         ExecProcess deployment = shop.exec("--all");
@@ -127,7 +127,7 @@ final class ExecSlotTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void killedWaiterIsReportedUntilARunOrACancel(boolean cancelled) throws Exception {
+    void killedWaitingCallIsReportedUntilARunOrACancel(boolean cancelled) throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, JOBS);
         ExecProcess sibling = shop.exec("b");
         SlotCall call = shop.slotCall();
@@ -149,7 +149,7 @@ final class ExecSlotTest {
     }
 
     @Test
-    void laterWaiterDoesNotResolveAMissedRun() throws Exception {
+    void laterWaitingCallDoesNotResolveAMissedRun() throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, JOBS);
         shop.exec("b");
         assertThat(verdict(shop, shop.slotCall())).isEqualTo(Kind.WAITS);
@@ -162,7 +162,7 @@ final class ExecSlotTest {
     }
 
     @Test
-    void deadWinnerIsReportedAndNotRepeated() throws Exception {
+    void killedExecSlotRunIsReportedAndNotRepeated() throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, JOBS);
         SlotCall call = shop.slotCall();
         shop.attempt("a", call).kill();
@@ -179,7 +179,7 @@ final class ExecSlotTest {
     }
 
     @Test
-    void deadWinnerDoesNotSettleAQueuedTrigger() throws Exception {
+    void killedExecSlotRunDoesNotConsumeAQueuedTrigger() throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, JOBS);
         ExecProcess sibling = shop.exec("b");
         assertThat(fleet.trigger("web1", "a", "t1")).startsWith("queued");
@@ -191,7 +191,7 @@ final class ExecSlotTest {
     }
 
     @Test
-    void cancelledRunIsNoProblem() throws Exception {
+    void cancelledExecSlotRunIsNotReportedAsAProblem() throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, JOBS);
         ExecProcess run = shop.attempt("a", shop.slotCall());
         shop.cancel("a");
@@ -202,7 +202,7 @@ final class ExecSlotTest {
     }
 
     @Test
-    void sharesItsSlotWithTriggersAndCatchUp() throws Exception {
+    void execSlotSharesItsSlotWithTriggersAndCatchUp() throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: { schedule: '1 1 * * *', catchUp: 1h } }");
         fleet.advanceSeconds(60);
         SlotCall first = shop.slotCall();
@@ -219,7 +219,7 @@ final class ExecSlotTest {
     }
 
     @Test
-    void remediesDoNotTriggerACommandThatOnlyFails() throws Exception {
+    void remediesForAPlaceholderCommandPointToTheCrontabLine() throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: { command: ['false'], expectEvery: 10m } }");
         shop.pause("a", Duration.ofHours(1));
         assertThat(verdict(shop, shop.slotCall())).isEqualTo(Kind.PAUSED);
@@ -237,7 +237,7 @@ final class ExecSlotTest {
     }
 
     @Test
-    void countsForTheJobsExpectationAndItsHungLimit() throws Exception {
+    void execSlotRunCountsForExpectEveryAndHungAfter() throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: { expectEvery: 1m, hungAfter: 2m } }");
         for (int minute = 0; minute < 5; minute++) {
             shop.attempt("a", shop.slotCall()).exit(0);

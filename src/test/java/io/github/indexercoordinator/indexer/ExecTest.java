@@ -63,7 +63,7 @@ final class ExecTest {
     @ParameterizedTest
     @CsvSource({"report, report, 2000", "report, report, 10", "report, other report, 2000", "price, stock, 2000"})
     @Tag("gate")
-    void waiterIsNotStarvedByALoop(String looping, String waiting, long workMillis) {
+    void waitingExecIsNotStarvedByALoopOfOtherExecs(String looping, String waiting, long workMillis) {
         loop(looping, Duration.ofMillis(workMillis));
         for (int round = 0; round < 6; round++) {
             time.advance(Duration.ofMillis(1 + random.nextInt(3000)));
@@ -102,7 +102,7 @@ final class ExecTest {
     }
 
     @Test
-    void failedStartReleasesAtOnce() {
+    void failedCommandStartReleasesTheLockAtOnce() {
         Future<Exec.Result> result = request("price", Duration.ZERO, (run, first) -> {
                     throw new CommandStartException("no directory");
                 })
@@ -112,7 +112,7 @@ final class ExecTest {
     }
 
     @Test
-    void groupTakesItsTermsFromItsMembers() {
+    void groupLockTakesItsTtlAndChildWaitFromItsJobs() {
         LockTarget group = LockTarget.of(configuration, List.of("group.catalog"));
         assertThat(group.locks()).containsExactly("group.catalog");
         assertThat(group.terms().ttl()).hasSeconds(40);

@@ -41,7 +41,7 @@ final class FallbackTest {
     }
 
     @Test
-    void theLockOfAnEndedRunInAReturningStoreKillsNothing() {
+    void staleLockInAReturningStoreDoesNotStopTheRun() {
         fleet.mysql.held("group.catalog", ENDED_RUN, Duration.ofSeconds(40));
         runWhileMysqlIsDown();
 
@@ -53,7 +53,7 @@ final class FallbackTest {
     }
 
     @Test
-    void aHeartbeatThatABackupLockHeldUpIsNoSecondHolder() {
+    void singleDelayedHeartbeatDoesNotCountAsASecondHolder() {
         fleet.mysql.held("group.catalog", ENDED_RUN, Duration.ofSeconds(40));
         runWhileMysqlIsDown();
         fleet.time.advance(Duration.ofMillis(400));
@@ -65,7 +65,7 @@ final class FallbackTest {
     }
 
     @Test
-    void anOwnerThatRenewsItsLockStopsTheRunAndIsRecorded() {
+    void secondHolderThatRenewsStopsTheRunAndIsRecordedAsAnOverlap() {
         fleet.mysql.held("group.catalog", ENDED_RUN, Duration.ofSeconds(60));
         runWhileMysqlIsDown();
         fleet.advanceSeconds(9);
@@ -80,7 +80,7 @@ final class FallbackTest {
     }
 
     @Test
-    void anExternalLockIsNeverALeftover() {
+    void externalLockInAReturningStoreStopsTheRun() {
         fleet.mysql.held("price", "backup.sh", Duration.ofSeconds(40));
         runWhileMysqlIsDown();
 
@@ -108,7 +108,7 @@ final class FallbackTest {
     }
 
     @Test
-    void aNodeThatLacksAStoreLeavesTheRunToOneThatHasBoth() {
+    void nodeThatLacksAStoreLeavesTheRunToANodeWithBothStores() {
         fleet.reportingBothStores.add("web1");
         web2.toMysql.down = true;
 
@@ -121,7 +121,7 @@ final class FallbackTest {
     }
 
     @Test
-    void theHeadStartEndsAfterThirtySecondsWhateverTheHeartbeatsSay() {
+    void headStartOfNodesWithBothStoresEndsAfterThirtySeconds() {
         fleet.reportingBothStores.add("frozen");
         web1.toRedis.down = true;
         web1.toMysql.down = true;
@@ -138,7 +138,7 @@ final class FallbackTest {
     }
 
     @Test
-    void timeInWhichNoNodeCanStartTheRunIsNoHeadStart() {
+    void headStartExcludesTimeInWhichNoNodeCanStartTheRun() {
         fleet.reportingBothStores.add("frozen");
         web1.toRedis.down = true;
         web1.toMysql.down = true;
@@ -153,7 +153,7 @@ final class FallbackTest {
     }
 
     @Test
-    void theHolderIsTheRunInProgressAndNotALeftover() {
+    void statusShowsTheActiveRunAsHolderInsteadOfAStaleLock() {
         fleet.redis.held("price", ENDED_RUN, Duration.ofSeconds(40));
         fleet.redis.silent = true;
         web1.trigger("price", "t1");
@@ -164,7 +164,7 @@ final class FallbackTest {
     }
 
     @Test
-    void theLostRaceOfAnOlderNodeIsNoOverlap() {
+    void lostRaceOfAnOlderNodeIsNotRecordedAsAnOverlap() {
         web1.toMysql.down = true;
         web1.trigger("price", "t1");
         fleet.advanceSeconds(1);
@@ -231,7 +231,7 @@ final class FallbackTest {
     }
 
     @Test
-    void aRunThatNeedsMysqlStopsWithoutItAndIsReleasedInRedis() {
+    void runThatNeedsMysqlStopsInAMysqlOutageAndIsReleasedInRedis() {
         fleet.needingMysql.add("price");
         web1.trigger("price", "t1");
         web1.trigger("feed", "t2");
@@ -256,7 +256,7 @@ final class FallbackTest {
     }
 
     @Test
-    void aPauseIsCopiedWithoutARunWhoseNodeLacksTheStore() {
+    void pauseIsCopiedToAReturningStoreWithoutTheActiveRun() {
         fleet.mysql.silent = true;
         web2.toMysql.down = true;
         web2.trigger("price", "t1");
@@ -318,7 +318,7 @@ final class FallbackTest {
     }
 
     @Test
-    void runsThatBarelyTouchAreNoOverlap() {
+    void briefOverlapDuringASplitIsNotRecorded() {
         runOnBothSidesOfASplit();
         fleet.advanceSeconds(3);
         fleet.finish(0);
@@ -339,7 +339,7 @@ final class FallbackTest {
     }
 
     @Test
-    void theWaitForAKnownRunEndsWithThatRunDespiteARepeatedEvent() {
+    void recoveryWaitEndsWithTheKnownRunDespiteARepeatedEvent() {
         fleet.advanceSeconds(20);
         announceRunOnRedis("lock-won", ENDED_RUN);
         fleet.redis.silent = true;
@@ -353,7 +353,7 @@ final class FallbackTest {
     }
 
     @Test
-    void eventsCannotExtendTheWaitBeyondOneTtlOfTheOutage() {
+    void eventsCannotExtendTheRecoveryWaitBeyondOneTtl() {
         announceRunOnRedis("lock-won", ENDED_RUN);
         fleet.redis.silent = true;
         web2.worker("pinned").onStoreDown("redis");
@@ -370,7 +370,7 @@ final class FallbackTest {
     }
 
     @Test
-    void aRunThatEndedWhileAStoreWasDownIsNoInterruptionWhenThatStoreReturns() {
+    void runThatEndedDuringAStoreOutageIsNotReportedAsInterrupted() {
         web1.trigger("feed", "t0");
         fleet.mysql.silent = true;
         for (int i = 0; i < 3; i++) {

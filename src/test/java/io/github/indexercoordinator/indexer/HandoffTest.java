@@ -29,7 +29,7 @@ final class HandoffTest {
     }
 
     @Test
-    void youngestNodeRepeatsTheRunAlthoughAnOlderOneIsTriggered() {
+    void youngestNodeRepeatsTheRunAlthoughAnOlderNodeIsTriggered() {
         handOff();
         fleet.advanceSeconds(2);
 
@@ -37,7 +37,7 @@ final class HandoffTest {
     }
 
     @Test
-    void deadYoungestNodeDelaysTheRunByTwoSecondsAtMost() {
+    void deadYoungestNodeDelaysAHandoffByTwoSecondsAtMost() {
         fleet.kill("young");
         handOff();
         fleet.advanceSeconds(2);
@@ -46,7 +46,7 @@ final class HandoffTest {
     }
 
     @Test
-    void hangingReadOfTheMembersDelaysTheRunByTwoSecondsAtMost() {
+    void hangingMemberReadDelaysAHandoffByTwoSecondsAtMost() {
         fleet.youngerNodeMayRun(node -> Promise.<Boolean>promise().future());
         handOff();
         fleet.advanceSeconds(2);
@@ -55,7 +55,7 @@ final class HandoffTest {
     }
 
     @Test
-    void failedReadOfTheMembersEndsTheWait() {
+    void failedMemberReadEndsTheHandoffWait() {
         Promise<Boolean> read = Promise.promise();
         fleet.youngerNodeMayRun(node -> read.future());
         handOff();

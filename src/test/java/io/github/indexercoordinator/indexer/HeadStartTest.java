@@ -77,7 +77,7 @@ final class HeadStartTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void onlyEligibleNodeDoesNotWait(boolean pinned) throws Exception {
+    void onlyEligibleNodeStartsAScheduledRunWithoutDelay(boolean pinned) throws Exception {
         if (pinned) {
             fleet.start("indexers: { a: {}, b: { nodes: [web1] } }", "web1", "web2");
         } else {
@@ -90,7 +90,7 @@ final class HeadStartTest {
     }
 
     @Test
-    void triggerIsNotDelayed() throws Exception {
+    void triggerIsNotDelayedLikeAScheduledRun() throws Exception {
         fleet.start(TWO_JOBS, "web1", "web2");
         slotOn("web1", 0, List.of("a"));
 

@@ -86,7 +86,7 @@ final class InternalErrorTest {
         "released, succeeded",
         "Archive.end, succeeded"
     })
-    void runHasAResultAndFreesItsWorker(String step, String outcome) {
+    void runHasAResultAndFreesItsWorkerAfterAnException(String step, String outcome) {
         JobWorker worker = trigger(step);
 
         time.advance(WORK.multipliedBy(2));
@@ -151,7 +151,7 @@ final class InternalErrorTest {
         "Archive.closeOutput, 0, succeeded",
         "Archive.closeOutput, 3, failed"
     })
-    void lastingErrorAfterTheWorkKeepsItsOutcome(String step, int exitCode, String outcome) {
+    void persistentErrorAfterTheWorkKeepsTheRunsOutcome(String step, int exitCode, String outcome) {
         throwsError = true;
         faultsLeft = Integer.MAX_VALUE;
         launcher.working(command -> time.after(WORK, () -> command.exit(exitCode)));
@@ -223,7 +223,7 @@ final class InternalErrorTest {
         "Workload.happened, interrupted",
         "Workload.exited, succeeded",
     })
-    void lastingErrorInAnExecFreesItsLocks(String step, String outcome) {
+    void persistentErrorInAnExecFreesItsLocks(String step, String outcome) {
         throwsError = true;
         faultsLeft = Integer.MAX_VALUE;
         try (BrokenLog log = new BrokenLog()) {
@@ -268,7 +268,7 @@ final class InternalErrorTest {
         "Workload.exited, failed",
         "Workload.hasResult, failed"
     })
-    void execFailsAndFreesItsLocks(String step, String outcome) {
+    void execFailsAndFreesItsLocksAfterAnException(String step, String outcome) {
         store.held("price", "script", Duration.ofSeconds(2));
 
         Future<Exec.Result> result = exec(step, Optional.empty());

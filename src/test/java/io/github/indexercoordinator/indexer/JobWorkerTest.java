@@ -81,7 +81,7 @@ final class JobWorkerTest {
     }
 
     @Test
-    void whoeverTellsOfRunsThatNeverWereKeepsNobodyFromLooking() {
+    void falseLockWonEventsDoNotStopThePollingOfTheStore() {
         indexer.start();
         for (int i = 0; i < 20; i++) {
             indexer.onEvent(new JsonObject().put("event", "lock-won").put("indexer", "price"));
@@ -92,7 +92,7 @@ final class JobWorkerTest {
     }
 
     @Test
-    void aStopFreesWhatAnAttemptHasTakenWithoutHearingOfIt() {
+    void stopReleasesALockWhoseGrantResponseWasLost() {
         store.answersLost = true;
         indexer.trigger(new Trigger("price", Optional.of("t-1"), "test"), decision -> {});
         assertEquals("web1:1:0000000000000000", store.owner("price"));
@@ -127,7 +127,7 @@ final class JobWorkerTest {
     }
 
     @Test
-    void whatDiedWithItsNodeGoesBeforeWhatHasRunSince() {
+    void interruptedRunGoesBeforeJobsOfItsGroupThatHaveRunSince() {
         time.advance(Duration.ofHours(2));
         Duration left = Duration.ofSeconds(30);
         long died = time.now().minusSeconds(60).toNanos() / 1000;

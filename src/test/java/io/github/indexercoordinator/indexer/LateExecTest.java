@@ -49,7 +49,7 @@ final class LateExecTest {
 
     /** Other servers can restore nothing while the store is read-only, so that time must not count. */
     @Test
-    void storeThatRejectsWritesHasNotAnswered() {
+    void storeThatRejectsWritesCountsAsDownForALateCall() {
         SlotCall call = shop.slotCall();
         fleet.store().beforeWrite = write -> fleet.store().silent = true;
 
@@ -63,7 +63,7 @@ final class LateExecTest {
     }
 
     @Test
-    void runThatStartedAfterTheCallCoversIt() {
+    void runThatStartedAfterALateCallCoversTheCall() {
         SlotCall call = shop.slotCall();
         fleet.advanceSeconds(5);
         fleet.trigger("web2", "a", "manual");
@@ -118,7 +118,7 @@ final class LateExecTest {
     }
 
     @Test
-    void cancelDropsTheCallsBeforeItThatNoStoreShows() {
+    void cancelDropsEarlierCallsThatWereNeverStored() {
         SlotCall before = shop.slotCall();
         fleet.advanceSeconds(5);
         shop.cancel("a");

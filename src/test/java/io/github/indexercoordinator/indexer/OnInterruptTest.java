@@ -36,7 +36,7 @@ final class OnInterruptTest {
     }
 
     @Test
-    void stoppedRunIsNeitherHandedOffNorRetried() throws Exception {
+    void stoppedAtMostOnceRunIsNeitherHandedOffNorRetried() throws Exception {
         fleet.start(JOBS, "web1", "web2");
         fleet.trigger("web1", "a", "t1");
         fleet.job("web1", "a").interrupt();

@@ -35,7 +35,7 @@ final class OutputTailTest {
     }
 
     @Test
-    void theGapIsNotMistakenForTheReason() {
+    void gapMarkerIsNotMistakenForTheErrorLine() {
         tail.add("out of stock");
         for (int frame = 0; frame < 100; frame++) {
             tail.add("at frame " + frame);
@@ -45,7 +45,7 @@ final class OutputTailTest {
     }
 
     @Test
-    void linesAreCountedAsTheyWereAdded() {
+    void tailCountsEachAddedLineOnceEvenIfItContainsANewline() {
         for (int line = 0; line < 1000; line++) {
             tail.add("é\n" + line);
         }
@@ -59,7 +59,7 @@ final class OutputTailTest {
     }
 
     @Test
-    void aLimitOfZeroKeepsTheErrorLineOutToo() {
+    void tailWithALimitOfZeroOmitsEvenTheErrorLine() {
         assertThat(new OutputTail(0).textWithError(ERROR)).isEmpty();
     }
 }

@@ -20,7 +20,7 @@ final class PlacementTest {
     }
 
     @Test
-    void triggerAtAnotherNodeIsStoredForAnEligibleOne() throws Exception {
+    void triggerAtAnIneligibleNodeIsStoredForAnEligibleNode() throws Exception {
         fleet.start(PINNED, "web1", "db1");
 
         assertThat(fleet.trigger("web1", "a", "t1")).isEqualTo("queued nodes");
@@ -50,7 +50,7 @@ final class PlacementTest {
     }
 
     @Test
-    void otherNodesDoNotTakeOver() throws Exception {
+    void ineligibleNodesDoNotTakeOver() throws Exception {
         fleet.start(PINNED, "web1", "db1");
         fleet.trigger("db1", "a", "t1");
         fleet.kill("db1");
@@ -79,7 +79,7 @@ final class PlacementTest {
     }
 
     @Test
-    void excessRunsElsewhereAndLeavesNoSlotTaken() throws Exception {
+    void runBeyondMaxRunsStartsOnAnotherNodeAndLeaksNoSlot() throws Exception {
         fleet.start(LIMITED, "web1", "web2");
         fleet.trigger("web1", "a", "t1");
         fleet.trigger("web1", "b", "t2");

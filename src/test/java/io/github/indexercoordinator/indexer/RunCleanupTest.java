@@ -79,7 +79,7 @@ final class RunCleanupTest {
     }
 
     @Test
-    void exitingNodeDoesNotWait() {
+    void exitingNodeDoesNotWaitForTheCleanup() {
         fleet.advanceSeconds(3);
         fleet.job("web1", "work").abandonStatements();
 
@@ -93,7 +93,7 @@ final class RunCleanupTest {
     }
 
     @Test
-    void lockThatWasFreedAllowsNoWrite() {
+    void cleanupMayNotWriteAfterTheLockIsRevoked() {
         fleet.advanceSeconds(3);
         String owner = fleet.store().owner("work");
         LockEvent event = new LockEvent(owner, "work", "lock-revoked", "{}", false);

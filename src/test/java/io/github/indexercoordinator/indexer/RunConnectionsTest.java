@@ -93,7 +93,7 @@ final class RunConnectionsTest {
     }
 
     @Test
-    void onlyAConnectedRunIsCutOffByAnInterrupt() {
+    void interruptCutsOffARunOnlyIfItIsConnectedToTheDatabase() {
         var unused = connections.recordBeforeInterrupt(command, Duration.ofMillis(500));
         command.has(CLIENT, new InetSocketAddress(LOOPBACK, 3));
         assertFalse(connections.wereCutOff());
@@ -112,7 +112,7 @@ final class RunConnectionsTest {
     }
 
     @Test
-    void aLaterLookForgetsNothing() {
+    void laterScanKeepsTheConnectionsOfEarlierScans() {
         connections.record(command);
         command.has(CLIENT, DATABASE);
         connections.record(command);
@@ -121,14 +121,14 @@ final class RunConnectionsTest {
     }
 
     @Test
-    void connectionsElsewhereLeaveNothing() {
+    void connectionsToOtherServersAreNotRecorded() {
         connections.record(command);
         command.has(CLIENT, new InetSocketAddress(LOOPBACK, 3));
         assertTrue(connections.isEmpty());
     }
 
     @Test
-    void aCommandIsStoppedAfterALook() {
+    void commandIsStoppedAfterItsConnectionsAreScanned() {
         connections.recordBeforeInterrupt(command, Duration.ofMillis(500)).onSuccess(noted -> command.stop());
         assertFalse(command.stopped);
         command.has(CLIENT, DATABASE);
@@ -137,14 +137,14 @@ final class RunConnectionsTest {
     }
 
     @Test
-    void aCommandIsStoppedWithoutALookThatTakesTooLong() {
+    void commandIsStoppedIfTheConnectionScanTimesOut() {
         connections.recordBeforeInterrupt(command, Duration.ofMillis(500)).onSuccess(noted -> command.stop());
         time.advance(Duration.ofSeconds(1));
         assertTrue(command.stopped);
     }
 
     @Test
-    void aCommandIsStoppedAtOnceWhereThereIsNoDatabase() {
+    void commandIsStoppedAtOnceIfNoDatabaseIsConfigured() {
         RunConnections without = new RunConnections(Optional.empty(), time);
         without.record(command);
         without.recordBeforeInterrupt(command, Duration.ofMillis(500)).onSuccess(noted -> command.stop());

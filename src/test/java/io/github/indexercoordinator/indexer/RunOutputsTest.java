@@ -17,7 +17,7 @@ class RunOutputsTest {
     private final RunOutputs outputs = new RunOutputs(time);
 
     @Test
-    void theLastHundredRunsAreKeptAndThoseUnderWay() {
+    void outputOfActiveRunsAndTheLastHundredRunsIsKept() {
         outputs.begin("long").accept("of a long one");
         for (int run = 0; run <= Limits.OUTPUTS; run++) {
             outputs.begin("run" + run).accept("of " + run);
@@ -42,7 +42,7 @@ class RunOutputsTest {
     }
 
     @Test
-    void itIsKnownForHowLongARunHasPrintedNothing() {
+    void timeSinceTheLastOutputIsReported() {
         Consumer<String> output = outputs.begin("a");
         time.advance(Duration.ofSeconds(5));
         assertEquals(Optional.of(Duration.ofSeconds(5)), silence());
@@ -66,7 +66,7 @@ class RunOutputsTest {
     }
 
     @Test
-    void ofALongOutputTheEndIsKept() {
+    void endOfLongOutputIsKept() {
         Consumer<String> output = outputs.begin("long");
         for (int line = 0; line < 100; line++) {
             output.accept("x".repeat(1_023));

@@ -156,7 +156,7 @@ final class RunPassesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void reportIsFoundBehindOtherOutputAndAWrappersExitCode(int exitCode) throws Exception {
+    void passReportIsFoundDespiteOtherOutputAndAWrappersExitCode(int exitCode) throws Exception {
         startRun("repeat").print("an extension's text" + SLICE + "\r");
 
         fleet.command(0).exit(exitCode);
@@ -189,7 +189,7 @@ final class RunPassesTest {
     }
 
     @Test
-    void passAfterAKilledOneWaitsUntilItsStatementsHaveEnded() throws Exception {
+    void nextPassWaitsUntilTheStatementsOfAKilledPassHaveEnded() throws Exception {
         var database = new FakeSessions() {
             private boolean rolledBack;
 

@@ -22,7 +22,7 @@ final class SignalledGuardTest {
     }
 
     @Test
-    void restartsThatReachTheNodeFirstNeverGiveTheRunUp() throws Exception {
+    void restartsThatSignalTheNodeFirstNeverAbandonTheRun() throws Exception {
         startRun(JOBS);
 
         for (int run = 0; run < RESTARTS; run++) {
@@ -36,7 +36,7 @@ final class SignalledGuardTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 999})
-    void restartsThatReachTheGuardFirstNeverGiveTheRunUp(int millisUntilStop) throws Exception {
+    void restartsThatSignalTheGuardFirstNeverAbandonTheRun(int millisUntilStop) throws Exception {
         startRun(JOBS);
 
         for (int run = 0; run < RESTARTS; run++) {

@@ -148,7 +148,7 @@ final class StatementWaitTest {
     }
 
     @Test
-    void otherErrorsAreRetried() throws Exception {
+    void killOfSessionsIsRetriedWhileTheDatabaseIsDown() throws Exception {
         database.down = true;
         startRun();
         fleet.advanceSeconds(6);
@@ -183,7 +183,7 @@ final class StatementWaitTest {
     }
 
     @Test
-    void connectionThatNoRenewalHasSeenIsKnownIfTheGuardStopsTheCommandFirst() throws Exception {
+    void connectionOpenedAfterTheLastRenewalIsKilledAfterAGuardStop() throws Exception {
         fleet.useDatabase(database);
         fleet.start("lock: { ttl: 15s, heartbeat: 2s, killGrace: 1s }\njobs: { work: {} }", "web1");
         fleet.trigger("web1", "work", "first");
@@ -247,7 +247,7 @@ final class StatementWaitTest {
     }
 
     @Test
-    void scanThatEndsAfterTheSignalProvesNothing() throws Exception {
+    void scanThatEndsAfterTheSignalLeavesTheLockToExpire() throws Exception {
         startRun();
         Promise<Set<TcpConnection>> scan = Promise.promise();
         fleet.command(0).scansAs(scan.future());

@@ -181,7 +181,7 @@ final class WaitingCallTest {
     }
 
     @Test
-    void repeatedOlderCallDoesNotReplaceANewerOne() throws Exception {
+    void repeatedOlderCallDoesNotReplaceANewerCall() throws Exception {
         start(DAILY);
         storeFails();
         advanceTo(20);
@@ -196,7 +196,7 @@ final class WaitingCallTest {
     }
 
     @Test
-    void refusedLoginIsNotAwaited() throws Exception {
+    void callDoesNotWaitForAStoreThatRefusesTheLogin() throws Exception {
         start(DAILY);
         storeFails();
         loginIsRefused = true;
@@ -227,7 +227,7 @@ final class WaitingCallTest {
 
     /** The run and the pause lie between the start of the call's slot and the call. */
     @Test
-    void callIsJudgedAsOfItsOwnTimeAndNotOfItsSlot() throws Exception {
+    void lateCallIsJudgedByItsOwnTimeInsteadOfTheSlotStart() throws Exception {
         start(DAILY);
         advanceTo(1);
         fleet.trigger("web2", "a", "manual");
@@ -378,7 +378,7 @@ final class WaitingCallTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"-1", "86400001", "1e30", "\"5\""})
-    void invalidAgeIsRejected(String age) throws Exception {
+    void invalidCallAgeIsRejected(String age) throws Exception {
         start(DAILY);
 
         assertThat(parser.parse("{\"indexer\":\"a\",\"calledMsAgo\":" + age + "}", "http")

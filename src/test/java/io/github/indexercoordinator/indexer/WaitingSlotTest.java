@@ -132,7 +132,7 @@ final class WaitingSlotTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"'@every 5s'", "'* * * * *'", "'*/2 * * * *'"})
-    void slotsMergeSilentlyIntoTheNewest(String schedule) throws Exception {
+    void waitingSlotsMergeSilentlyIntoTheNewest(String schedule) throws Exception {
         start("whenBusy: queue, schedule: " + schedule, "web1");
         storeFails();
         advanceTo(600);
@@ -528,7 +528,7 @@ final class WaitingSlotTest {
     }
 
     @Test
-    void stopGivesUpTheSlotAtOnce() throws Exception {
+    void stoppingNodeGivesUpAWaitingSlotAtOnce() throws Exception {
         start(DAILY, "web1");
         storeFails();
         advanceTo(10);

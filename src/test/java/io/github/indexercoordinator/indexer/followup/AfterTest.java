@@ -17,7 +17,7 @@ final class AfterTest {
     }
 
     @Test
-    void runsOncePerFleetAndOnlyAfterASuccess() throws Exception {
+    void dependentJobRunsOncePerFleetAndOnlyAfterASuccess() throws Exception {
         fleet.start(JOBS, "web1", "web2");
         fleet.trigger("web1", "a", "t1");
         fleet.exit(0, 1);
@@ -52,7 +52,7 @@ final class AfterTest {
     }
 
     @Test
-    void survivesTheNodeThatRanTheUpstreamJob() throws Exception {
+    void dependentRunSurvivesTheLossOfTheUpstreamJobsNode() throws Exception {
         fleet.start(JOBS, "web1");
         fleet.trigger("web1", "a", "t1");
         fleet.exit(0, 0);

@@ -20,7 +20,7 @@ final class CatchUpTest {
     }
 
     @Test
-    void runsOnlyTheNewestMissedSlotOnceEvenIfItFails() throws Exception {
+    void catchUpRunsOnlyTheNewestMissedSlotOnceEvenIfTheRunFails() throws Exception {
         fleet.start(JOBS, "web1");
         fleet.kill("web1");
         fleet.advanceSeconds(2100);
@@ -32,7 +32,7 @@ final class CatchUpTest {
     }
 
     @Test
-    void ignoresASlotOutsideTheWindow() throws Exception {
+    void catchUpIgnoresASlotOutsideTheWindow() throws Exception {
         fleet.start(JOBS, "web1");
         fleet.kill("web1");
         fleet.advanceSeconds(900);
@@ -42,7 +42,7 @@ final class CatchUpTest {
     }
 
     @Test
-    void ignoresANewSchedule() throws Exception {
+    void catchUpIgnoresANewSchedule() throws Exception {
         fleet.advanceSeconds(900);
         fleet.start(JOBS, "web1");
         fleet.advanceSeconds(10);
@@ -51,7 +51,7 @@ final class CatchUpTest {
     }
 
     @Test
-    void ignoresAChangedSchedule() throws Exception {
+    void catchUpIgnoresAChangedSchedule() throws Exception {
         fleet.start(JOBS, "web1");
         fleet.kill("web1");
         fleet.advanceSeconds(900);
@@ -62,7 +62,7 @@ final class CatchUpTest {
     }
 
     @Test
-    void ignoresTheTimeInWhichTheScheduleWasRemoved() throws Exception {
+    void catchUpIgnoresTheTimeInWhichTheScheduleWasRemoved() throws Exception {
         fleet.start(JOBS, "web1");
         fleet.kill("web1");
         fleet.start("indexers: { a: {} }", "web1");
@@ -74,7 +74,7 @@ final class CatchUpTest {
     }
 
     @Test
-    void ignoresAPauseThatExpired() throws Exception {
+    void catchUpIgnoresSlotsInAPauseThatExpired() throws Exception {
         fleet.start(JOBS, "web1");
         fleet.kill("web1");
         Eventually.answer(fleet.operations().pause("a", new Pause.Order(Duration.ofMinutes(12), "test", "")));
@@ -86,7 +86,7 @@ final class CatchUpTest {
     }
 
     @Test
-    void ignoresAPauseThatWasResumed() throws Exception {
+    void catchUpIgnoresSlotsInAPauseThatWasResumed() throws Exception {
         fleet.start(JOBS, "web1");
         fleet.kill("web1");
         Eventually.answer(fleet.operations().pause("a", new Pause.Order(Duration.ofMinutes(60), "test", "")));
@@ -99,7 +99,7 @@ final class CatchUpTest {
     }
 
     @Test
-    void ignoresASlotThatWasSkippedDuringARun() throws Exception {
+    void catchUpIgnoresASlotThatWasSkippedDuringARun() throws Exception {
         fleet.start(JOBS, "web1");
         fleet.trigger("web1", "a", "t1");
         fleet.advanceSeconds(600);
@@ -111,7 +111,7 @@ final class CatchUpTest {
     }
 
     @Test
-    void runsASlotThatWasMissedAfterAResume() throws Exception {
+    void catchUpRunsASlotThatWasMissedAfterAResume() throws Exception {
         fleet.start(JOBS, "web1");
         Eventually.answer(fleet.operations().pause("a", new Pause.Order(Duration.ofMinutes(60), "test", "")));
         fleet.kill("web1");

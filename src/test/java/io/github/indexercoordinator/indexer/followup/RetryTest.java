@@ -23,7 +23,7 @@ final class RetryTest {
     }
 
     @Test
-    void retriesOnAnotherNodeAfterEachDelayAndThenFails() throws Exception {
+    void jobIsRetriedOnAnotherNodeAfterEachDelayAndThenFails() throws Exception {
         fleet.start(JOBS, "web1", "web2");
         fleet.trigger("web1", "a", "t1");
         fleet.exit(0, 1);
@@ -46,7 +46,7 @@ final class RetryTest {
     }
 
     @Test
-    void survivesARestartOfEveryNode() throws Exception {
+    void retrySurvivesARestartOfEveryNode() throws Exception {
         fleet.start(JOBS, "web1", "web2");
         fleet.trigger("web1", "a", "t1");
         fleet.exit(0, 1);
@@ -89,7 +89,7 @@ final class RetryTest {
     }
 
     @Test
-    void waitsForAPauseToEnd() throws Exception {
+    void retryWaitsForAPauseToEnd() throws Exception {
         fleet.start(JOBS, "web1", "web2");
         fleet.trigger("web1", "a", "t1");
         fleet.exit(0, 1);
@@ -102,7 +102,7 @@ final class RetryTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "php"})
-    void survivesAnExecOrSocketLockBetweenAttempts(String program) throws Exception {
+    void retrySurvivesAnExecOrSocketLockBetweenAttempts(String program) throws Exception {
         fleet.start(JOBS, "web1", "web2");
         fleet.trigger("web1", "a", "t1");
         fleet.exit(0, 1);
