@@ -32,7 +32,7 @@ final class BoundedRepairsIT extends ManualReindexFixture {
     }
 
     @Test
-    void dependentsShareTheCountOfTheirSource() throws Exception {
+    void dependentIndexesShareTheRepairCountOfTheirSource() throws Exception {
         shop.reindexDuringEachRebuild(STOCK);
         invalidate(PRICE, SEARCH);
 
@@ -58,7 +58,7 @@ final class BoundedRepairsIT extends ManualReindexFixture {
     }
 
     @Test
-    void collisionsOnTheSameIndexGetThreeRepairsAndItsDependentsWaitForThem() throws Exception {
+    void collidingIndexGetsThreeRepairsWhileItsDependentsWait() throws Exception {
         shop.reindexDuringEachRebuild("--reset", PRICE);
         invalidate(PRICE, SEARCH);
 
@@ -67,7 +67,7 @@ final class BoundedRepairsIT extends ManualReindexFixture {
     }
 
     @Test
-    void periodicTwinCountsAsTheSameIndex() throws Exception {
+    void periodicRebuildOfASharedIndexCountsAsTheSameIndex() throws Exception {
         shop.set("shared-rules", "on");
         shop.reindexDuringEachRebuild(TWIN);
         invalidate(RULE);
@@ -86,7 +86,7 @@ final class BoundedRepairsIT extends ManualReindexFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "--reset"})
-    void periodicReindexOfEverythingEnds(String option) throws Exception {
+    void repairsEndDespiteAPeriodicReindexOfEverything(String option) throws Exception {
         shop.reindexDuringEachRebuild(option, RULE, STOCK, PRICE, INVENTORY, SEARCH);
         invalidate(RULE, PRICE, SEARCH);
 
@@ -99,7 +99,7 @@ final class BoundedRepairsIT extends ManualReindexFixture {
     }
 
     @Test
-    void oneCommandWhoseIndexesMeetSuccessiveRepairsLeavesNothingWrong() throws Exception {
+    void successiveOverlapsWithDifferentSourcesAreAllRepaired() throws Exception {
         invalidate(PRICE, SEARCH);
         for (String source : List.of(RULE, STOCK)) {
             shop.reindexDuringEachRebuild(source);
@@ -156,7 +156,7 @@ final class BoundedRepairsIT extends ManualReindexFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"rebuild-" + SEARCH, "purge"})
-    void countSurvivesAKill(String point) throws Exception {
+    void repairCountSurvivesAKill(String point) throws Exception {
         shop.reindexDuringEachRebuild(INVENTORY);
         invalidate(SEARCH);
         rebuild();
@@ -170,7 +170,7 @@ final class BoundedRepairsIT extends ManualReindexFixture {
     }
 
     @Test
-    void countEndsIfAnotherProcessDoesTheRepair() throws Exception {
+    void repairCountIsResetIfAnotherProcessDoesTheRepair() throws Exception {
         shop.reindexDuringEachRebuild(INVENTORY);
         invalidate(SEARCH);
         rebuild();
@@ -200,7 +200,7 @@ final class BoundedRepairsIT extends ManualReindexFixture {
     }
 
     @Test
-    void indexThatIsNeverFoundIdleIsReportedAndRepairedOnceItIs() throws Exception {
+    void indexThatIsNeverFoundIdleIsReportedAndRepairedWhenIdle() throws Exception {
         invalidate(PRICE);
         for (int round = 0; round < 3; round++) {
             assertThat(unrepaired()).isEmpty();
@@ -216,7 +216,7 @@ final class BoundedRepairsIT extends ManualReindexFixture {
     }
 
     @Test
-    void separateRebuildsBesideADeadMarkDoNotPassForASchedule() throws Exception {
+    void separateRebuildsAfterAStaleMarkAreNotTreatedAsPeriodic() throws Exception {
         markForeignRebuild(STOCK, 0);
         invalidate(SEARCH);
         rebuild();
@@ -232,7 +232,7 @@ final class BoundedRepairsIT extends ManualReindexFixture {
     }
 
     @Test
-    void rebuildOfATwinThatOutlastsTheRepairIsRepairedAgain() throws Exception {
+    void sharedIndexRebuildThatOutlastsTheRepairCausesAnotherRepair() throws Exception {
         Paused manual = twinOutlastsOurRebuild();
         assertThat(rebuildsUntilQuiet()).containsExactly(RULE, PRICE, SEARCH);
 
@@ -245,7 +245,7 @@ final class BoundedRepairsIT extends ManualReindexFixture {
     }
 
     @Test
-    void rebuildOfATwinThatOutlastsTheLastRepairIsReported() throws Exception {
+    void sharedIndexRebuildThatOutlastsTheLastRepairIsReported() throws Exception {
         shop.set("shared-rules", "on");
         shop.reindexDuringEachRebuild(TWIN);
         invalidate(RULE);
@@ -265,7 +265,7 @@ final class BoundedRepairsIT extends ManualReindexFixture {
     }
 
     @Test
-    void repairThatEndsDuringAScheduledRunIsNotTakenForTheEndOfTheTwin() throws Exception {
+    void endOfARepairIsNotMistakenForTheEndOfASharedIndexRebuild() throws Exception {
         Paused manual = twinOutlastsOurRebuild();
         scheduledRun();
         Paused repair = pauseAt("resume-" + RULE, this::startRebuild);

@@ -220,7 +220,7 @@ final class CachedPagesIT extends PhpScriptFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"logged-timeout", "always-throw"})
-    void otherFailuresOfSuchAnEngineHoldNothing(String fault) throws Exception {
+    void otherFailuresOfAnEngineThatCannotBeQueriedHoldNoPurges(String fault) throws Exception {
         shop.set("engine", "elasticsuite");
         shop.set("fault-before-" + SEARCH, fault);
         changePrice(2, 21);
@@ -231,7 +231,7 @@ final class CachedPagesIT extends PhpScriptFixture {
     }
 
     @Test
-    void blockedWritesHoldNothingAndLeaveNoGapInAListing() throws Exception {
+    void blockedSearchWritesHoldNoPurgesAndLeaveNoGapInAListing() throws Exception {
         shop.set("search", "403 cluster_block_exception");
         sellOut(1);
         assertThat(scheduledRun()).contains("cluster_block_exception");
@@ -260,7 +260,7 @@ final class CachedPagesIT extends PhpScriptFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "always-throw"})
-    void purgeOfARebuildIsHeldToo(String faultAfterTheBuild) throws Exception {
+    void purgeOfARebuildIsHeldDuringASearchOutage(String faultAfterTheBuild) throws Exception {
         shop.set("fault-rebuilt-" + PRICE, faultAfterTheBuild);
         shop.set("search", "down");
         shop.set("tag-of-rebuilds", "cat_p");
@@ -298,7 +298,7 @@ final class CachedPagesIT extends PhpScriptFixture {
     }
 
     @Test
-    void outageThatOnlyARebuildMeetsIsFollowedByThePurgeOfAllListings() throws Exception {
+    void searchOutageSeenOnlyByARebuildCausesAPurgeOfAllListings() throws Exception {
         shop.set("search", "down");
         shop.setStatus(PRICE, "invalid");
         run(0, PhpScript.REINDEX_INVALID, PRICE);
@@ -326,7 +326,7 @@ final class CachedPagesIT extends PhpScriptFixture {
     }
 
     @Test
-    void outageThatEndsBeforeTheQueryIsRepaired() throws Exception {
+    void listingsAreRepairedAfterAnOutageThatEndsBeforeTheSearchQuery() throws Exception {
         cacheEmptyListings();
         shop.set("search", "");
         shop.set("fault-before-" + SEARCH, "unreachable");
@@ -338,7 +338,7 @@ final class CachedPagesIT extends PhpScriptFixture {
     }
 
     @Test
-    void outageThatOnlyFailsASearchRebuildIsRepaired() throws Exception {
+    void listingsAreRepairedAfterAnOutageThatOnlyFailsASearchRebuild() throws Exception {
         cacheEmptyListings();
         shop.setStatus(SEARCH, "invalid");
         run(1, PhpScript.REINDEX_INVALID, SEARCH);

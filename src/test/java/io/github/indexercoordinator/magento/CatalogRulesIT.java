@@ -111,7 +111,7 @@ final class CatalogRulesIT extends PhpScriptFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void rulesThatCronHasAppliedRepriceNothingIfItHasAlsoRebuiltThePrices(boolean rebuilt) throws Exception {
+    void rulesAppliedByCronRepriceNothingIfCronAlsoRebuiltThePrices(boolean rebuilt) throws Exception {
         scheduledRun();
         shop.change(RULE, 4);
         sql("""
@@ -209,7 +209,7 @@ final class CatalogRulesIT extends PhpScriptFixture {
 
     @ParameterizedTest
     @CsvSource({"kill, 137", "deadlock, 0", "error, 1"})
-    void failedRefillStaysDue(String fault, int exitCode) throws Exception {
+    void failedRefillOfRuleGroupsStaysDue(String fault, int exitCode) throws Exception {
         shop.change(PRODUCT_RULES, 1);
         shop.set("fault-rule-groups", fault);
         run(exitCode, PhpScript.UPDATE_VIEWS);

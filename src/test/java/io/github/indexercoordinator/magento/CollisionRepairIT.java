@@ -55,7 +55,7 @@ final class CollisionRepairIT extends ManualReindexFixture {
     }
 
     @Test
-    void sourceThatMagentoDoesNotDeclareCountsToo() throws Exception {
+    void overlapWithAnUndeclaredSourceIsRepaired() throws Exception {
         invalidate(PRICE);
         Paused manual = manualAt(STOCK, STOCK);
         rebuild();
@@ -79,7 +79,7 @@ final class CollisionRepairIT extends ManualReindexFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void resetAndManualRebuildDuringOursIsRepaired(boolean manualEndsFirst) throws Exception {
+    void resetAndManualRebuildDuringOurRebuildAreRepaired(boolean manualEndsFirst) throws Exception {
         invalidate(PRICE, SEARCH);
         Paused ours = oursAt(PRICE);
         invalidate(PRICE);
@@ -96,7 +96,7 @@ final class CollisionRepairIT extends ManualReindexFixture {
     }
 
     @Test
-    void manualRebuildOfASharedIndexCountsForItsTwin() throws Exception {
+    void manualRebuildOfASharedIndexCountsForBothIndexers() throws Exception {
         shop.set("shared-rules", "on");
         invalidate(RULE, TWIN);
         rebuild();
@@ -125,7 +125,7 @@ final class CollisionRepairIT extends ManualReindexFixture {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    void manualRebuildOfASharedIndexCannotHideThatOursFailedBesideIt(int failures) throws Exception {
+    void manualRebuildOfASharedIndexCannotHideOurConcurrentFailure(int failures) throws Exception {
         shop.set("shared-rules", "on");
         Paused manual = manualAt(TWIN, TWIN);
         invalidate(RULE);
@@ -221,7 +221,7 @@ final class CollisionRepairIT extends ManualReindexFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {RULE, SEARCH})
-    void deadMarkBlocksNoRebuildAndCausesNone(String dead) throws Exception {
+    void staleWorkingMarkNeitherBlocksNorCausesARebuild(String dead) throws Exception {
         kill(manualAt(dead, dead));
 
         for (int round = 0; round < 2; round++) {
@@ -231,7 +231,7 @@ final class CollisionRepairIT extends ManualReindexFixture {
     }
 
     @Test
-    void deadMarkOnASourceDoesNotBlockARepair() throws Exception {
+    void staleWorkingMarkOnASourceDoesNotBlockARepair() throws Exception {
         kill(manualAt(RULE, RULE));
         invalidate(PRICE);
         Paused ours = oursAt(PRICE);
@@ -243,7 +243,7 @@ final class CollisionRepairIT extends ManualReindexFixture {
     }
 
     @Test
-    void inactiveObserverCausesNoLoop() throws Exception {
+    void inactiveStateObserverCausesNoRebuildLoop() throws Exception {
         shop.set("broken-type", "Data");
         invalidate(PRICE);
 

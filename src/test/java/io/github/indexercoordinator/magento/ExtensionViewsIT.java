@@ -50,7 +50,7 @@ final class ExtensionViewsIT extends PhpScriptFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"standard", "own in feed_view", ""})
-    void waitsForARebuildWithoutAFurtherPass(String walker) throws Exception {
+    void extensionViewWaitsForARebuildWithoutAFurtherPass(String walker) throws Exception {
         shop.set("walker", walker);
         shop.setStatus(PRICE, "invalid");
         PhpRun rebuild = holdAt("rebuild-" + PRICE, PhpScript.REINDEX_INVALID, PRICE);
@@ -86,7 +86,7 @@ final class ExtensionViewsIT extends PhpScriptFixture {
     }
 
     @Test
-    void waitsForARebuildThatEndsDuringThePass() throws Exception {
+    void extensionViewWaitsForARebuildThatEndsDuringThePass() throws Exception {
         shop.setStatus(PRICE, "working");
         changeProduct(7);
         shop.change(GRID, 1);
@@ -98,7 +98,7 @@ final class ExtensionViewsIT extends PhpScriptFixture {
     }
 
     @Test
-    void waitsForAPostponedViewAndSharesItsPass() throws Exception {
+    void extensionViewWaitsForAPostponedViewAndSharesItsPass() throws Exception {
         changeProduct(7);
         shop.set("fault-" + PRICE, "always-throw");
         scheduledRun();
@@ -113,7 +113,7 @@ final class ExtensionViewsIT extends PhpScriptFixture {
     }
 
     @Test
-    void waitsForChangesThatAreLeftToARebuild() throws Exception {
+    void extensionViewWaitsForChangesThatAreLeftToARebuild() throws Exception {
         changeFirst(PRICE, 20);
         shop.change(FEED, 7);
 
@@ -124,7 +124,7 @@ final class ExtensionViewsIT extends PhpScriptFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"standard", "own in feed_view"})
-    void followsABacklogInItsLastPassAndGetsNoProductsQueued(String walker) throws Exception {
+    void extensionViewRunsInTheLastBacklogPassAndGetsNoProductsQueued(String walker) throws Exception {
         shop.set("walker", walker);
         changeFirst(PRICE, 1500);
         shop.change(FEED, 70_000);
@@ -165,7 +165,7 @@ final class ExtensionViewsIT extends PhpScriptFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"standard", "own in feed_view"})
-    void steadyFeedDoesNotStarveIt(String walker) throws Exception {
+    void steadyCatalogChangesDoNotStarveAnExtensionView(String walker) throws Exception {
         shop.set("walker", walker);
         startSteadyFeed();
         changeFirst(PRICE, 1200);
@@ -177,7 +177,7 @@ final class ExtensionViewsIT extends PhpScriptFixture {
     }
 
     @Test
-    void ownFailureIsRetriedUnderASteadyFeed() throws Exception {
+    void failedExtensionViewIsRetriedUnderSteadyCatalogChanges() throws Exception {
         startSteadyFeed();
         changeProduct(7);
         shop.set("fault-before-" + FEED, "always-throw");
@@ -190,7 +190,7 @@ final class ExtensionViewsIT extends PhpScriptFixture {
     }
 
     @Test
-    void catalogViewThatDependsOnItIndexesABacklogOnce() throws Exception {
+    void catalogViewThatDependsOnAnExtensionIndexesABacklogOnce() throws Exception {
         shop.set("extension", "source of search");
         for (String view : List.of(PRICE, FEED, SEARCH)) {
             changeFirst(view, 5000);
@@ -203,7 +203,7 @@ final class ExtensionViewsIT extends PhpScriptFixture {
     }
 
     @Test
-    void ownFailureStaysReportedWhileItWaits() throws Exception {
+    void failedExtensionViewStaysReportedWhileItWaits() throws Exception {
         shop.change(FEED, 7);
         shop.set("fault-before-" + FEED, "always-throw");
         scheduledRun();
@@ -262,7 +262,7 @@ final class ExtensionViewsIT extends PhpScriptFixture {
     }
 
     @Test
-    void ownRebuildKeepsTheRowsThatWaitForTheCatalog() throws Exception {
+    void extensionRebuildKeepsTheRowsThatWaitForTheCatalog() throws Exception {
         shop.setStatus(PRICE, "invalid");
         shop.setStatus("feed", "invalid");
         PhpRun rebuild = holdAt("rebuild-" + PRICE, PhpScript.REINDEX_INVALID, PRICE, "feed");
@@ -277,7 +277,7 @@ final class ExtensionViewsIT extends PhpScriptFixture {
 
     /** Some extensions index nothing in a rebuild, and still report success. */
     @Test
-    void ownRebuildKeepsItsBacklogAndWhenBehindDoesNotRepeatIt() throws Exception {
+    void extensionRebuildKeepsItsBacklogAndWhenBehindAddsNoRebuild() throws Exception {
         changeFirst(FEED, 1200);
         shop.setStatus("feed", "invalid");
         run(0, PhpScript.REINDEX_INVALID, "feed");
@@ -292,7 +292,7 @@ final class ExtensionViewsIT extends PhpScriptFixture {
     @Nested
     final class WhenBehind {
         @Test
-        void appliesOnlyAfterTheWait() throws Exception {
+        void whenBehindAppliesToAnExtensionViewOnlyAfterItsWait() throws Exception {
             shop.setStatus(PRICE, "working");
             changeFirst(FEED, 16);
             run(0, PhpScript.UPDATE_VIEWS, "feed=10");
@@ -304,7 +304,7 @@ final class ExtensionViewsIT extends PhpScriptFixture {
         }
 
         @Test
-        void ignoresWhatHasAccumulatedDuringARebuildOfTheCatalog() throws Exception {
+        void whenBehindIgnoresRowsThatAccumulatedDuringACatalogRebuild() throws Exception {
             shop.setStatus(PRICE, "working");
             for (int pending : new int[] {8, 16}) {
                 changeFirst(FEED, pending);
@@ -319,7 +319,7 @@ final class ExtensionViewsIT extends PhpScriptFixture {
     }
 
     @Test
-    void waitsForAViewThatAnotherProcessIsUpdating() throws Exception {
+    void extensionViewWaitsForAViewThatAnotherProcessIsUpdating() throws Exception {
         sql("UPDATE m2_mview_state SET status = 'working' WHERE view_id = 'catalog_product_price'");
         changeProduct(8);
 
@@ -329,7 +329,7 @@ final class ExtensionViewsIT extends PhpScriptFixture {
     }
 
     @Test
-    void doesNotWaitForALaterIndex() throws Exception {
+    void extensionViewDoesNotWaitForALaterIndex() throws Exception {
         shop.set("extension", "first");
         shop.setStatus(PRICE, "working");
         changeProduct(7);
@@ -340,7 +340,7 @@ final class ExtensionViewsIT extends PhpScriptFixture {
     }
 
     @Test
-    void doesNotWaitForAnIndexThatTheOperatorHasSuspended() throws Exception {
+    void extensionViewDoesNotWaitForASuspendedIndex() throws Exception {
         shop.setStatus(PRICE, "suspended");
         changeProduct(7);
 
@@ -350,7 +350,7 @@ final class ExtensionViewsIT extends PhpScriptFixture {
     }
 
     @Test
-    void isNotRebuiltFromACatalogIndexThatHasFailed() throws Exception {
+    void extensionIndexIsNotRebuiltFromAFailedCatalogIndex() throws Exception {
         shop.setStatus(PRICE, "invalid");
         shop.setStatus("feed", "invalid");
         shop.set("fault-rebuild-" + PRICE, "throw");

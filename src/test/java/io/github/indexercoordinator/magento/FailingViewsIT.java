@@ -59,7 +59,7 @@ final class FailingViewsIT extends PhpScriptFixture {
     }
 
     @Test
-    void severalViewsMayDieWhileTheMinutesPass() throws Exception {
+    void runIndexesABacklogAlthoughSeveralViewsKillPhp() throws Exception {
         shop.set("fault-start", "always-slow");
         shop.set("fault-" + STOCK, "always-memory");
         shop.set("fault-" + GRID, "always-kill");
@@ -75,7 +75,7 @@ final class FailingViewsIT extends PhpScriptFixture {
     }
 
     @Test
-    void successForgetsADeathAndAStopIsNone() throws Exception {
+    void successResetsAViewsCrashCountAndAStopIsNotCounted() throws Exception {
         for (int round = 0; round < 2; round++) {
             shop.change(GRID, round);
             holdAt(GRID, PhpScript.UPDATE_VIEWS).kill();
@@ -95,7 +95,7 @@ final class FailingViewsIT extends PhpScriptFixture {
         "inventory, always-memory, 1",
         "inventory, always-kill, 1"
     })
-    void rowIsCoveredAtItsFirstFailureAndOnceMoreAtItsSuccess(String point, String fault, int exitCode)
+    void failingRowIsPropagatedAtItsFirstFailureAndAgainAtItsSuccess(String point, String fault, int exitCode)
             throws Exception {
         shop.set("fault-" + point, fault);
         shop.change(INVENTORY, 502);
@@ -137,7 +137,7 @@ final class FailingViewsIT extends PhpScriptFixture {
     }
 
     @Test
-    void writeOfALaterFailureIsPurgedInWhicheverSliceTakesItsRow() throws Exception {
+    void writeOfALaterFailureIsPurgedByTheSliceThatTakesItsRow() throws Exception {
         changeFirst(STOCK, 500);
         postpone(STOCK, 1);
         sql("UPDATE m2_cataloginventory_stock_status SET source_status = 0");
@@ -164,7 +164,7 @@ final class FailingViewsIT extends PhpScriptFixture {
     }
 
     @Test
-    void rowsThatARebuildTakesAreCoveredOnceMore() throws Exception {
+    void failedRowsAreStillPropagatedAfterARebuildHasTakenThem() throws Exception {
         postpone(INVENTORY, 502);
         shop.setStatus(INVENTORY, "invalid");
         run(0, PhpScript.REINDEX_INVALID, INVENTORY);

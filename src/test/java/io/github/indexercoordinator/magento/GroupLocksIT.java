@@ -32,7 +32,7 @@ final class GroupLocksIT extends ManualReindexFixture {
     }
 
     @Test
-    void manualRebuildOfADependentWaitsForOurs() throws Exception {
+    void manualRebuildOfADependentWaitsForOurRebuild() throws Exception {
         invalidate(PRICE);
         Paused ours = oursAt(PRICE);
         PhpRun manual = reindexManually(PRICE, SEARCH);
@@ -90,7 +90,7 @@ final class GroupLocksIT extends ManualReindexFixture {
     }
 
     @Test
-    void manualRebuildOfTheTwinDefersOurs() throws Exception {
+    void manualRebuildOfASharedIndexDefersOurRebuild() throws Exception {
         shop.set("shared-rules", "on");
         Paused manual = manualAt(TWIN, TWIN);
         invalidate(RULE);
@@ -114,7 +114,7 @@ final class GroupLocksIT extends ManualReindexFixture {
     }
 
     @Test
-    void deadMarkIsStoredAsInvalidAndRebuiltOnce() throws Exception {
+    void staleWorkingMarkIsStoredAsInvalidAndRebuiltOnce() throws Exception {
         kill(manualAt(SEARCH, SEARCH));
         eventually("the session has ended", () -> locked().isEmpty());
         invalidate(PRICE);
@@ -143,7 +143,7 @@ final class GroupLocksIT extends ManualReindexFixture {
     }
 
     @Test
-    void otherProviderGetsTheRepairAndNeverWaits() throws Exception {
+    void fileLockProviderCausesADeferralAndARepairButNoWait() throws Exception {
         shop.set("lock-provider", "file");
         invalidate(PRICE);
         Paused ours = oursAt(PRICE);

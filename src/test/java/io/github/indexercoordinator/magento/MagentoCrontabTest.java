@@ -28,14 +28,14 @@ class MagentoCrontabTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"vendor/magento/module-cron", "vendor/mage-os/module-cron", "app/code/Magento/Cron"})
-    void aVersionWithTheOptionNeedsOneLine(String module) throws IOException {
+    void magentoWithExcludeGroupNeedsOneCrontabLine(String module) throws IOException {
         write(module + COMMAND, CORE + "const OPTION = 'exclude-group';");
 
         assertThat(new MagentoCrontab(root).lines()).containsExactly(line("--exclude-group=index"));
     }
 
     @Test
-    void anOlderVersionNeedsALineForEachOtherGroup() throws IOException {
+    void olderMagentoNeedsACrontabLineForEachOtherGroup() throws IOException {
         write("vendor/magento/module-cron" + COMMAND, CORE);
         write("app/code/Acme/Erp" + COMMAND, "<?php namespace Acme; const OPTION = 'exclude-group';");
         write("app/code/Acme/Erp/etc/crontab.xml", "<config><group id='index'/><group id='erp 5%'/></config>");
@@ -45,13 +45,13 @@ class MagentoCrontabTest {
     }
 
     @Test
-    void anUnknownVersionGetsTheLinesThatAlwaysWork() throws IOException {
+    void unknownMagentoVersionGetsCrontabLinesThatAlwaysWork() throws IOException {
         assertThat(new MagentoCrontab(root).lines())
                 .containsExactly(line("--group=default"), line("--group=consumers"));
     }
 
     @Test
-    void anUnreadableModuleYieldsNoPartialList() throws IOException {
+    void unreadableModuleYieldsAnErrorInsteadOfAPartialCrontab() throws IOException {
         write("app/code/Acme/Erp/etc/crontab.xml", "<config>");
 
         assertThatThrownBy(new MagentoCrontab(root)::lines).hasMessageContaining("Acme/Erp/etc/crontab.xml");

@@ -46,7 +46,7 @@ final class MagentoInstallationsIT {
     }
 
     @Test
-    void filesAreReadWithoutPhp() throws Exception {
+    void installationFilesAreReadWithoutPhp() throws Exception {
         Installation read = read(false);
         assertEquals(Optional.of(new Database("db1:3307", "shop", "magento", new Secret("s3cret"))), read.database());
         assertEquals("m2_", read.tablePrefix());
@@ -63,7 +63,7 @@ final class MagentoInstallationsIT {
     }
 
     @Test
-    void phpWorksThemOut() throws Exception {
+    void envPhpIsEvaluatedByPhpIfAvailable() throws Exception {
         Path php = tree.program("php", """
                 [ "$1" = -r ] && [ "$3" = -- ] && [ "${4##*/}" = env.php ] && [ $# = 4 ] || exit 9
                 echo '{"db":{"connection":{"default":{"host":"h","dbname":"d","username":"u","password":null,"active":true}}}}'
@@ -74,7 +74,7 @@ final class MagentoInstallationsIT {
     }
 
     @Test
-    void theCachesOfMagento249AreKnown() throws Exception {
+    void cacheBackendsOfMagento249AreRecognized() throws Exception {
         tree.write("app/etc/env.php", """
                 <?php return ['cache' => ['frontend' => [
                     'default' => ['backend' => 'symfony_l2', 'backend_options' => [
@@ -87,7 +87,7 @@ final class MagentoInstallationsIT {
     }
 
     @Test
-    void aBrokenPhpIsDoneWithout() throws Exception {
+    void envPhpIsParsedDirectlyIfPhpFails() throws Exception {
         for (String broken : List.of("exit 255", "echo null", "echo '{'", "kill -KILL $$")) {
             Path php = tree.program("php", broken);
             assertEquals("m2_", read(Map.of(), php.toString(), false).tablePrefix(), broken);
@@ -96,7 +96,7 @@ final class MagentoInstallationsIT {
 
     @Test
     @Tag("gate")
-    void aPhpThatHangsIsDoneWithout() throws Exception {
+    void envPhpIsParsedDirectlyIfPhpHangs() throws Exception {
         Path php = tree.program("php", "exec sleep 600");
         long begun = System.nanoTime();
 
@@ -105,7 +105,7 @@ final class MagentoInstallationsIT {
     }
 
     @Test
-    void variablesOfMagentoAreStronger() throws Exception {
+    void environmentVariablesOverrideEnvPhp() throws Exception {
         tree.write("app/etc/env.php", """
                 <?php return ['db' => ['connection' => ['default' => [
                     'host' => '#env(DB_HOST, "db9")', 'dbname' => '#env(DB_NAME)', 'username' => 'u', 'password' => 'p']]]];
@@ -136,7 +136,7 @@ final class MagentoInstallationsIT {
     }
 
     @Test
-    void thePhpThatIsHereAgreesWithUs() throws Exception {
+    void realPhpAgreesWithTheParserAndEvaluatesExpressions() throws Exception {
         assumeTrue(Files.exists(Path.of("/usr/bin/php")), "no php on this machine");
         Installation ours = read(false);
         assertEquals(ours, read(Map.of(), "/usr/bin/php", false));
@@ -150,7 +150,7 @@ final class MagentoInstallationsIT {
     }
 
     @Test
-    void aVariableThatIsNotSetIsNamedWhereverItStands() throws Exception {
+    void everyUnsetVariableInEnvPhpCausesAWarning() throws Exception {
         tree.write(
                 "app/etc/env.php",
                 "<?php return ['db' => ['table_prefix' => '#env(PREFIX)'], 'session' => ['save' => '#env(SAVE)']];");
@@ -161,7 +161,7 @@ final class MagentoInstallationsIT {
     }
 
     @Test
-    void theOwnerOfEnvPhpLearnsNoVariableOfRoots() throws Exception {
+    void envPhpCannotReadRootsVariablesWithoutTheMagentoPrefix() throws Exception {
         tree.write("app/etc/env.php", """
                 <?php return ['db' => ['connection' => ['default' => [
                     'host' => 'his', 'dbname' => 'd', 'username' => '#env(SECRET)', 'password' => '#env(MAGENTO_PW)']]]];
@@ -177,7 +177,7 @@ final class MagentoInstallationsIT {
     }
 
     @Test
-    void rootExecutesAndKeepsNothing() throws Exception {
+    void discoveryAsRootExecutesNothingAndWritesNoCache() throws Exception {
         Path php = tree.program("php", "echo asked >> '" + tree.root().resolve("asked") + "'");
         Installation read = new MagentoInstallations(Map.of(), php.toString(), folder.resolve("state"), true)
                 .read(tree.root(), true);
@@ -200,7 +200,7 @@ final class MagentoInstallationsIT {
     }
 
     @Test
-    void whatIsMissingIsNamed() throws Exception {
+    void missingOrUnreadableEnvPhpIsReported() throws Exception {
         assertFault("app/etc/env.php does not exist; specify the directory", folder, false);
         tree.write("app/etc/env.php", "<?php echo 's3cret';");
         assertFault("app/etc/env.php does not return a readable array", tree.root(), false);
@@ -265,7 +265,7 @@ final class MagentoInstallationsIT {
     }
 
     @Test
-    void whileMagentoIsBrokenItsLastAnswerHolds() throws Exception {
+    void cachedIndexerListIsUsedWhileMagentoIsBroken() throws Exception {
         read(true);
         tree.magento("echo 'PHP Fatal error'; exit 255");
         tree.module("app/code/A/Off", "A_Price", "<indexer id='off'/>");
@@ -278,7 +278,7 @@ final class MagentoInstallationsIT {
     }
 
     @Test
-    void aNewNodeWithABrokenMagentoTakesWhatModulesDeclare() throws Exception {
+    void moduleDeclarationsAreUsedIfMagentoIsBrokenAndNothingIsCached() throws Exception {
         tree.magento("exit 1");
         Installation read = read(true);
         assertEquals(
@@ -287,7 +287,7 @@ final class MagentoInstallationsIT {
     }
 
     @Test
-    void anIndexerWhoseDeclarationIsNotFoundExcludesTheCatalog() throws Exception {
+    void indexerWithoutADeclarationJoinsTheCatalogGroup() throws Exception {
         tree.magento(INFO + "printf '%-40s %s\\n' elsewhere Elsewhere\n");
         Installation read = read(true);
         assertEquals(Optional.of("catalog"), read.groups().get("elsewhere"));
@@ -295,7 +295,7 @@ final class MagentoInstallationsIT {
     }
 
     @Test
-    void xmlFetchesNothing() throws Exception {
+    void indexerXmlWithAnExternalEntityIsRejected() throws Exception {
         Path secret = Files.writeString(folder.resolve("secret"), "s3cret");
         tree.write("vendor/a/module-price/etc/indexer.xml", """
                 <!DOCTYPE config [<!ENTITY e SYSTEM "%s">]><config><indexer id="price"><title>&e;</title></indexer></config>

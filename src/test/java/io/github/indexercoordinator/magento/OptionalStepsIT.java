@@ -78,7 +78,7 @@ final class OptionalStepsIT extends PhpScriptFixture {
      * Version 1.0 retries each entry of the {@code skipped_repairs} flag, and fails on a name that it does not know.
      */
     @Test
-    void skippedRepairThatVersion1LacksStaysOutOfItsRow() throws Exception {
+    void skippedRepairUnknownToVersion1IsStoredInASeparateFlag() throws Exception {
         breakMethod("SalableAgain::watch");
         shop.change(PRICE, 7);
         failingWatchRun();

@@ -139,7 +139,7 @@ final class PassesIT extends PhpScriptFixture {
     }
 
     @Test
-    void runTakesOnWhatItsKilledPassHasCaused() throws Exception {
+    void runIndexesTheChangesThatItsKilledPassHasCaused() throws Exception {
         shop.change(GRID, 1);
         shop.set("fault-" + GRID, "always-throw");
         watchRun();
@@ -192,7 +192,7 @@ final class PassesIT extends PhpScriptFixture {
     }
 
     @Test
-    void steadyChangesGetOneSmallPassBetweenTwoLargeOnes() throws Exception {
+    void steadyChangesGetOneSmallPassBetweenTwoLargePasses() throws Exception {
         changeFirst(PRICE, 4000);
         sql("""
                 CREATE TRIGGER feed AFTER UPDATE ON m2_mview_state FOR EACH ROW
@@ -222,7 +222,7 @@ final class PassesIT extends PhpScriptFixture {
     }
 
     @Test
-    void changesThatArriveBeforeACountAreNotAddedToItAgain() throws Exception {
+    void changesThatArriveBeforeABacklogCountAreNotCountedTwice() throws Exception {
         changeFirst(GRID, 1600);
         PhpRun php = holdAt(GRID, PhpScript.UPDATE_VIEWS, "--views-only");
         sql("INSERT INTO m2_%s_cl (entity_id) SELECT seq FROM seq_5001_to_6000".formatted(GRID));

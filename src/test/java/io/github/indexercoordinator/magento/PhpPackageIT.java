@@ -39,7 +39,7 @@ final class PhpPackageIT {
 
     @ParameterizedTest
     @EnumSource
-    void commandUsesLessThanHalfOfEachSizeLimit(PhpScript script) {
+    void phpCommandUsesLessThanHalfOfEachSizeLimit(PhpScript script) {
         List<Integer> sizes = script.command(List.of("php"), List.of()).stream()
                 .map(word -> word.getBytes(UTF_8).length + 1)
                 .toList();
@@ -51,7 +51,7 @@ final class PhpPackageIT {
     /** A node can pass non-ASCII characters only in a UTF-8 locale. */
     @ParameterizedTest
     @EnumSource
-    void commandIsAscii(PhpScript script) {
+    void phpCommandIsAscii(PhpScript script) {
         assertThat(String.join("", script.command(List.of("php"), List.of()))).matches("\\p{ASCII}*");
     }
 
@@ -62,7 +62,7 @@ final class PhpPackageIT {
 
     @ParameterizedTest
     @MethodSource("classPaths")
-    void everyClassIsFoundIn(String classPath) throws Exception {
+    void everyPhpClassIsFoundOnTheClassPath(String classPath) throws Exception {
         URL vertx = Future.class.getProtectionDomain().getCodeSource().getLocation();
         URL[] urls = {Path.of(classPath).toUri().toURL(), vertx};
         List<String> expected = sources().stream()
@@ -87,7 +87,7 @@ final class PhpPackageIT {
     }
 
     @Test
-    void standInRefusesAnUnknownType() throws Exception {
+    void classLoadingCheckReportsUnknownTypes() throws Exception {
         Path misspelled = Files.writeString(shop.resolve("A.php"), """
                 <?php
                 namespace IndexerCoordinator\\Cron\\View;
@@ -112,7 +112,7 @@ final class PhpPackageIT {
     }
 
     @Test
-    void errorNamesItsFileAndLine() throws Exception {
+    void phpErrorNamesItsFileAndLine() throws Exception {
         List<String> lines = Files.readAllLines(SOURCES.resolve("Catalog/Ids.php"));
         int line = lines.indexOf("    public static function distinct(array $ids): array") + 1;
 

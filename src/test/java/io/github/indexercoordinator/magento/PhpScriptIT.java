@@ -217,7 +217,7 @@ final class PhpScriptIT extends PhpScriptFixture {
 
     @ParameterizedTest
     @FieldSource("RELEASES_WITH_FLAGS")
-    void theReportOfAnEarlierReleaseIsRead(String release) throws Exception {
+    void shopReportOfAnEarlierReleaseIsRead(String release) throws Exception {
         restoreFlags(release);
         SqlConnection session =
                 answer(MySQLConnection.connect(vertx, shop.database().uri()));

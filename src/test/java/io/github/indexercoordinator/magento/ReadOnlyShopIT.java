@@ -24,7 +24,7 @@ final class ReadOnlyShopIT extends PhpScriptFixture {
     }
 
     @Test
-    void flagsAndChangelogsAreLeftUnchanged() throws Exception {
+    void readOnlyDatabaseKeepsItsFlagsAndChangelogsUnchanged() throws Exception {
         shop.change(PRICE, 1);
         shop.change(PRICE, 2);
         shop.database().tell("GRANT ALL ON *.* TO shop@localhost; SET GLOBAL read_only = 1");

@@ -147,7 +147,7 @@ final class RebuildRecoveryIT extends PhpScriptFixture {
     }
 
     @Test
-    void failedRebuildCoversNothing() throws Exception {
+    void changesAreStillIndexedAfterAFailedRebuild() throws Exception {
         shop.change(PRICE, 1);
         shop.change(PRICE, 2);
         shop.setStatus(PRICE, "invalid");
@@ -158,7 +158,7 @@ final class RebuildRecoveryIT extends PhpScriptFixture {
     }
 
     @Test
-    void reindexThatNeverStartedCoversNothing() throws Exception {
+    void lateChangeIsStillIndexedAfterAReindexThatNeverStarted() throws Exception {
         MysqlProbe slow = beginChange(PRICE, 1);
         shop.change(PRICE, 2);
         PhpRun update = holdAt(PRICE, PhpScript.UPDATE_VIEWS);

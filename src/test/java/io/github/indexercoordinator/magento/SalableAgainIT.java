@@ -35,7 +35,7 @@ final class SalableAgainIT extends PhpScriptFixture {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    void cancellationAfterAShipmentReturnsTheProductAndItsParent(int stock) throws Exception {
+    void cancellationAfterAShipmentRestoresTheProductAndItsParent(int stock) throws Exception {
         shop.setSalable(stock, 1, false);
         saveStock(stock, 1);
         scheduledRun();
@@ -55,7 +55,7 @@ final class SalableAgainIT extends PhpScriptFixture {
 
     @ParameterizedTest
     @CsvSource({"1, 2", "2, 1"})
-    void cancellationReturnsAProductThatAnUpdateOfAnotherStockHasRemoved(int stock, int other) throws Exception {
+    void cancellationRestoresAProductThatAnUpdateOfAnotherStockRemoved(int stock, int other) throws Exception {
         shop.setSalable(stock, 7, false);
         saveStock(other, 7);
         scheduledRun();
@@ -69,7 +69,7 @@ final class SalableAgainIT extends PhpScriptFixture {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    void cancellationReturnsADocumentThatACategoryChangeHasRemoved(int stock) throws Exception {
+    void cancellationRestoresADocumentThatACategoryChangeRemoved(int stock) throws Exception {
         shop.setSalable(stock, 7, false);
         shop.change(TREE, 4);
         scheduledRun();
@@ -83,7 +83,7 @@ final class SalableAgainIT extends PhpScriptFixture {
 
     @ParameterizedTest
     @CsvSource({"cataloginventory_stock, 7", "catalog_category_product, 4"})
-    void enablingASourceReturnsWhatWasRemovedWhileItWasDisabled(String view, int entity) throws Exception {
+    void enablingASourceRestoresProductsRemovedWhileItWasDisabled(String view, int entity) throws Exception {
         sql("DELETE FROM m2_inventory_stock_2 WHERE sku = 'sku-7'");
         markRebuilt("2030-01-01");
         shop.change(view, entity);
@@ -542,7 +542,7 @@ final class SalableAgainIT extends PhpScriptFixture {
     }
 
     @Test
-    void shopWithoutTheRuleModuleReturnsItsProducts() throws Exception {
+    void shopWithoutTheRuleModuleRestoresItsSalableProducts() throws Exception {
         sql("DROP TABLE m2_catalogrule; UPDATE m2_mview_state SET mode = 'disabled' WHERE view_id LIKE 'catalogrule%'");
         shop.setSalable(1, 7, false);
         shop.change(PRICE, 7);
@@ -555,7 +555,7 @@ final class SalableAgainIT extends PhpScriptFixture {
     }
 
     @Test
-    void firstRunReturnsWhatAnEarlierReleaseHasHidden() throws Exception {
+    void firstRunRestoresProductsThatAnEarlierReleaseHasHidden() throws Exception {
         sql("""
                 DELETE FROM m2_flag WHERE flag_code LIKE 'indexer_coordinator_unsalable%';
                 DELETE FROM m2_price_ws1 WHERE entity_id IN (7, 8) AND website_id = 2;
@@ -569,7 +569,7 @@ final class SalableAgainIT extends PhpScriptFixture {
     }
 
     @Test
-    void websiteThatChangesItsStockGetsTheProductsOfTheNewOne() throws Exception {
+    void websiteThatChangesItsStockGetsTheProductsOfTheNewStock() throws Exception {
         sql("UPDATE m2_inventory_stock_sales_channel SET stock_id = 1");
         scheduledRun();
         sql("""
@@ -627,7 +627,7 @@ final class SalableAgainIT extends PhpScriptFixture {
     }
 
     @Test
-    void runThatIsKilledBeforeItStoresAReleaseRepeatsIt() throws Exception {
+    void salableProductIsRestoredAfterARunIsKilledBeforeQueuingIt() throws Exception {
         shop.setSalable(2, 7, false);
         shop.change(PRICE, 7);
         scheduledRun();
@@ -706,7 +706,7 @@ final class SalableAgainIT extends PhpScriptFixture {
     }
 
     @Test
-    void onlyScheduledRunsScan() throws Exception {
+    void onlyScheduledRunsScanForSalableProducts() throws Exception {
         shop.set("traced-statement", "STRAIGHT_JOIN");
         saveStock(2, 7);
         shop.change(PRICE, 7);
@@ -718,7 +718,7 @@ final class SalableAgainIT extends PhpScriptFixture {
     }
 
     @Test
-    void shopWithoutMultiSourceInventorySendsNoQuery() throws Exception {
+    void shopWithoutMultiSourceInventorySendsNoStockQuery() throws Exception {
         // Each part of the repair first reads its record, so this record would fail the run if the repair started.
         sql("UPDATE m2_flag SET flag_data = '{\"overflow\": true}' WHERE flag_code = 'indexer_coordinator_unsalable'");
         shop.set("storefront", "");

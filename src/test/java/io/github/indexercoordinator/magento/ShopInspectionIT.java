@@ -45,7 +45,7 @@ final class ShopInspectionIT extends PhpScriptFixture {
     }
 
     @Test
-    void reportsWhatAFirstRunWouldAndWritesNothing() throws Exception {
+    void doctorReportsWhatAFirstRunWouldFindAndWritesNothing() throws Exception {
         shop.set("walker", "own in " + GRID);
         shop.set("engine", "other");
         shop.set("module", "Magento_InventoryCatalog");
@@ -58,7 +58,7 @@ final class ShopInspectionIT extends PhpScriptFixture {
     }
 
     @Test
-    void saysWhenKeepUnchangedListingsHasNoEffect() throws Exception {
+    void doctorReportsWhenKeepUnchangedListingsHasNoEffect() throws Exception {
         String keeping = "magento: { root: ., indexCron: true, keepUnchangedListings: true }";
         assertThat(check(keeping)).doesNotContain("no effect");
 
@@ -71,7 +71,7 @@ final class ShopInspectionIT extends PhpScriptFixture {
     }
 
     @Test
-    void warnsIfParallelRebuildsWouldLoseTheApplicationLock() throws Exception {
+    void doctorWarnsIfParallelRebuildsWouldLoseTheApplicationLock() throws Exception {
         shop.set("threads", "2");
         assertThat(check(INDEX_CRON)).doesNotContain("WARNING");
 
@@ -80,7 +80,7 @@ final class ShopInspectionIT extends PhpScriptFixture {
     }
 
     @Test
-    void saysWhyOpcacheHasNoEffect() throws Exception {
+    void doctorExplainsWhyOpcacheHasNoEffect() throws Exception {
         String settings = """
                 magento: { root: ., indexCron: true, opcache: true }
                 jobs: { index_cron: { command: [%s, update-views.php] } }
@@ -98,7 +98,7 @@ final class ShopInspectionIT extends PhpScriptFixture {
     }
 
     @Test
-    void reportsALastRunWithoutTheFileCache() throws Exception {
+    void doctorReportsALastRunWithoutTheFileCache() throws Exception {
         lastRun = Optional.of(new Extensions(List.of(), true, true, List.of(), false, /* lacksFileCache= */ true));
 
         assertThat(check(INDEX_CRON)).doesNotContain("WARNING");
@@ -109,7 +109,7 @@ final class ShopInspectionIT extends PhpScriptFixture {
     }
 
     @Test
-    void needsNoAccessToTheNodesFileCache() throws Exception {
+    void doctorNeedsNoAccessToTheNodesFileCache() throws Exception {
         assertThat(check(INDEX_CRON + """
                 jobs:
                   index_cron:
@@ -119,7 +119,7 @@ final class ShopInspectionIT extends PhpScriptFixture {
     }
 
     @Test
-    void withoutIndexCronOnlyDiscoveryAllowsPhp() throws Exception {
+    void doctorStartsPhpWithoutIndexCronOnlyIfDiscoveryIsOn() throws Exception {
         assertThat(check("magento: { root: . }")).contains("OK", "not checked");
         assertThat(shop.trace()).isEmpty();
 
@@ -127,7 +127,7 @@ final class ShopInspectionIT extends PhpScriptFixture {
     }
 
     @Test
-    void rootStartsNoPhpAndSaysSo() throws Exception {
+    void doctorAsRootStartsNoPhpAndWarns() throws Exception {
         asRoot = true;
         assertThat(check(INDEX_CRON)).contains("WARNING", "not checked (root");
 

@@ -94,7 +94,7 @@ final class SlicesIT extends PhpScriptFixture {
     }
 
     @Test
-    void rowsThatWeHaveQueuedAreNotNew() throws Exception {
+    void requeuedRowsDoNotCountAsNewChanges() throws Exception {
         changeFirst(PRICE, BACKLOG);
         scheduledRunAfterManualRebuild();
 
@@ -170,7 +170,7 @@ final class SlicesIT extends PhpScriptFixture {
     }
 
     @Test
-    void rebuildDuringABacklogCoversItsRest() throws Exception {
+    void rebuildDuringABacklogCoversTheRemainingChanges() throws Exception {
         changeFirst(PRICE, BACKLOG);
         PhpRun php = holdAt(PRICE, PhpScript.UPDATE_VIEWS, "--views-only");
         shop.setStatus(PRICE, "invalid");

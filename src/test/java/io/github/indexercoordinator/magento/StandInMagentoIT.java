@@ -44,7 +44,7 @@ final class StandInMagentoIT {
     }
 
     @Test
-    void aReindexBuildsItsIndexAndThoseThatDependOnIt() throws Exception {
+    void reindexBuildsTheIndexAndItsDependents() throws Exception {
         shop.tell("UPDATE @PREFIX@catalog_product_entity SET price = 99");
         says(0, """
                 Product Price index has been rebuilt successfully in 00:00:00
@@ -58,13 +58,13 @@ final class StandInMagentoIT {
     }
 
     @Test
-    void aReindexBuildsFirstWhatItNeedsThatIsInvalid() throws Exception {
+    void reindexAlsoBuildsAnInvalidDependency() throws Exception {
         shop.tell("UPDATE @PREFIX@indexer_state SET status = 'invalid' WHERE indexer_id = 'catalogrule_rule'");
         says(0, "Catalog Rule Product index has been rebuilt", "indexer:reindex", PRICE);
     }
 
     @Test
-    void allOfThemAreBuiltAndOfASharedIndexOne() throws Exception {
+    void fullReindexBuildsASharedIndexOnlyOnce() throws Exception {
         says(0, "Catalog Search index has been rebuilt successfully", "indexer:reindex");
         assertEquals(1, shop.builds("catalog_category_product"));
         assertEquals(0, shop.builds("catalog_product_category"));
@@ -80,7 +80,7 @@ final class StandInMagentoIT {
     }
 
     @Test
-    void anIndexThatStartsWorkingInBetweenIsASuccessWithoutWork() throws Exception {
+    void indexMarkedWorkingAfterStartupIsReportedRebuiltWithoutWork() throws Exception {
         StandInMagento.Call call = magento.startHeldAt(List.of("booted"), "indexer:reindex", PRICE);
         call.awaitStep("booted");
         shop.tell("UPDATE @PREFIX@indexer_state SET status = 'working' WHERE indexer_id = '" + PRICE + "'");
@@ -91,7 +91,7 @@ final class StandInMagentoIT {
     }
 
     @Test
-    void anErrorMakesTheIndexInvalid() throws Exception {
+    void reindexErrorMakesTheIndexInvalid() throws Exception {
         magento.misbehave(PRICE, "deadlock");
         says(
                 1,
@@ -103,13 +103,13 @@ final class StandInMagentoIT {
     }
 
     @Test
-    void aTableThatIsMissingIsNamed() throws Exception {
+    void reindexErrorNamesAMissingTable() throws Exception {
         shop.tell("DROP TABLE @PREFIX@catalog_product_index_price_replica");
         says(1, "1146 Table 'standin.m2_catalog_product_index_price_replica' doesn't exist", "indexer:reindex", PRICE);
     }
 
     @Test
-    void whatDiesInMidBuildStaysWorkingUntilItIsReset() throws Exception {
+    void indexStaysWorkingAfterACrashedBuildUntilItIsReset() throws Exception {
         magento.misbehave(PRICE, "die", "fatal");
         assertEquals(137, magento.start("indexer:reindex", PRICE).exitCode());
         assertEquals("working", shop.state(PRICE));
@@ -120,14 +120,14 @@ final class StandInMagentoIT {
     }
 
     @Test
-    void itsOtherCommandsAnswer() throws Exception {
+    void standInAnswersInfoAndStatusAndRejectsUnknownIndexers() throws Exception {
         says(0, "catalog_product_price                    Product Price\n", "indexer:info");
         says(0, "| catalog_product_price    | Product Price        | Ready ", "indexer:status", PRICE);
         says(1, "index types are not supported: 'nothing'", "indexer:reindex", "nothing");
     }
 
     @Test
-    void cronBuildsWhatIsInvalidAndBringsViewsUpToDate() throws Exception {
+    void cronRebuildsInvalidIndexesAndUpdatesViews() throws Exception {
         shop.tell("UPDATE @PREFIX@indexer_state SET status = 'invalid' WHERE indexer_id = 'cataloginventory_stock'");
         shop.tell("UPDATE @PREFIX@catalog_product_entity SET price = 5 WHERE entity_id = 7");
         says(0, "Ran jobs by schedule.", "cron:run", "--group=index", "--bootstrap=standaloneProcessStarted=1");
@@ -142,7 +142,7 @@ final class StandInMagentoIT {
     }
 
     @Test
-    void twoThatBuildAtOnceGetIntoADeadlock() throws Exception {
+    void concurrentBuildsOfOneIndexDeadlock() throws Exception {
         magento.pace(3);
         StandInMagento.Call one = startedBeside(List.of("checked", "emptied"));
         StandInMagento.Call other = startedBeside(List.of("checked", "emptied"));
@@ -169,7 +169,7 @@ final class StandInMagentoIT {
     }
 
     @Test
-    void aSwapTakesWhatAnotherHasJustEmptied() throws Exception {
+    void tableSwapPublishesATableThatAnotherBuildHasJustEmptied() throws Exception {
         StandInMagento.Call one = startedBeside(List.of("checked", "filled"));
         StandInMagento.Call other = startedBeside(List.of("checked", "emptied"));
         one.awaitStep("checked");

@@ -246,7 +246,7 @@ final class StorefrontIT extends PhpScriptFixture {
 
     @ParameterizedTest
     @CsvSource({"false, invalid", "true, valid"})
-    void rejectionBeyondTheListIsFoundByOneRebuild(boolean rebuilt, String state) throws Exception {
+    void rejectedProductThatExceedsTheListIsFoundByOneRebuild(boolean rebuilt, String state) throws Exception {
         JsonObject full = new JsonObject();
         IntStream.rangeClosed(2, 1001).forEach(id -> full.put(String.valueOf(id), JsonObject.of()));
         shop.database().tell("INSERT INTO m2_flag VALUES ('indexer_coordinator_rejected', '%s')".formatted(full));

@@ -65,7 +65,7 @@ final class UnchangedListingsIT extends PhpScriptFixture {
     }
 
     @Test
-    void withoutTheSettingNothingIsReadOrKept() throws Exception {
+    void withoutKeepUnchangedListingsNoDocumentIsReadAndNoListingKept() throws Exception {
         shop.change(SEARCH, 2);
 
         scheduledRun();
@@ -84,7 +84,7 @@ final class UnchangedListingsIT extends PhpScriptFixture {
 
     @ParameterizedTest
     @CsvSource({"red shirt, shirt red", "100, 1e2", "a, A"})
-    void valuesMustBeIdentical(String before, String after) throws Exception {
+    void similarButNotIdenticalValuesPurgeTheCategory(String before, String after) throws Exception {
         store(5, document(before, 3));
         save(5, document(after, 3));
 
@@ -92,7 +92,7 @@ final class UnchangedListingsIT extends PhpScriptFixture {
     }
 
     @Test
-    void orderOfFieldsIsIgnored() throws Exception {
+    void documentComparisonIgnoresTheOrderOfFields() throws Exception {
         save(5, "{\"category_ids\": 3, \"name\": \"hat\"}");
 
         assertThat(purgedByRun()).containsExactly("cat_p_5");
@@ -108,7 +108,7 @@ final class UnchangedListingsIT extends PhpScriptFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "{\"name\": \"hat\", \"category_ids\": 4}"})
-    void productThatLeavesACategoryCountsForIt(String document) throws Exception {
+    void productThatLeavesACategoryPurgesThatCategory(String document) throws Exception {
         shop.change(SEARCH, 2);
         shop.set("catalog-1-5", document);
         save(5, document);
@@ -132,7 +132,7 @@ final class UnchangedListingsIT extends PhpScriptFixture {
     }
 
     @Test
-    void categoryTagOfADifferentViewStays() throws Exception {
+    void categoryTagOfADifferentViewIsStillPurged() throws Exception {
         sellOut(5);
         shop.change(SEARCH, 2);
 
@@ -140,7 +140,7 @@ final class UnchangedListingsIT extends PhpScriptFixture {
     }
 
     @Test
-    void categoryTagThatIsWaitingStays() throws Exception {
+    void waitingCategoryTagIsStillPurged() throws Exception {
         continueAt(0);
         save(5, document("cap", 3));
         run(0, PhpScript.UPDATE_VIEWS, "--views-only", KEEP);
@@ -246,7 +246,7 @@ final class UnchangedListingsIT extends PhpScriptFixture {
     }
 
     @Test
-    void productThatArrivesDuringTheUpdateCounts() throws Exception {
+    void productChangedDuringTheUpdatePurgesItsCategories() throws Exception {
         shop.change(SEARCH, 2);
         PhpRun php = holdAt("before-" + SEARCH, PhpScript.UPDATE_VIEWS, KEEP);
         save(5, document("cap", 3));

@@ -220,7 +220,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
 
     /** A rebuild may write the record of another suspended index at the same time, under a different lock. */
     @Test
-    void resumingAnIndexRewritesNoRecordOfAnother() throws Exception {
+    void resumingAnIndexRewritesNoRecordOfAnotherIndex() throws Exception {
         addConfigurableProduct();
         fillRecord("restocked");
         shop.setStatus(SEARCH, "suspended");
@@ -671,7 +671,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
      */
     @ParameterizedTest
     @CsvSource({"1, true, true", "1, false, true", "2, true, false"})
-    void childWithoutStockStatusCountsIfItIsEnabled(int status, boolean hasStockItem, boolean inStock)
+    void enabledChildWithoutAStockStatusKeepsItsParentInStock(int status, boolean hasStockItem, boolean inStock)
             throws Exception {
         addConfigurableProduct();
         sql("""
@@ -687,7 +687,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
     }
 
     @Test
-    void childWhoseStockIsNoLongerManagedCountsBeforeItIsIndexed() throws Exception {
+    void childWithUnmanagedStockKeepsItsParentInStockBeforeItIsIndexed() throws Exception {
         addConfigurableProduct();
         sql("""
                 UPDATE m2_cataloginventory_stock_status SET stock_status = product_id = 100;

@@ -20,7 +20,7 @@ final class BoundedProcessIT {
     private Path folder;
 
     @Test
-    void itIsTheProgramsOutputAlone() throws Exception {
+    void resultIsOnlyStdoutAndCoordinatorVariablesAreNotPassed() throws Exception {
         Map<String, String> environment = Map.of("A", "b", "COORDINATOR_REDIS_PASSWORD", "s3cret");
         assertEquals(
                 "A=b\n",
@@ -31,7 +31,7 @@ final class BoundedProcessIT {
     }
 
     @Test
-    void whoHangsIsKilledWithItsChildren() throws Exception {
+    void hangingProgramIsKilledWithItsChildren() throws Exception {
         String mark = folder.toString();
         BoundedProcess process = new BoundedProcess(Map.of(), Duration.ofMillis(300));
         IOException late = assertThrows(
@@ -42,7 +42,7 @@ final class BoundedProcessIT {
     }
 
     @Test
-    void whoPrintsTooMuchIsToldSo() {
+    void programThatExceedsTheOutputLimitFails() {
         BoundedProcess process = new BoundedProcess(Map.of("PATH", "/usr/bin:/bin"), Duration.ofSeconds(20));
         IOException tooMuch = assertThrows(
                 IOException.class, () -> process.ask(List.of("head", "-c", "5000000", "/dev/zero"), folder));
@@ -50,7 +50,7 @@ final class BoundedProcessIT {
     }
 
     @Test
-    void whoIsMissingIsNamed() {
+    void missingProgramIsNamedInTheError() {
         BoundedProcess process = new BoundedProcess(Map.of(), Duration.ofSeconds(20));
         IOException missing = assertThrows(IOException.class, () -> process.ask(List.of("no-such-program"), folder));
         assertTrue(String.valueOf(missing.getMessage()).contains("no-such-program"), missing.getMessage());

@@ -43,7 +43,7 @@ final class IndexerGraphTest {
     }
 
     @Test
-    void aRunReindexesAllThatNeedIt() {
+    void reindexIncludesDependentAndSharedIndexes() {
         assertEquals(
                 List.of("catalog_product_price", "catalogsearch_fulltext"), graph.reindexes("catalog_product_price"));
         assertEquals(
@@ -59,7 +59,7 @@ final class IndexerGraphTest {
     }
 
     @Test
-    void theCatalogIsOneGroupAndTheOthersStandAlone() {
+    void catalogIndexersFormOneGroupAndOthersHaveNone() {
         assertEquals(
                 Set.of(
                         "catalog_category_product",
@@ -79,7 +79,7 @@ final class IndexerGraphTest {
      * configuration.
      */
     @Test
-    void theShippedGroupsAreThoseThatAreFound() throws Exception {
+    void shippedGroupsMatchTheDiscoveredGroups() throws Exception {
         PhpFiles files = new PhpFiles("", new BoundedProcess(Map.of(), Duration.ZERO), false);
         IndexerGraph declared = DeclaredIndexers.of(Path.of("src/test/magento"), files, new ArrayList<>());
         Configuration shipped = new ConfigurationLoader(Map.of(), Path.of(""), List.of(), () -> "web1")
@@ -92,14 +92,14 @@ final class IndexerGraphTest {
     }
 
     @Test
-    void membersOfModulesDoNotRenameTheCatalog() {
+    void extensionIndexerDoesNotRenameTheCatalogGroup() {
         graph.declare("a_feed", Optional.empty(), List.of("catalogsearch_fulltext"));
         assertEquals("catalog", graph.groups().get("a_feed"));
         assertEquals("catalog", graph.groups().get("catalog_product_price"));
     }
 
     @Test
-    void othersThatHangTogetherAreAGroupOfTheirOwn() {
+    void relatedExtensionIndexersFormTheirOwnGroup() {
         graph.declare("shop_b", Optional.of("shop"), List.of());
         graph.declare("shop_a", Optional.of("shop"), List.of());
         graph.declare("shop_c", Optional.empty(), List.of("shop_b", "never_installed"));
@@ -111,7 +111,7 @@ final class IndexerGraphTest {
 
     /** The purpose of the graph: two runs that could write the same index are never in different groups. */
     @Test
-    void whateverTwoRunsBothReindexIsInTheirCommonGroup() {
+    void indexersThatRebuildACommonIndexShareAGroup() {
         for (String one : graph.ids()) {
             for (String other : graph.ids()) {
                 Set<String> common = new TreeSet<>(graph.reindexes(one));
@@ -124,7 +124,7 @@ final class IndexerGraphTest {
     }
 
     @Test
-    void aCircleIsNoTrouble() {
+    void circularDependenciesFormOneGroup() {
         graph.declare("x", Optional.empty(), List.of("y"));
         graph.declare("y", Optional.empty(), List.of("x"));
         assertEquals(List.of("x", "y"), graph.reindexes("x"));

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests the parsing of PHP array files without running PHP. */
 final class PhpArrayReaderTest {
     @Test
-    void arraysOfBothFormsAreRead() {
+    void shortAndLongArraySyntaxAreRead() {
         PhpArray read = PhpArrayReader.read("""
                 <?php
                 # a comment with return [1]
@@ -56,7 +56,7 @@ final class PhpArrayReaderTest {
             TRUE                | 1
             0                   | 0
             """)
-    void plainValuesAreRead(String php, String value) {
+    void phpLiteralsAreRead(String php, String value) {
         assertEquals(
                 Optional.of(value),
                 PhpArrayReader.read("<?php return ['a' => " + php + "];")
@@ -65,7 +65,7 @@ final class PhpArrayReaderTest {
     }
 
     @Test
-    void falseAndNullAreEmpty() {
+    void phpFalseAndNullAreReadAsEmptyStrings() {
         assertEquals(
                 Map.of("a", "", "b", ""),
                 PhpArrayReader.read("<?php return ['a' => false, 'b' => NULL];").values());
@@ -89,7 +89,7 @@ final class PhpArrayReaderTest {
                 "['c' => 1] + ['d' => 2]",
                 "falsehood",
             })
-    void whatWouldHaveToBeWorkedOutIsSkippedAndNamed(String php) {
+    void expressionsThatNeedEvaluationAreSkippedAndListed(String php) {
         PhpArray read = PhpArrayReader.read("<?php return ['x' => ['a' => " + php + ", 'b' => 'c'], 'd' => 'e'];");
         assertEquals(Map.of("x/b", "c", "d", "e"), read.values());
         assertEquals(List.of("x/a"), read.skipped());
@@ -99,13 +99,13 @@ final class PhpArrayReaderTest {
     @ValueSource(
             strings = {"", "<?php", "<?php return", "<?php return [", "<?php return ['a' => ", "<?php return 'a", "]]]"
             })
-    void whatIsNotWholeGivesWhatIsThere(String php) {
+    void incompletePhpFileYieldsNoValues(String php) {
         assertEquals(Map.of(), PhpArrayReader.read(php).values());
     }
 
     @Test
     @Tag("gate")
-    void aFileThatIsCutOffAnywhereIsNotTakenForWhole() throws Exception {
+    void truncatedPhpFileIsNeverReportedAsComplete() throws Exception {
         String whole = Files.readString(Path.of("src/test/magento/app/etc/env.php"));
         assertTrue(PhpArrayReader.read(whole).whole());
         assertEquals(Optional.of("mysql4"), PhpArrayReader.read(whole).text("db/connection/default/model"));
@@ -116,14 +116,14 @@ final class PhpArrayReaderTest {
 
     @Test
     @Tag("gate")
-    void nestingHasAnEnd() {
+    void excessiveArrayNestingIsSkipped() {
         PhpArray read = PhpArrayReader.read("<?php return " + "[".repeat(100_000) + "]".repeat(100_000) + ";");
         assertEquals(Map.of(), read.values());
         assertEquals(1, read.skipped().size());
     }
 
     @Test
-    void longTextsAreRead() {
+    void longPhpStringsAreRead() {
         String text = "a\\'".repeat(200_000);
         assertEquals(
                 400_000,

@@ -30,7 +30,7 @@ final class FileCachePlanTest {
     }
 
     @Test
-    void planForwardsAllButTheCallsForTheOutermostPlan() throws Exception {
+    void fileCachePlanForwardsEveryCallExceptPrepareAndClose() throws Exception {
         Supplier<Future<Boolean>> mayWrite = () -> Future.succeededFuture(true);
         Delegate<RunPlan> inner = new Delegate<>(RunPlan.class, mayWrite);
 
@@ -42,7 +42,7 @@ final class FileCachePlanTest {
     }
 
     @Test
-    void factoryForwardsQueriesAboutAJob() throws Exception {
+    void fileCachePlanFactoryForwardsQueriesAboutAJob() throws Exception {
         Delegate<RunPlans> inner = new Delegate<>(RunPlans.class, cron);
 
         inner.assertReceivesAllExcept(FileCachePlan.around(inner.instance(), caches, () -> jobs), "of");

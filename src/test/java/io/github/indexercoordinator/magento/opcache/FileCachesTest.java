@@ -83,7 +83,7 @@ final class FileCachesTest {
     }
 
     @Test
-    void returnToAnEarlierPathStartsEmpty() throws Exception {
+    void rollbackToAnEarlierReleasePathStartsWithAnEmptyCache() throws Exception {
         Path first = filledCache();
         deploy("green");
         assertThat(prepare(run)).isPresent();
@@ -125,7 +125,7 @@ final class FileCachesTest {
     }
 
     @Test
-    void nodeWithoutARunDeletesNothing() throws Exception {
+    void nodeWithoutARunDeletesNoFileCache() throws Exception {
         Path cache = filledCache();
 
         new FileCaches(root, this::requireSpace).close().await(30, SECONDS);

@@ -13,20 +13,20 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class PhpOptionsTest {
     @ParameterizedTest
     @ValueSource(strings = {"php", "bin/php8.3 -d memory_limit=4G", "ea-php83 -c cli.ini -q", "php8.2-cli"})
-    void plainPhpAcceptsTheOptions(String command) {
+    void plainPhpAcceptsTheOpcacheOptions(String command) {
         assertThat(PhpOptions.obstacle(List.of(command.split(" ")), "/missing")).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"docker exec shop php", "nice php", "bin/php-wrapper", "php.sh", "php wrapper.php"})
-    void wrapperStaysUnchanged(String command) {
+    void wrapperCommandGetsNoOpcacheOptions(String command) {
         assertThat(PhpOptions.obstacle(List.of(command.split(" ")), "/missing"))
                 .contains("starts PHP through a wrapper");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"php -dopcache.enable_cli=0", "php -d opcache.file_cache=/var/cache/php"})
-    void ownOptionsStayUnchanged(String command) {
+    void commandWithItsOwnOpcacheOptionsStaysUnchanged(String command) {
         assertThat(PhpOptions.obstacle(List.of(command.split(" ")), "/missing"))
                 .contains("has its own opcache options");
     }

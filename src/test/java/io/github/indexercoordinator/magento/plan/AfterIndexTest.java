@@ -65,7 +65,7 @@ final class AfterIndexTest {
     }
 
     @Test
-    void rebuildAsADependentRunsTheJobOncePerFleet() throws Exception {
+    void indexRebuiltAsADependentRunsTheFollowingJobOncePerFleet() throws Exception {
         fleet.start(JOBS + "  classic: { after: [price] }", "web1", "web2");
         finish(begin("web1", "rule", "test"), 0, "Rule index has been rebuilt successfully in 00:00:01");
 
@@ -77,7 +77,7 @@ final class AfterIndexTest {
     }
 
     @Test
-    void afterAJobStillMeansItsSuccess() throws Exception {
+    void afterWithAJobNameStillFollowsThatJobsSuccess() throws Exception {
         fleet.start(SHOP + "  classic: { after: [index_cron, price] }", "web1");
         finish(begin("web1", "price", "test"), 0);
 
@@ -94,7 +94,7 @@ final class AfterIndexTest {
     }
 
     @Test
-    void updatesRunTheJobOnceAfterTheNextScheduledRun() throws Exception {
+    void viewUpdatesRunTheFollowingJobOnceAfterTheNextScheduledRun() throws Exception {
         fleet.start(JOBS, "web1", "web2");
         report(watch("web1"), 0, PRICE_UPDATED);
         report(watch("web2"), 0, "'views': {'price_view': true, 'search': true}");
@@ -112,7 +112,7 @@ final class AfterIndexTest {
     }
 
     @Test
-    void updateInTheScheduledRunItselfCounts() throws Exception {
+    void updateInAScheduledRunTriggersTheFollowingJob() throws Exception {
         fleet.start(JOBS, "web1");
         report(scheduled("web1"), 0, PURGED, PRICE_UPDATED);
 
@@ -120,7 +120,7 @@ final class AfterIndexTest {
     }
 
     @Test
-    void pendingUpdateSurvivesLaterRunsAndItsNode() throws Exception {
+    void pendingUpdateSurvivesLaterRunsAndTheLossOfItsNode() throws Exception {
         fleet.start(JOBS, "web1");
         report(watch("web1"), 0, PRICE_UPDATED);
         report(watch("web1"), 0);
@@ -231,7 +231,7 @@ final class AfterIndexTest {
     }
 
     @Test
-    void logLinesAreNoResults() throws Exception {
+    void logLinesDoNotCountAsIndexChanges() throws Exception {
         fleet.start(JOBS, "web1");
         Command pass = scheduled("web1");
         pass.print("price_view: 3 changes indexed in 0.1 s");
@@ -251,7 +251,7 @@ final class AfterIndexTest {
     }
 
     @Test
-    void passThatDiesUnseenMayHaveChangedEveryIndex() throws Exception {
+    void passThatDiesWithoutAReportMayHaveChangedEveryIndex() throws Exception {
         fleet.start(JOBS, "web1");
         finish(scheduled("web1"), 255);
         assertThat(fleet.published("released", "indexes"))

@@ -62,7 +62,7 @@ final class RebuildTrackerTest {
     }
 
     @Test
-    void successWithoutWorkChangesNothing() {
+    void successfulRunWithoutARebuildReportsNoIndexChanges() {
         assertThat(end(begun(/* resumes= */ false), 0)).isEqualTo(IndexChanges.NONE);
     }
 

@@ -127,7 +127,7 @@ final class ReindexPlanTest {
     }
 
     @Test
-    void whatIsBuiltIsASuccess() {
+    void reindexThatUpdatesTheIndexerStateSucceeds() {
         ReindexPlan plan = plan(RunInfo.NONE);
         assertEquals(
                 command("bin/magento", "indexer:reindex", "price"), plan.begin().result());
@@ -139,7 +139,7 @@ final class ReindexPlanTest {
     }
 
     @Test
-    void whatIsOnlyToldIsANoOp() {
+    void reportedSuccessWithoutARebuildIsRetriedAndFailsAsANoOp() {
         ReindexPlan plan = plan(RunInfo.NONE);
         assertEquals(
                 command("bin/magento", "indexer:reindex", "price"), plan.begin().result());
@@ -154,7 +154,7 @@ final class ReindexPlanTest {
     }
 
     @Test
-    void whatSomebodyElseWasBuildingIsBuiltAgainAlone() {
+    void dependentThatAnotherProcessWasBuildingIsReindexedSeparately() {
         ReindexPlan plan = plan(RunInfo.NONE);
         assertEquals(REINDEX, words(plan.begin().result()));
         plan.onOutput(SUCCESS);
@@ -176,7 +176,7 @@ final class ReindexPlanTest {
     }
 
     @Test
-    void whoCameForWhatIsInvalidReindexesThatAlone() {
+    void reindexRequiredTriggerRebuildsOnlyInvalidIndexes() {
         source = TriggerOrigin.REINDEX_REQUIRED.source();
         states.put("stock", new IndexerState("invalid", "2026-11-30 09:00:00"));
         assertEquals(
@@ -235,7 +235,7 @@ final class ReindexPlanTest {
     }
 
     @Test
-    void aTryIsJudgedByItsOwnWords() {
+    void eachAttemptIsJudgedOnlyByItsOwnOutput() {
         ReindexPlan plan = plan(RunInfo.NONE);
         assertEquals(
                 command("bin/magento", "indexer:reindex", "price"), plan.begin().result());
@@ -250,7 +250,7 @@ final class ReindexPlanTest {
     }
 
     @Test
-    void itStartsInAnotherSecondThanTheLastBuild() {
+    void reindexStartsInALaterSecondThanTheLastBuild() {
         states.put("price", new IndexerState("valid", "2026-11-30 10:00:00"));
         assertEquals(
                 new Next.Command(REINDEX, Duration.ofMillis(600)),
@@ -270,7 +270,7 @@ final class ReindexPlanTest {
     }
 
     @Test
-    void whatWasLeftBehindIsBuiltWithIt() {
+    void indexesLeftWorkingByTheKilledRunAreResetAndRebuilt() {
         states.put("price", new IndexerState("working", "2026-11-30 09:59:00"));
         states.put("search", new IndexerState("working", "2026-11-30 09:59:30"));
         ReindexPlan plan = plan(killed());
@@ -287,7 +287,7 @@ final class ReindexPlanTest {
     }
 
     @Test
-    void whatAnotherOfItsGroupHasLeftBehindIsBuiltWithIt() {
+    void indexLeftWorkingByAnotherJobOfTheGroupIsRebuiltToo() {
         states.put("search", new IndexerState("working", "2026-11-30 09:59:30"));
         assertEquals(REINDEX, words(plan(RunInfo.NONE).begin().result()), "it may be anybody's");
         lastRuns = List.of(killed());
@@ -297,7 +297,7 @@ final class ReindexPlanTest {
     }
 
     @Test
-    void marksThatCannotBeTakenAwayAreNotRepaired() {
+    void staleMarksThatCannotBeResetAreNotReportedAsRepaired() {
         readOnly = true;
         states.put("price", new IndexerState("working", "2026-11-30 09:59:00"));
         ReindexPlan plan = plan(killed());
@@ -308,7 +308,7 @@ final class ReindexPlanTest {
     }
 
     @Test
-    void cronIsRepairedTooAndJudgedByItsExitCode() {
+    void cronRunResetsStaleMarksAndSucceedsWithExitCodeZero() {
         List<String> cron = List.of("php", "bin/magento", "cron:run", "--group", "index", "-v");
         states.put("price", new IndexerState("working", "2026-11-30 09:59:00"));
         views.put("stock", new IndexerState("working", "2026-11-30 09:59:00"));
@@ -354,14 +354,14 @@ final class ReindexPlanTest {
     }
 
     @Test
-    void aReindexLeavesViewsAloneWhichItNeverMarksAsWorkedOn() {
+    void reindexDoesNotResetViewsThatAreMarkedWorking() {
         views.put("price", new IndexerState("working", "2026-11-30 09:59:00"));
         assertEquals(REINDEX, words(plan(killed()).begin().result()));
         assertEquals("working", Objects.requireNonNull(views.get("price")).status());
     }
 
     @Test
-    void cronHasFailedWhenOneOfItsJobsHas() {
+    void cronRunFailsIfACronJobFailsOrCronIsDisabled() {
         jobs = new CronJobs(2, 0, true, "no such table");
         assertEquals(Optional.of("job-failed"), cronEnds("Ran jobs by schedule."));
         jobs = CronJobs.UNKNOWN;
@@ -370,7 +370,7 @@ final class ReindexPlanTest {
     }
 
     @Test
-    void cronWhoseJobsSomebodyElseHoldsIsTriedAgain() {
+    void cronRunIsRetriedIfAnotherProcessHoldsItsJobs() {
         jobs = new CronJobs(0, 2, false, "");
         List<String> cron = List.of("bin/magento", "cron:run", "--group=index");
         ReindexPlan plan = plan(cron, RunInfo.NONE);

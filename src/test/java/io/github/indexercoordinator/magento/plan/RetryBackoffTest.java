@@ -25,31 +25,31 @@ final class RetryBackoffTest {
     }
 
     @Test
-    void aDeadlockIsTriedTwiceMore() {
+    void deadlockIsRetriedTwice() {
         assertEquals(List.of(Duration.ofSeconds(2), Duration.ofSeconds(4)), pauses(Verdict.RETRYABLE, 1));
     }
 
     @Test
-    void whoMetInADeadlockDoesNotComeBackTogether() {
+    void jitterShortensTheDelaysOfDeadlockRetries() {
         assertEquals(List.of(Duration.ofMillis(500), Duration.ofSeconds(1)), pauses(Verdict.RETRYABLE, 0));
     }
 
     @Test
-    void magentosOwnLockIsWaitedForLongerAndLonger() {
+    void magentoLockIsRetriedWithExponentialBackoff() {
         assertEquals(
                 List.of(Duration.ofSeconds(2), Duration.ofSeconds(4), Duration.ofSeconds(8), Duration.ofSeconds(16)),
                 pauses(Verdict.MAGENTO_LOCKED, 1));
     }
 
     @Test
-    void theTwoAreCountedApart() {
+    void deadlockAndMagentoLockRetriesAreCountedSeparately() {
         RetryBackoff locked = RetryBackoff.NONE.plus(Verdict.MAGENTO_LOCKED).plus(Verdict.MAGENTO_LOCKED);
         assertTrue(locked.plus(Verdict.RETRYABLE).next(Verdict.RETRYABLE, 0).isPresent());
     }
 
     @ParameterizedTest
     @EnumSource(names = {"SUCCEEDED", "FAILED", "NEEDS_REPAIR"})
-    void nothingElseIsTriedAgain(Verdict verdict) {
+    void successFailureAndNeededRepairAreNotRetried(Verdict verdict) {
         assertEquals(List.of(), pauses(verdict, 1));
     }
 }

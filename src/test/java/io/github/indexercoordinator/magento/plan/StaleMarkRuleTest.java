@@ -39,37 +39,37 @@ final class StaleMarkRuleTest {
     }
 
     @Test
-    void byTheRunThatIsRepeatedHoweverOld() {
+    void markOfAnyAgeIsStaleIfTheRunRepeatsAnInterruptedRun() {
         RunInfo unfinished = run(RunOutcome.INTERRUPTED, "");
         assertTrue(new StaleMarkRule(true, unfinished).isStale(LONG_BEFORE));
     }
 
     @Test
-    void byARunThatWeEndedOrThatDied() {
+    void markSetDuringATimedOutOrFailedRunIsStale() {
         assertTrue(behind(RunOutcome.TIMED_OUT).isStale(IN_THE_RUN));
         assertTrue(behind(RunOutcome.FAILED).isStale(IN_THE_RUN));
     }
 
     @Test
-    void notByARunInWhoseTimeTheMarkWasNotSet() {
+    void markSetOutsideThePreviousRunIsNotStale() {
         assertFalse(behind(RunOutcome.TIMED_OUT).isStale(LONG_BEFORE));
         assertFalse(behind(RunOutcome.TIMED_OUT).isStale(AFTER_THE_RUN));
         assertFalse(behind(RunOutcome.TIMED_OUT).isStale(working("")));
     }
 
     @Test
-    void notByARunThatSucceededOrFoundTheMarkThere() {
+    void markIsNotStaleIfThePreviousRunSucceededOrWasLockedOut() {
         assertFalse(behind(RunOutcome.SUCCEEDED).isStale(IN_THE_RUN));
         assertFalse(new StaleMarkRule(false, run(RunOutcome.FAILED, "magento-locked")).isStale(IN_THE_RUN));
     }
 
     @Test
-    void neverByAgeAlone() {
+    void markIsNeverStaleByAgeAlone() {
         assertFalse(new StaleMarkRule(false, RunInfo.NONE).isStale(LONG_BEFORE));
     }
 
     @Test
-    void noOtherState() {
+    void validIndexerStateIsNotAStaleMark() {
         RunInfo unfinished = run(RunOutcome.INTERRUPTED, "");
         assertFalse(new StaleMarkRule(true, unfinished).isStale(new IndexerState("valid", "2026-11-30 10:00:05")));
     }

@@ -21,29 +21,29 @@ final class UnbuiltIndexersTest {
     }
 
     @Test
-    void whatIsNamedMustHaveChanged() {
+    void requestedIndexerIsUnbuiltIfItsStateIsUnchanged() {
         assertEquals(Set.of(), unbuilt(LATER, LATER));
         assertEquals(Set.of("price"), unbuilt(EARLIER, LATER));
     }
 
     @Test
-    void aChangeIsSeenWhateverTheClocksSay() {
+    void stateChangeCountsAsABuildEvenIfItsTimeIsEarlier() {
         assertEquals(Set.of(), unbuilt(new IndexerState("valid", "2026-11-30 08:59:00"), LATER));
     }
 
     @Test
-    void whatIsBuiltWithItMayShareItsIndex() {
+    void unchangedValidDependentDoesNotCountAsUnbuilt() {
         assertEquals(Set.of(), unbuilt(LATER, EARLIER));
     }
 
     @Test
-    void whatSomebodyElseIsBuildingIsNotBuiltByUs() {
+    void workingOrInvalidIndexerCountsAsUnbuilt() {
         assertEquals(Set.of("search"), unbuilt(LATER, new IndexerState("working", "2026-11-30 10:00:04")));
         assertEquals(Set.of("price"), unbuilt(new IndexerState("invalid", "2026-11-30 10:00:05"), LATER));
     }
 
     @Test
-    void withoutAnAnswerOrAnIndexerNothingIsKnownToBeMissing() {
+    void indexerWithAnUnknownStateDoesNotCountAsUnbuilt() {
         assertEquals(Set.of(), UnbuiltIndexers.of(Set.of("price"), Set.of(), Map.of(), Optional.empty()));
         assertEquals(Set.of(), UnbuiltIndexers.of(Set.of("gone"), Set.of(), Map.of(), Optional.of(Map.of())));
     }

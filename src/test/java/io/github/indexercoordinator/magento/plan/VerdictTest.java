@@ -30,7 +30,7 @@ final class VerdictTest {
             137 | false | FAILED         | Product Price index
             255 | false | FAILED         | PHP Fatal error:  Allowed memory size of 2147483648 bytes exhausted
             """)
-    void eachEndHasItsVerdict(int exitCode, boolean built, Verdict verdict, String output) {
+    void exitCodeOutputAndIndexerStateDetermineTheVerdict(int exitCode, boolean built, Verdict verdict, String output) {
         OutputSigns signs = new OutputSigns();
         Set.of(output.split("; ")).forEach(signs::add);
         assertEquals(verdict, Verdict.of(exitCode, signs.all(), built));

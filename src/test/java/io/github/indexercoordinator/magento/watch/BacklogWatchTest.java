@@ -80,7 +80,7 @@ final class BacklogWatchTest implements BacklogWatch.Source {
     }
 
     @Test
-    void viewThatKeepsAdvancingIsNoProblem() {
+    void viewThatKeepsAdvancingIsNotReported() {
         for (int slice = 0; slice < 5; slice++) {
             version++;
             time.advance(Duration.ofMinutes(9));
@@ -89,7 +89,7 @@ final class BacklogWatchTest implements BacklogWatch.Source {
     }
 
     @Test
-    void pauseOrDeploymentRestartsTheCount() {
+    void pauseOrDeploymentRestartsTheTimerForAStalledView() {
         expected = false;
         time.advance(Duration.ofHours(1));
         expected = true;

@@ -81,7 +81,7 @@ final class BacklogsIT {
     }
 
     @Test
-    void whatHasChangedSinceTheViewWasBroughtUpToDateCountsOnce() throws Exception {
+    void backlogCountsEachChangedEntityOnce() throws Exception {
         assertEquals(price(0), look());
         shop.tell("UPDATE @PREFIX@catalog_product_entity SET price = 5 WHERE entity_id <= 3");
         shop.tell("UPDATE @PREFIX@catalog_product_entity SET price = 6 WHERE entity_id <= 2");
@@ -134,7 +134,7 @@ final class BacklogsIT {
     }
 
     @Test
-    void aChangelogThatWasTidiedUpIsNoFault() throws Exception {
+    void cleanedUpChangelogIsNotAFault() throws Exception {
         shop.tell("UPDATE @PREFIX@catalog_product_entity SET price = 5 WHERE entity_id <= 3");
         shop.tell("UPDATE @PREFIX@mview_state SET version_id = 3 WHERE view_id = '" + PRICE + "'");
         shop.tell("DELETE FROM @PREFIX@catalog_product_price_cl");
@@ -150,7 +150,7 @@ final class BacklogsIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"working", "suspended"})
-    void aViewThatIsMarkedWithNobodyThereIsAFault(String mark) throws Exception {
+    void workingOrSuspendedViewWithoutALockHolderIsAFault(String mark) throws Exception {
         shop.tell("UPDATE @PREFIX@mview_state SET status = '" + mark + "' WHERE view_id = '" + PRICE + "'");
         assertEquals(price(0, Fault.WORKING_ALONE), look());
         held = true;
@@ -193,7 +193,7 @@ final class BacklogsIT {
     }
 
     @Test
-    void moreThanIsCountedIsAFault() throws Exception {
+    void backlogBeyondTheCountLimitIsReportedAsFarBehind() throws Exception {
         shop.tell(
                 "INSERT INTO @PREFIX@catalog_product_price_cl (entity_id) SELECT 7 FROM @PREFIX@catalog_product_entity a"
                         + " JOIN @PREFIX@catalog_product_entity b JOIN (SELECT 1 UNION SELECT 2 UNION SELECT 3) AS c");
@@ -201,19 +201,19 @@ final class BacklogsIT {
     }
 
     @Test
-    void aMissingChangelogHidesNoOther() throws Exception {
+    void missingChangelogDoesNotHideOtherBacklogs() throws Exception {
         shop.tell("UPDATE @PREFIX@mview_state SET mode = 'enabled' WHERE view_id = 'cataloginventory_stock'");
         assertEquals(price(0), look());
     }
 
     @Test
-    void aViewThatIsNotOnScheduleHasNone() throws Exception {
+    void viewThatIsNotOnScheduleHasNoBacklog() throws Exception {
         shop.tell("UPDATE @PREFIX@mview_state SET mode = 'disabled'");
         assertEquals(Map.of(), look());
     }
 
     @Test
-    void theViewOfAKilledReindexGoesOnWhenTheMarkIsTakenAway() throws Exception {
+    void resettingAKilledReindexAlsoResumesItsView() throws Exception {
         shop.tell("UPDATE @PREFIX@indexer_state SET status = 'working'");
         shop.tell("UPDATE @PREFIX@mview_state SET status = 'suspended'");
         StatesInDatabase states = new StatesInDatabase(
@@ -229,7 +229,7 @@ final class BacklogsIT {
     }
 
     @Test
-    void nothingIsWritten() {
+    void readQueryRejectsAnUpdateStatement() {
         assertEquals(
                 true,
                 answer(reads.query("UPDATE m2_mview_state SET version_id = 1")
@@ -237,7 +237,7 @@ final class BacklogsIT {
     }
 
     @Test
-    void whatTheServerRefusesEndsNoOtherQuestion() throws Exception {
+    void rejectedStatementDoesNotAffectOtherQueries() throws Exception {
         String price = "SELECT price FROM m2_catalog_product_entity WHERE entity_id = 1";
         Future<?> refused = reads.change("UPDATE m2_catalog_product_entity SET price = missing");
         var waiting = reads.query(price);

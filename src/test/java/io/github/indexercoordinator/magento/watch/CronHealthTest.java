@@ -93,13 +93,13 @@ final class CronHealthTest {
         "missed missed missed error, 30, mail",
         "missed missed missed success, 30, ''"
     })
-    void judgesResultsAcrossCleanups(String statuses, int minutesApart, String reported) {
+    void cronResultsAreJudgedAcrossTableCleanups(String statuses, int minutesApart, String reported) {
         runs(statuses, minutesApart);
         assertThat(subjects()).isEqualTo(reported);
     }
 
     @Test
-    void messageIsNotInTheSummary() {
+    void cronErrorMessageIsInTheOutputButNotInTheSummary() {
         runs("error error error", 1);
         assertThat(faults()).singleElement().satisfies(fault -> {
             assertThat(fault.output()).isEqualTo("SMTP is down");
@@ -117,7 +117,7 @@ final class CronHealthTest {
     }
 
     @Test
-    void nodeThatMissedASuccessLearnsOfIt() {
+    void nodeThatMissedACronSuccessGetsItFromAMerge() {
         runs("error error error", 360);
         CronHealth outdated = health;
         runs("success", 360);
@@ -128,7 +128,7 @@ final class CronHealthTest {
     }
 
     @Test
-    void jobThatNoLongerRunsExpires() {
+    void problemOfACronJobThatNoLongerRunsExpires() {
         runs("error error error", 1);
         Instant expiry = faults().get(0).notes().expiresAt().orElseThrow();
         table.clear();
@@ -142,7 +142,7 @@ final class CronHealthTest {
     }
 
     @Test
-    void stallEndsOnlyWhenAJobStarts() {
+    void cronStallEndsOnlyWhenAJobStarts() {
         runs("running", 1);
         cronWorks = false;
         pass(14);
@@ -170,7 +170,7 @@ final class CronHealthTest {
     }
 
     @Test
-    void emptyTableCountsFromTheFirstReading() {
+    void stallOfAnEmptyCronTableCountsFromTheFirstRead() {
         cronWorks = false;
         read();
         pass(14);
@@ -190,7 +190,7 @@ final class CronHealthTest {
     }
 
     @Test
-    void recordsSurviveJsonAndMalformedOnesAreRejected() {
+    void cronRecordsSurviveJsonAndMalformedRecordsAreRejected() {
         runs("error success missed error", 1);
         assertThat(health.jobs().values())
                 .singleElement()

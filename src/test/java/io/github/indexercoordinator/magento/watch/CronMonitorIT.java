@@ -122,7 +122,7 @@ final class CronMonitorIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"+09:00", "-08:00"})
-    void stallIsFoundInAnyTimeZone(String zone) throws Exception {
+    void cronStallIsFoundInAnyTimeZone(String zone) throws Exception {
         answer(reads.change("SET time_zone = '" + zone + "'"));
         insert("mail", "running", 16);
         insert("mail", "pending", 1, -1);
@@ -150,7 +150,7 @@ final class CronMonitorIT {
     }
 
     @Test
-    void unreadableTableEndsNoProblem() throws Exception {
+    void unreadableCronTableResolvesNoProblem() throws Exception {
         CronMonitor monitor = newNode();
         assertThat(poll(monitor)).isEmpty();
         insert("mail", "error", 5, 4, 3);

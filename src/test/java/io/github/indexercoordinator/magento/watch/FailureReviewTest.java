@@ -26,7 +26,7 @@ final class FailureReviewTest {
         "only invalid indexes were asked for,    reindex-required, 09:00:00, valid,     10:02:00, true",
         "nothing has changed since the failure,  reindex-required, 10:00:10, valid,     10:00:30, false",
     })
-    void isRepairedOnlyOnEvidence(
+    void failedRebuildCountsAsRepairedOnlyIfIndexStatesProveIt(
             String name, String source, String price, String status, String search, boolean repaired) {
         RunInfo failed = new RunInfo(
                 "web1",

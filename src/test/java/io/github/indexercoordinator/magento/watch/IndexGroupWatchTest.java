@@ -23,13 +23,13 @@ final class IndexGroupWatchTest {
     }
 
     @Test
-    void rowsFromBeforeTheStartNeitherOpenNorResolveTheProblem() {
+    void indexGroupRowsFromBeforeTheStartNeitherOpenNorResolveAProblem() {
         assertThat(problemsAt(3)).isEmpty();
         assertThat(problemsAt(301)).contains(0);
     }
 
     @Test
-    void laterRowIsAProblemForFiveMinutes() {
+    void newIndexGroupRowIsAProblemForFiveMinutes() {
         lastRow = START.plusSeconds(60);
 
         assertThat(problemsAt(90)).contains(1);
@@ -38,7 +38,7 @@ final class IndexGroupWatchTest {
     }
 
     @Test
-    void rowsFromBeforeAReloadOpenNothing() {
+    void indexGroupRowsFromBeforeAReloadOpenNoProblem() {
         lastRow = START.plusSeconds(60);
         assertThat(watch.poll(Optional.empty(), START.plusSeconds(90)).result()).contains(List.of());
         lastRow = START.plusSeconds(120);

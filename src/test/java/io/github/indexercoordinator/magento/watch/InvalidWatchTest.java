@@ -133,14 +133,14 @@ final class InvalidWatchTest {
     }
 
     @Test
-    void ofEachGroupTheFirstThatIsInvalidIsAskedFor() {
+    void firstInvalidIndexerOfEachGroupIsTriggered() {
         marked("invalid", "price", "search", "grid");
         marked("valid", "rule");
         assertEquals(List.of("price 2026-11-30T10:00Z", "grid 2026-11-30T10:00Z"), look());
     }
 
     @Test
-    void nothingIsAskedForWhereSomebodyWorks() {
+    void indexerOfALockedGroupIsNotTriggered() {
         marked("invalid", "price", "grid");
         held.add("group.g");
         assertEquals(List.of("grid 2026-11-30T10:00Z"), look());
@@ -154,7 +154,7 @@ final class InvalidWatchTest {
     }
 
     @Test
-    void aKilledRunThatNobodyRepeatsIsMadeUpForAndNobodyElsesMarkIsTouched() {
+    void markOfAKilledRunTriggersItsJobButAForeignMarkDoesNot() {
         marked("working", "search", "grid");
         long begun = Instant.parse("2026-11-30T09:00:00Z").toEpochMilli();
         RunInfo failed = RunInfo.exec("web1").withStart(begun);

@@ -82,7 +82,7 @@ final class LockProblemsTest {
     }
 
     @Test
-    void waitIsReportedAfterAnHour() throws Exception {
+    void waitForAnApplicationLockIsReportedAfterAnHour() throws Exception {
         assertThat(after(3599).ofIndex("search").result().orElseThrow()).isEmpty();
         assertNamesTheSession(after(3600).ofIndex("search").result().orElseThrow(), "index-invalid");
         assertNamesTheSession(after(3600).ofIndex("price").result().orElseThrow(), "view-stuck");
@@ -97,7 +97,7 @@ final class LockProblemsTest {
     }
 
     @Test
-    void laterManualRebuildIsNotTakenForTheVanishedServer() throws Exception {
+    void laterManualRebuildIsNotMistakenForADeadNodesLock() throws Exception {
         reason = Reason.TAKEOVER;
         priceMarkedAt = "2030-01-01 10:05:00";
 
@@ -118,7 +118,7 @@ final class LockProblemsTest {
     }
 
     @Test
-    void indexThatNoRunHasTriedIsLeftToTheOrdinaryRule() throws Exception {
+    void indexWithoutADeferredRunGetsNoLockProblem() throws Exception {
         detail = "";
 
         assertThat(after(3600).ofIndex("search").result()).isEmpty();

@@ -135,7 +135,7 @@ final class RebuildOrderTest {
     }
 
     @Test
-    void extensionStillComesLast() {
+    void extensionIndexIsRebuiltAfterTheCatalogIndexes() {
         mark("invalid", ATTRIBUTES, CATEGORIES, FEED);
 
         assertThat(rebuildForMinutes(3, "valid")).containsExactly(CATEGORIES, ATTRIBUTES, FEED);

@@ -44,7 +44,7 @@ final class ShopHealthIT {
 
     @ParameterizedTest
     @CsvSource({"invalid, 5, false", "invalid, 11, true", "working, 11, true", "valid, 11, false"})
-    void rebuildThatFailsEveryMinuteIsReportedAfterTen(String status, int minutes, boolean open, @TempDir Path folder)
+    void rebuildThatFailsEveryMinuteIsReportedAfterTenMinutes(String status, int minutes, boolean open, @TempDir Path folder)
             throws Exception {
         VirtualFleet fleet = new VirtualFleet(folder);
         fleet.start("jobs: { %s: {} }".formatted(RULE), "web1");
@@ -68,7 +68,7 @@ final class ShopHealthIT {
         "catalog_product_attribute, catalog_product_category, , true, false",
         "catalog_product_price, catalog_product_attribute, , true, true"
     })
-    void indexThatWaitsForItsTurnIsNoProblem(
+    void indexThatWaitsForItsTurnIsNotReported(
             String other,
             String index,
             @Nullable Integer idleMinutes,

@@ -88,7 +88,7 @@ final class WatchPacingTest {
 
     @ParameterizedTest
     @CsvSource({"500, 0", "1300, 0", "2900, 0", "7000, 0", "15000, 0", "1000, 30000", "2000, -30000"})
-    void constantChangesTakeAboutAThirdOfTheTime(long length, long clockSkew) {
+    void runsTakeAboutAThirdOfTheTimeUnderConstantChanges(long length, long clockSkew) {
         assertThat((double) play(length, clockSkew, true) * length / (END - START))
                 .isBetween(0.2, 0.37);
     }
@@ -143,7 +143,7 @@ final class WatchPacingTest {
     }
 
     @Test
-    void spacingDoesNotShortenTheRest() {
+    void spacingDoesNotShortenTheRestPeriodAfterARun() {
         assertThat(new WatchPacing().delay(Map.of("price", 1L), status(9000, 1000, 9000), SPACING))
                 .contains(Duration.ofSeconds(16));
     }
@@ -163,7 +163,7 @@ final class WatchPacingTest {
     }
 
     @Test
-    void restAfterABacklogFollowsItsLastSlice() {
+    void restPeriodAfterABacklogDependsOnItsLastSlice() {
         LockStatus ended = status(301_000, 1000, 301_000);
         Ledger sliced = SavedProgress.record(ended.ledger(), ended.ledger().last(), Instant.ofEpochMilli(299_000));
 
