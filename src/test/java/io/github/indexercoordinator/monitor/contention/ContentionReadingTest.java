@@ -20,7 +20,7 @@ final class ContentionReadingTest {
     private static final Instant NOW = HOUR.plusSeconds(600);
 
     @Test
-    void skipDuringTheReadIsNotMistakenForATrimmedOne() {
+    void skipDuringTheReadIsNotMistakenForATrimmedSkip() {
         Contention report = new ContentionReading(List.of("feed"), new GrowingHistory(), () -> NOW)
                 .read(HOUR)
                 .result();

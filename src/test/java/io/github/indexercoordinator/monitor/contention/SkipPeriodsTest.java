@@ -21,7 +21,7 @@ final class SkipPeriodsTest {
     private Optional<Instant> runsSince = Optional.of(Sketch.START);
 
     @Test
-    void lostRacesAreRoutine() {
+    void lostRacesCreateNoSkipPeriod() {
         sketch.heardByTwo(ofMinutes(1), "web1", "web2", ofMillis(40), "a");
         sketch.heardByTwo(ofMinutes(2), "web1", "web2", ofSeconds(20), "b");
         sketch.skipped(ofMinutes(3), "web2", "duplicate");
@@ -72,7 +72,7 @@ final class SkipPeriodsTest {
     }
 
     @Test
-    void holdersAreToldApart() {
+    void skipPeriodsDistinguishKindsOfLockHolder() {
         sketch.held(ofMinutes(1), "web2", "web1", ofMinutes(1));
         sketch.held(ofMinutes(2), "web2", JsonObject.of("holderOwner", "a script"));
         sketch.held(ofMinutes(3), "web2", JsonObject.of("holderOwner", "revoked:web1:7:a"));
@@ -89,7 +89,7 @@ final class SkipPeriodsTest {
     }
 
     @Test
-    void slotSecondsAfterTheStartOfAnotherRunIsNotRoutine() {
+    void slotSkippedSecondsAfterAnotherRunStartedIsASkipPeriod() {
         String run = sketch.won(ofSeconds(57), "web1");
         sketch.held(
                 ofMinutes(1),
@@ -100,7 +100,7 @@ final class SkipPeriodsTest {
     }
 
     @Test
-    void longWaitLastsUntilItsRunButBriefAndCancelledOnesAreOmitted() {
+    void longWaitLastsUntilItsRunButBriefAndCancelledWaitsAreOmitted() {
         onBothNodes("queued", "group", 1, 2, 3, 10, 30);
         sketch.storedSlotStarted(ofSeconds(62), "web1", "slot-1");
         sketch.storedSlotStarted(ofMinutes(4), "web1", "slot-3");
@@ -157,7 +157,7 @@ final class SkipPeriodsTest {
     }
 
     @Test
-    void countersDoNotRepeatEvents() {
+    void skipInBothCountersAndEventsIsCountedOnce() {
         sketch.countedOnBothNodes(ofHours(0), "paused", 2);
         onBothNodes("skipped", "paused", 1, 2);
 

@@ -19,7 +19,7 @@ class TimelineJsonTest {
     private final Sketch sketch = new Sketch();
 
     @Test
-    void triesAreWhatWasWonAndWhatWasSkippedOnEachHost() {
+    void triesAreTheWonAndSkippedTriggersOfEachHost() {
         String run = sketch.won(ofMinutes(90), "web1");
         sketch.held(ofMinutes(90), "web2", "web1", ofMillis(4));
         sketch.held(ofMinutes(91), "web2", "web1", ofMinutes(1));
@@ -52,7 +52,7 @@ class TimelineJsonTest {
     }
 
     @Test
-    void aRunForThoseWhoWaitedIsNoWinAtOnce() {
+    void queuedRunCountsAsWonAfterWaiting() {
         sketch.waited(ofMinutes(1), "web1");
         sketch.begunForThoseWhoWaited(ofMinutes(2), "web2");
         JsonObject json = json(sketch.timeline());
@@ -77,7 +77,7 @@ class TimelineJsonTest {
 
     /** Any Redis client can write to the history. */
     @Test
-    void whatCannotHaveBeenIsPassedOver() {
+    void eventsWithImpossibleTimesAreIgnored() {
         for (Instant never : List.of(Instant.MIN, Instant.MAX)) {
             Duration at = Duration.between(Sketch.START, never);
             sketch.ended(at, sketch.won(at, "web1"), Duration.ofMillis(Long.MAX_VALUE));
@@ -87,13 +87,13 @@ class TimelineJsonTest {
     }
 
     @Test
-    void aTakeoverIsWonByWhoTookOver() {
+    void takeoverCountsAsAWonLock() {
         sketch.takenOver(ofMinutes(1), "web1", "web2");
         assertEquals(1, json(sketch.timeline()).getLong("won"));
     }
 
     @Test
-    void aRevokedLockIsNotForeign() {
+    void revokedLockIsNotReportedAsAForeignHolder() {
         sketch.held(ofMinutes(61), "web1", Sketch.event().put("holderOwner", "revoked:web3:7:0123456789abcdef"));
         sketch.countedHeld(Duration.ofHours(1), "web1", Optional.empty(), 1);
         JobTimeline timeline = sketch.timeline();
@@ -103,7 +103,7 @@ class TimelineJsonTest {
     }
 
     @Test
-    void withoutEventsEverythingIsNothing() {
+    void emptyTimelineHasNoTriesAndNoStatistics() {
         JsonObject json = json(sketch.timeline());
         assertEquals(0, json.getLong("tries"));
         assertNull(json.getValue("share"));
@@ -113,7 +113,7 @@ class TimelineJsonTest {
     }
 
     @Test
-    void countersSpeakForSkipsThatTheHistoryHasDropped() {
+    void countersSupplySkipsThatTheHistoryHasDropped() {
         sketch.held(ofMinutes(61), "web2", "web1", ofSeconds(1));
         sketch.countedHeld(Duration.ZERO, "web2", Optional.of("web1"), 7);
         sketch.countedHeld(Duration.ofHours(-1), "web2", Optional.of("web1"), 100);
@@ -134,7 +134,7 @@ class TimelineJsonTest {
     }
 
     @Test
-    void theDashboardGetsTheLastEventsAsTheyWereToldAndSkipsByTheHour() {
+    void dashboardGetsTheLatestEventsAndHourlySkipCounts() {
         for (int i = 0; i < 50; i++) {
             sketch.won(ofMinutes(600 - i), "web1");
         }

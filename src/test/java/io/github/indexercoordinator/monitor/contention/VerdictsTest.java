@@ -19,7 +19,7 @@ class VerdictsTest {
     private final Sketch sketch = new Sketch();
 
     @Test
-    void whereNothingIsSkippedThereIsNothingToSay() {
+    void historyWithoutContentionGetsANormalVerdict() {
         assertEquals(
                 "No triggers were recorded in this period.", only(Kind.QUIET).text());
         sketch.won(ofMinutes(5), "web1");
@@ -29,7 +29,7 @@ class VerdictsTest {
     }
 
     @Test
-    void nodesThatAskAtOnceAreNormal() {
+    void simultaneousTriggersOnSeveralNodesAreNormal() {
         everyMinutes(5, 12, ofMinutes(1));
         Verdict verdict = only(Kind.SAME_MOMENT);
         assertEquals(Level.NORMAL, verdict.level());
@@ -50,20 +50,20 @@ class VerdictsTest {
     }
 
     @Test
-    void aShortRunThatIsOverAlreadyIsOfTheSameMoment() {
+    void duplicateJustAfterAShortRunCountsAsSimultaneous() {
         sketch.won(ofMinutes(5), "web1");
         sketch.skipped(ofMinutes(5).plusSeconds(1), "web2", "duplicate");
         only(Kind.SAME_MOMENT);
     }
 
     @Test
-    void skipsInTheMiddleOfARunAreOfAnotherMoment() {
+    void skipsInTheMiddleOfARunDoNotCountAsSimultaneous() {
         lateEveryOther(10);
         assertEquals(List.of(), of(Kind.SAME_MOMENT));
     }
 
     @Test
-    void aRunThatOutlastsTheScheduleNamesTheIntervalThatFits() {
+    void runThatOutlastsTheScheduleGetsARecommendedInterval() {
         lateEveryOther(10);
         Verdict verdict = only(Kind.OUTLASTS_SCHEDULE);
         assertEquals(Level.CHANGE, verdict.level());
@@ -74,7 +74,7 @@ class VerdictsTest {
     }
 
     @Test
-    void howLongARunTakesIsUnknownBeforeThreeHaveEnded() {
+    void outlastsScheduleVerdictNeedsCompletedRuns() {
         sketch.won(ofMinutes(0), "web1");
         for (int i = 1; i <= 8; i++) {
             sketch.held(ofMinutes(5L * i), "web2", "web1", ofMinutes(5L * i));
@@ -83,7 +83,7 @@ class VerdictsTest {
     }
 
     @Test
-    void runsThatWereCutShortSayNothingOfHowLongOneTakes() {
+    void interruptedRunsDoNotCountTowardsTheRunDuration() {
         for (int i = 0; i < 10; i++) {
             String run = sketch.won(ofMinutes(10L * i), "web1");
             sketch.held(ofMinutes(10L * i + 5), "web1", "web1", ofMinutes(5));
@@ -106,7 +106,7 @@ class VerdictsTest {
     }
 
     @Test
-    void theLeaseOfADeadNodeIsNoRunThatLasts() {
+    void skipDuringADeadNodesLeaseDoesNotCountAsALongRun() {
         lateEveryOther(3);
         int before = late();
         String dead = sketch.won(ofMinutes(100), "web2");
@@ -127,14 +127,14 @@ class VerdictsTest {
     }
 
     @Test
-    void ofFewRunsNoTwentiethIsNamed() {
+    void verdictOnFewRunsGivesTheMedianInsteadOfThe95thPercentile() {
         lateEveryOther(10);
         String few = only(Kind.OUTLASTS_SCHEDULE).text();
         assertTrue(few.contains("Of 10 completed runs, the median took 8 min and the longest 8 min."), few);
     }
 
     @Test
-    void aRevokedLockIsNoOtherProgramsAndAsksForNothing() {
+    void revokedLockGetsANormalVerdictOfItsOwn() {
         sketch.held(ofMinutes(1), "web1", Sketch.event().put("holderOwner", "revoked:web3:7:0123456789abcdef"));
         Verdict verdict = only(Kind.REVOKED);
         assertEquals(Level.NORMAL, verdict.level());
@@ -142,7 +142,7 @@ class VerdictsTest {
     }
 
     @Test
-    void oneAskingAmongManyThatFindsARunAtWorkIsNoReasonToChange() {
+    void singleSkipAmongManyRunsRecommendsNoChange() {
         everyMinutes(5, 40, ofMinutes(4));
         sketch.held(ofMinutes(7), "web2", "web1", ofMinutes(2));
         Verdict verdict = of(Kind.OUTLASTS_SCHEDULE).get(0);
@@ -151,7 +151,7 @@ class VerdictsTest {
     }
 
     @Test
-    void theTriggerOfThatVeryRunDoesNotComeLateHoweverSlowItsNodeIs() {
+    void lateCopyOfARunsOwnTriggerCountsAsSimultaneous() {
         String run = sketch.won(ofMinutes(1), "web1");
         sketch.held(
                 ofMinutes(1).plusSeconds(9),
@@ -168,7 +168,7 @@ class VerdictsTest {
     }
 
     @Test
-    void aNodeThatNeverWinsIsNamedWithWhatItMayBe() {
+    void nodeThatNeverWinsIsNamedWithItsTypicalDelay() {
         for (int i = 0; i < 20; i++) {
             Duration at = ofMinutes(5L * i);
             sketch.won(at, i % 2 == 0 ? "web1" : "web2");
@@ -181,7 +181,7 @@ class VerdictsTest {
     }
 
     @Test
-    void aNodeWhoseClockIsBehindIsToldToLookAtIt() {
+    void nodeThatIsAlwaysSecondsLateGetsAdviceToCheckItsClock() {
         for (int i = 0; i < 20; i++) {
             sketch.won(ofMinutes(5L * i), "web1");
             sketch.held(ofMinutes(5L * i).plusSeconds(3), "web2", "web1", ofSeconds(3));
@@ -190,7 +190,7 @@ class VerdictsTest {
     }
 
     @Test
-    void aFewLostRacesAreChance() {
+    void fewLostRacesCauseNoNeverWinsVerdict() {
         for (int i = 0; i < 6; i++) {
             sketch.won(ofMinutes(5L * i), "web1");
             sketch.held(ofMinutes(5L * i), "web2", "web1", ofMillis(3));
@@ -199,7 +199,7 @@ class VerdictsTest {
     }
 
     @Test
-    void oneVictoryIsEnough() {
+    void nodeThatHasWonGetsNoNeverWinsVerdict() {
         everyMinutes(5, 40, ofMinutes(1));
         sketch.won(ofMinutes(500), "web2");
         assertEquals(List.of(), of(Kind.NEVER_WINS));
@@ -219,19 +219,19 @@ class VerdictsTest {
     }
 
     @Test
-    void aRunThatIsGivenUpIsToldOf() {
+    void givenUpRunIsReportedAsAVanishedHolder() {
         sketch.skipped(ofMinutes(1), "web2", "given-up");
         assertTrue(only(Kind.HOLDER_VANISHED).text().contains("given up"), sketch.verdicts()::toString);
     }
 
     @Test
-    void aRunThatIsHandedOffVanishesNowhere() {
+    void handoffIsNotReportedAsAVanishedHolder() {
         sketch.handedOff(ofMinutes(2), "web1", "web2");
         assertEquals(List.of(), of(Kind.HOLDER_VANISHED));
     }
 
     @Test
-    void anotherProgramsLockIsToldFromANodes() {
+    void onlyAnotherProgramsLockIsReportedAsAForeignHolder() {
         sketch.held(ofMinutes(1), "web1", Sketch.event().put("holderOwner", "shell:42:9981"));
         assertEquals(Level.LOOK, of(Kind.FOREIGN_HOLDER).get(0).level());
         Sketch ours = new Sketch();
@@ -240,7 +240,7 @@ class VerdictsTest {
     }
 
     @Test
-    void askingSoonerThanIsAllowedIsTooOften() {
+    void duplicatesLongAfterTheRunStartAreReportedAsTooOften() {
         for (int i = 0; i < 4; i++) {
             sketch.won(ofMinutes(i), "web1");
             sketch.skipped(ofMinutes(i).plusSeconds(30), "web1", "duplicate");
@@ -249,7 +249,7 @@ class VerdictsTest {
     }
 
     @Test
-    void whoComesWithTheOthersDoesNotAskTooOften() {
+    void duplicateJustAfterTheRunStartIsNotReportedAsTooOften() {
         sketch.won(ofMinutes(1), "web1");
         sketch.skipped(ofMinutes(1).plusSeconds(2), "web2", "duplicate");
         assertEquals(List.of(), of(Kind.TOO_OFTEN));

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class ReloadProblemsTest {
     @Test
-    void restartWaitsForRunningJobs() {
+    void restartRemedyAdvisesWaitingForRunningJobs() {
         assertThat(remedy("history.keep"))
                 .containsSubsequence("stop.wait", "systemctl restart")
                 .doesNotContain("stop all");
@@ -21,13 +21,13 @@ final class ReloadProblemsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"namespace", "lock.keyPrefix", "redis.uris", "mysql.uri", "mysql.table", "magento.root"})
-    void locksAreNotMovedOneNodeAtATime(String key) {
+    void remedyForMovedLocksStopsAllNodesBeforeRestarting(String key) {
         assertThat(remedy(key)).containsSubsequence("stop all of its nodes", "systemctl restart");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"host", "dbname", "table_prefix"})
-    void moveInEnvPhpStopsAllNodesBeforeAnyStarts(String key) {
+    void remedyForAMoveInEnvPhpStopsAllNodesBeforeAnyStarts(String key) {
         Problem problem = new EnvPhpProblem("web1", false).of(change("username", key), ReloadStatus.APPLIED);
         assertThat(problem.severity()).isEqualTo(Problem.Severity.CRITICAL);
         assertThat(problem.remedy())
@@ -45,7 +45,7 @@ final class ReloadProblemsTest {
     }
 
     @Test
-    void embeddedNodeIsStoppedWithItsApplication() {
+    void remedyForAnEmbeddedNodeStopsItsApplication() {
         assertThat(new EnvPhpProblem("web1", true)
                         .of(change("host"), ReloadStatus.APPLIED)
                         .remedy())

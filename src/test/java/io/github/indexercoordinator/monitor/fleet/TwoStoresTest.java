@@ -53,7 +53,7 @@ final class TwoStoresTest {
     TwoStoresTest() throws Exception {}
 
     @Test
-    void commandsSilencesReachTheStoreThatTheyMissed() {
+    void silenceChangesReachTheStoreThatMissedThem() {
         silence(silencesIn(redis, mysql), "replaced", Duration.ofDays(30));
         silence(silencesIn(redis, mysql), "cleared", Duration.ofDays(30));
         pass(30);
@@ -86,7 +86,7 @@ final class TwoStoresTest {
     }
 
     @Test
-    void repairDoesNotReviveADeadNode() throws Exception {
+    void storeRepairDoesNotReviveADeadNode() throws Exception {
         pass(30);
         running.remove(web2);
         pass(60);
@@ -154,7 +154,7 @@ final class TwoStoresTest {
     }
 
     @Test
-    void cleanStopDoesNotCountEvenIfTheRemainingStoreMissedIt() {
+    void cleanStopKeepsAnOutageAWarningEvenIfTheRemainingStoreMissedIt() {
         pass(30);
         web2.toMysql.records.refusesWrites = true;
         web2.stop();

@@ -41,7 +41,7 @@ final class UnreadableRecordsIT {
     private final TestStores stores = new TestStores();
 
     @Test
-    void inRedis() throws Exception {
+    void damagedRedisRecordIsSkippedUntilRewritten() throws Exception {
         Reader reader = connect(Setup.REDIS);
         List<String> fields = new ArrayList<>(List.of(
                 "garbage",
@@ -57,7 +57,7 @@ final class UnreadableRecordsIT {
     }
 
     @Test
-    void inMysql() throws Exception {
+    void damagedMysqlRecordIsSkippedUntilRewritten() throws Exception {
         Reader reader = connect(Setup.MYSQL);
         List<String> changes = new ArrayList<>(List.of(
                 "writes = " + Long.MAX_VALUE, "writes = -1", "expires_at = " + Long.MAX_VALUE, "ledger = X'FFFE'"));

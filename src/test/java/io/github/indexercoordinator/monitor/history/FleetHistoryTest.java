@@ -68,14 +68,14 @@ final class FleetHistoryTest {
     }
 
     @Test
-    void aMinorityOfRedlockServersIsNotComplete() {
+    void historyFromAMinorityOfRedlockServersIsIncomplete() {
         assertThat(answer(redlock(with(0), DOWN, DOWN).read(ALL)).complete()).isFalse();
         assertThat(contentionGaps(redlock(with(0), DOWN, DOWN)))
                 .containsExactly("events may be missing, because most Redis servers are unreachable");
     }
 
     @Test
-    void redlockIsCompleteSinceAMajorityHasKeptItsData() {
+    void redlockHistoryIsCompleteSinceAMajorityHasKeptItsData() {
         Instant loss = START.plusSeconds(90);
         History emptied = query -> Future.succeededFuture(History.Page.of(query, List.of(), Optional.of(loss)));
 
@@ -102,7 +102,7 @@ final class FleetHistoryTest {
     }
 
     @Test
-    void theDiskAddsWhatRedisHasLostAndProvesItIncomplete() {
+    void diskAddsEventsThatRedisLostAndMarksTheHistoryIncomplete() {
         FleetHistory.Local local =
                 new FleetHistory.Local(Optional.of("web1"), DOWN, "", Optional.of(with(0, OLD, NEW)));
         FleetHistory history = new FleetHistory(List.of(with(3, NEW)), Optional.empty(), LedgerHistory.NONE, local);
@@ -128,7 +128,7 @@ final class FleetHistoryTest {
     }
 
     @Test
-    void withoutAnySourceTheErrorNamesBothCauses() {
+    void historyErrorNamesBothCausesIfNoSourceIsAvailable() {
         assertThatThrownBy(() -> answer(redlock(DOWN).read(ALL)))
                 .isInstanceOf(HistoryUnavailable.class)
                 .hasMessage("Redis is unavailable: connection refused; no node was contacted");

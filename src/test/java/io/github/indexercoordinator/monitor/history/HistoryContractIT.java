@@ -303,7 +303,7 @@ final class HistoryContractIT {
 
     @ParameterizedTest
     @EnumSource(value = Source.class, mode = Mode.EXCLUDE, names = "LEDGERS")
-    void theTailIsReturned(Source source) {
+    void historySourceReturnsTheTailOfARunsOutput(Source source) {
         OutputPart tail = answer(history(source).tail(LAST.reference(), 0));
 
         assertThat(tail.text()).isEqualTo("one\ntwö\t€\nrun 3\n");
@@ -323,7 +323,7 @@ final class HistoryContractIT {
 
     @ParameterizedTest
     @EnumSource(Source.class)
-    void unknownOutputIsAFailure(Source source) {
+    void requestForUnknownOutputFails(Source source) {
         RunReference unknown = RunReference.of("price", "../price/newest-run").on("web1");
 
         assertThatThrownBy(() -> answer(history(source).tail(unknown, 0))).isInstanceOf(MissingOutput.class);

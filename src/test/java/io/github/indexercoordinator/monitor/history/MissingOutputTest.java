@@ -12,7 +12,7 @@ final class MissingOutputTest {
     }
 
     @Test
-    void adviceIsGivenOnceWhenANodePassesItOn() {
+    void missingOutputAdviceIsNotRepeatedWhenANodeRelaysIt() {
         String sentence = new MissingOutput(MissingOutput.Kind.UNREACHABLE, "pod1 did not respond").sentence("r1");
         String reason = MissingOutput.reasonIn(sentence, "r1").orElseThrow();
 

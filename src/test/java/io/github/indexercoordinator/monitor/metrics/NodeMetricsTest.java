@@ -28,7 +28,7 @@ class NodeMetricsTest {
     private final LastSuccesses successes = metrics.successes();
 
     @Test
-    void whatHappensIsCountedUnderTheAgreedNames() {
+    void eventsAreCountedUnderTheDocumentedMetricNames() {
         tell(SampleEvents.won());
         tell(SampleEvents.skipped());
         tell(SampleEvents.skipped());
@@ -91,7 +91,7 @@ class NodeMetricsTest {
     }
 
     @Test
-    void aLockThatWasLeftToRunOutIsNotHeldForEver() {
+    void lockLeftToExpireStopsCountingAsAnActiveRun() {
         tell(SampleEvents.won());
         pass(Duration.ofSeconds(60));
         shows("indexer_runs_active 0.0");
@@ -109,7 +109,7 @@ class NodeMetricsTest {
     }
 
     @Test
-    void aLeaseThatIsLostForWantOfAnswersWasRenewedLate() {
+    void leaseLostToUnresponsiveStoresCountsAsALateHeartbeat() {
         tell(SampleEvents.won());
         pass(Duration.ofSeconds(50));
         tell(SampleEvents.lost());
@@ -117,7 +117,7 @@ class NodeMetricsTest {
     }
 
     @Test
-    void aStoreIsShownWithItsHeartbeatsFromTheBeginning() {
+    void storeMetricsExistBeforeTheFirstHeartbeat() {
         metrics.showStore("redis", () -> true);
         metrics.showStore("mysql", () -> false);
         shows("indexer_store_up{store=\"redis\"} 1.0");
@@ -129,7 +129,7 @@ class NodeMetricsTest {
     }
 
     @Test
-    void theLastSuccessIsThatOfAnyNodeAndNeverGoesBack() {
+    void lastSuccessMetricCoversAllNodesAndNeverDecreases() {
         assertFalse(registry.scrape().contains("indexer_last_success_timestamp_seconds"), "none is known");
         assertEquals(List.of("price"), List.copyOf(successes.unknown()));
         successes.heard(success("price", "2026-11-30T16:05:00.000Z"));
@@ -140,7 +140,7 @@ class NodeMetricsTest {
     }
 
     @Test
-    void whatOthersMakeUpMakesNoSeries() {
+    void invalidOrFailedRunEventsCreateNoSuccessSeries() {
         String before = registry.scrape();
         successes.heard(success("nobody", "2026-11-30T16:05:00.000Z"));
         successes.heard(success("price", "yesterday"));

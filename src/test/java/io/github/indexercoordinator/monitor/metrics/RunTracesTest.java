@@ -19,7 +19,7 @@ class RunTracesTest {
     private final RunTraces traces = new RunTraces(() -> SampleEvents.AT, GlobalTelemetry::isProvided);
 
     @Test
-    void aRunThatWasLeftToRunOutEndsWhenTheNextOneBegins() {
+    void spanOfARunLeftToExpireEndsWhenTheNextRunBegins() {
         tell(SampleEvents.won());
         assertEquals(List.of(), TELEMETRY.getSpans());
         tell(SampleEvents.won());
@@ -27,7 +27,7 @@ class RunTracesTest {
     }
 
     @Test
-    void aRunSaysWhyItLostItsLease() {
+    void spanRecordsWhyTheRunLostItsLease() {
         tell(SampleEvents.won());
         tell(SampleEvents.lost());
         tell(SampleEvents.released());

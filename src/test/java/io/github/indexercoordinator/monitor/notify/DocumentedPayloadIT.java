@@ -55,7 +55,7 @@ final class DocumentedPayloadIT {
     }
 
     @Test
-    void sampleMatchesARealPayload() {
+    void documentedSamplePayloadMatchesARealPayload() {
         FailedRun run = new FailedRun(
                 "ab12", Duration.ofSeconds(42), Optional.of(3), List.of("connecting", "connection refused"));
         JsonObject real = text.forProgram(new Notification(
@@ -69,7 +69,7 @@ final class DocumentedPayloadIT {
     }
 
     @Test
-    void scriptOpensAndResolvesOneAlertPerProblem() throws Exception {
+    void pagerDutyScriptOpensAndResolvesOneAlertPerProblem() throws Exception {
         Problem hung =
                 Problem.warning(ProblemKind.HUNG, "export", "export \"Größe\" \\ $(id)\nis slow", "Read the log");
         runScript(
@@ -97,7 +97,7 @@ final class DocumentedPayloadIT {
     }
 
     @Test
-    void scriptFailsIfTheServiceRefuses() {
+    void pagerDutyScriptFailsIfTheServiceRefuses() {
         assumeTools();
         assertThatThrownBy(() -> runScript("/broken/enqueue", Notification.opened(FAILURE)))
                 .hasStackTraceContaining("exit code 22");

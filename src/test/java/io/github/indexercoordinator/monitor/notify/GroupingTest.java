@@ -64,7 +64,7 @@ final class GroupingTest extends NotifierFixture {
     }
 
     @Test
-    void firstFailureIsSentAtOnceAndFurtherOnesAfterAMinute() {
+    void firstFailureIsSentAtOnceAndFurtherFailuresAfterAMinute() {
         pass(3, FIRST);
         assertThat(batches()).containsExactly("opened first");
         pass(30, FIRST, HELD);
@@ -137,7 +137,7 @@ final class GroupingTest extends NotifierFixture {
 
     @ParameterizedTest
     @CsvSource({"false, opened held", "true, resolved held"})
-    void successorOfADeadSenderSendsWhatWasHeld(boolean recovers, String expected) {
+    void successorOfADeadSenderSendsTheHeldMessages(boolean recovers, String expected) {
         holdOne();
         nodes.remove(0);
         pass(130, recovers ? new Problem[] {FIRST} : new Problem[] {FIRST, HELD});
@@ -147,7 +147,7 @@ final class GroupingTest extends NotifierFixture {
     }
 
     @Test
-    void successorSendsAHeldResolved() {
+    void successorSendsAHeldResolvedMessage() {
         pass(10, FIRST, HELD);
         pass(10, HELD);
         pass(10);

@@ -86,7 +86,7 @@ final class IncidentsTest extends NotifierFixture {
     }
 
     @Test
-    void successorThatWasNeverSentDoesNotHideTheRecovery() {
+    void unsentReplacementProblemDoesNotHideTheRecovery() {
         nodes.clear();
         nodes.add(node("web1", /* readByPeople= */ true));
         resolution = Resolution.REPLACED;

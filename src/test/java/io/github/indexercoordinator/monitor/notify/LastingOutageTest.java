@@ -320,7 +320,7 @@ final class LastingOutageTest extends OutageFixture {
     }
 
     @Test
-    void followerThatReportsAfterTheFleetsResolvedGetsItsOwn() throws Exception {
+    void followerThatReportsAnOutageLateAlsoSendsItsResolution() throws Exception {
         start(Setup.REDIS);
         stop("redis");
         pass(60);

@@ -61,7 +61,7 @@ final class MailTransportIT {
             STARTTLS_ONLY, localhost,   smtp://u:p@localhost,  REQUIRED,   true,  tls
             PLAIN,         localhost,   smtp://127.0.0.2,      AUTO,       false, plain
             """)
-    void delivers(Mode mode, String certificate, URI uri, MailTls tls, boolean ca, String transport) throws Exception {
+    void mailIsDeliveredWithEachCompatibleTlsSetting(Mode mode, String certificate, URI uri, MailTls tls, boolean ca, String transport) throws Exception {
         SelfSigned identity = Objects.requireNonNull(CERTIFICATES.get(certificate));
         try (SmtpServer server = new SmtpServer(uri.getHost(), mode, identity)) {
             assertThat(error(
@@ -89,7 +89,7 @@ final class MailTransportIT {
             PLAIN,         localhost,   smtp://localhost,      REQUIRED,   false, set tls: none
             PLAIN,         localhost,   smtp://localhost,      UNVERIFIED, false, set tls: none
             """)
-    void failsBeforeThePasswordAndNamesTheRemedy(
+    void tlsMismatchFailsBeforeThePasswordIsSentAndNamesTheRemedy(
             Mode mode, String certificate, URI uri, MailTls tls, boolean ca, String advice) throws Exception {
         SelfSigned identity = Objects.requireNonNull(CERTIFICATES.get(certificate));
         try (SmtpServer server = new SmtpServer(uri.getHost(), mode, identity)) {
@@ -104,7 +104,7 @@ final class MailTransportIT {
     }
 
     @Test
-    void greetsWithTheConfiguredName() throws Exception {
+    void smtpGreetingUsesTheConfiguredName() throws Exception {
         try (SmtpServer server =
                 new SmtpServer("localhost", Mode.PLAIN, Objects.requireNonNull(CERTIFICATES.get("localhost")))) {
             String uri = "smtp://localhost:" + server.port();
@@ -115,7 +115,7 @@ final class MailTransportIT {
     }
 
     @Test
-    void namesTheSettingIfCaHoldsNoCertificate() throws Exception {
+    void errorNamesTheCaSettingIfItsFileHasNoCertificate() throws Exception {
         SelfSigned identity = Objects.requireNonNull(CERTIFICATES.get("localhost"));
         try (SmtpServer server = new SmtpServer("localhost", Mode.IMPLICIT, identity)) {
             assertThat(error(
@@ -151,7 +151,7 @@ final class MailTransportIT {
         Café, Inc <a@h>      | a@h (=?UTF-8?Q?Caf=C3=A9,_Inc?=)
         a@h                  | a@h
         """)
-    void nameAndAddressAreOneMailbox(String from, String header) throws Exception {
+    void displayNameAndAddressFormOneMailbox(String from, String header) throws Exception {
         try (SmtpServer server = plainServer()) {
             var target = new NotifySettings.Mail(
                     new Secret("smtp://localhost:" + server.port()), from, List.of("Doe, Jo <b@h>"));

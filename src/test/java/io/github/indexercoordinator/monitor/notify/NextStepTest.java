@@ -28,7 +28,7 @@ final class NextStepTest {
     }
 
     @Test
-    void everyCommandIsRecognized() throws Exception {
+    void nextStepRecognizesEverySubcommand() throws Exception {
         Configuration configured = Fleet.configuration("web1", "");
         CliEnvironment host = new CliEnvironment(() -> Duration.ZERO, Map.of(), ScriptedLauncher::new);
         Set<String> commands = CommandLines.create(file -> configured, configuration -> 0, host)

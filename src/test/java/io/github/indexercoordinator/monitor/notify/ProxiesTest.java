@@ -35,7 +35,7 @@ final class ProxiesTest {
     }
 
     @Test
-    void lowerCaseWinsAndMayHaveALogin() {
+    void lowerCaseProxyVariableWinsAndMayHaveALogin() {
         Proxies proxies = new Proxies(Map.of("http_proxy", "http://u:p%40@one:3128/", "HTTP_PROXY", "http://two"));
 
         assertThat(proxies.select(false, "example.com", 80).orElseThrow())
@@ -48,7 +48,7 @@ final class ProxiesTest {
     }
 
     @Test
-    void invalidVariableIsNamedButNotQuoted() {
+    void invalidProxyVariableIsNamedWithoutItsValue() {
         assertThatThrownBy(() ->
                         new Proxies(Map.of("https_proxy", "ftp://u:s3cret@proxy")).select(true, "example.com", 443))
                 .hasMessageStartingWith("https_proxy must be like")

@@ -52,7 +52,7 @@ final class RoutingTest {
     }
 
     @Test
-    void anyPatternSelectsAJobButNoneSelectsANode() throws Exception {
+    void jobFilterMatchesAnyOfItsPatternsButNeverANodeName() throws Exception {
         assertThat(routing(new Filter(List.of("fe*", "backup", "web*"), /* onlyCritical= */ false)))
                 .accepts(warning("feed"), critical("backup"))
                 .rejects(critical("flaky"), critical("web1"));

@@ -101,7 +101,7 @@ final class ShortOutageTest extends OutageFixture {
 
     /** A sender of an earlier release would not report the runs that the outage has dropped. */
     @Test
-    void nodeThatFollowsASenderOfAnEarlierReleaseReportsItsOwnOutageAtOnce() throws Exception {
+    void followerOfAnEarlierReleasesSenderReportsItsOwnOutageAtOnce() throws Exception {
         use(Setup.REDIS);
         SharedRecords records = new SharedRecords(List.copyOf(stores.values()), 1);
         for (String target : List.of("mail", "hook")) {
@@ -155,7 +155,7 @@ final class ShortOutageTest extends OutageFixture {
     }
 
     @Test
-    void lastingOutageIsSentSoonAfterRepeatedShortOnes() throws Exception {
+    void lastingOutageIsSentSoonAfterRepeatedShortOutages() throws Exception {
         start(Setup.REDIS);
         for (int i = 0; i < 3; i++) {
             outage("redis", 10);

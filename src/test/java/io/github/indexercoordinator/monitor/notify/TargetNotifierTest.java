@@ -55,7 +55,7 @@ final class TargetNotifierTest extends NotifierFixture {
 
     @ParameterizedTest
     @CsvSource({"true, 0", "false, 1"})
-    void onlyProgramsHearThatAProblemWasReplaced(boolean readByPeople, int resolved) {
+    void onlyProgramsAreNotifiedThatAProblemWasReplaced(boolean readByPeople, int resolved) {
         nodes.clear();
         nodes.add(node("web1", readByPeople));
         resolution = Resolution.REPLACED;
@@ -69,7 +69,7 @@ final class TargetNotifierTest extends NotifierFixture {
     }
 
     @Test
-    void peopleHearOfTheRecoveryIfTheyNeverHeardOfTheSuccessor() {
+    void operatorsGetTheRecoveryIfTheReplacementProblemWasNeverSent() {
         nodes.clear();
         nodes.add(node("web1", /* readByPeople= */ true));
         wanted = problem -> problem.is(ProblemKind.HUNG);
@@ -84,7 +84,7 @@ final class TargetNotifierTest extends NotifierFixture {
     }
 
     @Test
-    void unrelatedWarningOfTheSameJobIsNoSuccessor() {
+    void unrelatedWarningOfTheSameJobDoesNotReplaceAProblem() {
         nodes.clear();
         nodes.add(node("web1", /* readByPeople= */ true));
         Problem output = Problem.warning(ProblemKind.UNEXPECTED_OUTPUT, "feed", "feed printed output.", "");
@@ -101,7 +101,7 @@ final class TargetNotifierTest extends NotifierFixture {
     @ParameterizedTest
     @CsvSource({"60", "0"})
     @Tag("gate")
-    void jobThatPrintsInEverySecondRunIsDampedLikeOneThatFails(int secondsShown) {
+    void jobThatPrintsInEverySecondRunIsDampedLikeAFlappingJob(int secondsShown) {
         for (int run = 0; run < 25; run++) {
             Problem output = Problem.warning(ProblemKind.UNEXPECTED_OUTPUT, "feed", "feed printed output.", "")
                     .withSince(now);
@@ -250,7 +250,7 @@ final class TargetNotifierTest extends NotifierFixture {
 
     @Test
     @Tag("gate")
-    void openedAndResolvedAreRetriedUntilTheyArrive() {
+    void openedAndResolvedMessagesAreRetriedUntilTheyArrive() {
         remind = Duration.ZERO;
         refusal = Optional.of(Duration.ZERO);
         pass(5 * 3600, failing("feed", 1));
@@ -330,7 +330,7 @@ final class TargetNotifierTest extends NotifierFixture {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3})
-    void resolvedFollowsAlthoughTheStoreLostItsData(int offset) {
+    void resolvedMessageIsSentAlthoughTheStoreLostItsData(int offset) {
         pass(10 + offset, failing("feed", 1));
         Collections.reverse(nodes);
         store.forget();
@@ -356,7 +356,7 @@ final class TargetNotifierTest extends NotifierFixture {
     }
 
     @Test
-    void briefReturnKeepsTheFlapCount() {
+    void briefReturnOfAProblemKeepsItsFlapCount() {
         Problem down = Problem.warning(ProblemKind.NODE_GONE, "web4", "web4 is gone.", "Start it.");
         pass(20, down);
         pass(20);
@@ -416,7 +416,7 @@ final class TargetNotifierTest extends NotifierFixture {
     }
 
     @Test
-    void everyNodeReportsATotalOutageThatLastsTwoMinutesAndOneResolvesIt() {
+    void allNodesReportATwoMinuteTotalOutageAndOneNodeResolvesIt() {
         pass(10);
         Problem down = Problem.critical(ProblemKind.STORE_DOWN, "redis", "Redis is down.", "Start it.");
         pass(120, report(List.of(down), Set.of(), /* quorumLost= */ true));

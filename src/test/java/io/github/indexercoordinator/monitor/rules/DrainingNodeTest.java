@@ -100,7 +100,7 @@ final class DrainingNodeTest {
         price: {}            | ready    | 1 | false
         other: {}, added: {} | ready    | 1 | false
         """)
-    void beforeTheDrainOnlyTargetsArePassedToANewerNodeWithMoreJobs(
+    void senderRolePassesBeforeTheDrainOnlyToANewerNodeWithMoreJobs(
             String jobs, String state, int hoursAgo, boolean passed) throws Exception {
         fleet.observer = Optional.of(NodeReport.fromJson(new JsonFields(report("ready", 5))));
         otherNode(jobs, report(state, hoursAgo));

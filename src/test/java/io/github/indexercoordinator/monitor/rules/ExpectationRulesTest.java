@@ -32,7 +32,7 @@ final class ExpectationRulesTest {
 
     @ParameterizedTest
     @CsvSource({"0, 600, node-gone web3", "2, 600, ''", "3, 100, ''", "3, 130, too-few-nodes fleet"})
-    void minNodesReplacesGoneNodes(int minNodes, long seconds, String problems) throws Exception {
+    void minNodesReplacesNodeGoneWithTooFewNodes(int minNodes, long seconds, String problems) throws Exception {
         SnapshotBuilder fleet = new SnapshotBuilder("minNodes: " + minNodes, "");
         fleet.node("web3", Duration.ofSeconds(seconds), fleet.configuration, new JsonObject());
 

@@ -71,7 +71,7 @@ final class JobPolicyRulesTest {
     }
 
     @Test
-    void jobNeedsOneOfItsNodes() throws Exception {
+    void restrictedJobIsReportedIfNoneOfItsNodesIsUp() throws Exception {
         assertThat(new SnapshotBuilder("nodes: [db1]").problems()).isEqualTo("no-nodes price");
         assertThat(new SnapshotBuilder("nodes: [db1, 'web?']").problems()).isEmpty();
     }
@@ -102,7 +102,7 @@ final class JobPolicyRulesTest {
     }
 
     @Test
-    void restartOfTheOnlyEligibleNodeNotifiesNoOne() throws Exception {
+    void restartOfTheOnlyEligibleNodeSendsNoNotification() throws Exception {
         assertThat(problems("nodes: [db1]", nodes -> nodes)).map(Problem::quiet).containsExactly(false);
         assertThat(problems("nodes: [db1]", nodes -> nodes.withStopped(Map.of("db1", SnapshotBuilder.NOW))))
                 .map(Problem::quiet)

@@ -57,7 +57,7 @@ final class MagentoCronResolutionsTest {
         monitorCron: true, ignoreCronJobs: ["*"]  | cron_jobs | 9 |           | REMOVED
         monitorCron: true                         | cron_jobs | 9 |           | RECOVERED
         """)
-    void isRecoveredOnlyAfterASuccess(String settings, String subject, long left, String open, Resolution expected)
+    void cronProblemIsRecoveredOnlyAfterASuccess(String settings, String subject, long left, String open, Resolution expected)
             throws Exception {
         FleetSnapshot base = new SnapshotBuilder("").build();
         FleetSnapshot fleet = new FleetSnapshot(
@@ -79,7 +79,7 @@ final class MagentoCronResolutionsTest {
     }
 
     @Test
-    void settingsAreReloadableAndHashedOnlyIfSet() throws Exception {
+    void cronMonitorSettingsAreReloadableAndHashedOnlyIfSet() throws Exception {
         Configuration before = load("");
         ReloadPlan plan = ReloadPlan.of(before, load("monitorCron: true, ignoreCronJobs: [a]"));
 

@@ -25,7 +25,7 @@ final class MissingStoreTest {
     private static final String HEAD_START = "leaves its runs to the nodes that reach both stores for up to 30 s";
 
     @Test
-    void nodeWithoutAStoreAndItsPeersSayThatItLeavesItsRuns() throws Exception {
+    void storeDownSaysThatTheNodeLeavesItsRunsToOtherNodes() throws Exception {
         for (String store : List.of("redis", "mysql")) {
             SnapshotBuilder fleet = new SnapshotBuilder("");
             lose(fleet, "web1", store, List.of("web2"));
@@ -54,7 +54,7 @@ final class MissingStoreTest {
     }
 
     @Test
-    void readerWithoutAnyStoreSpeaksOnlyForItself() throws Exception {
+    void readerWithoutAnyStoreReportsOnlyItsOwnOutage() throws Exception {
         SnapshotBuilder fleet = new SnapshotBuilder("");
         fleet.observer = fleet.build().liveNodes().get(0).report();
         fleet.storeError = Optional.of("refused");
@@ -115,7 +115,7 @@ final class MissingStoreTest {
     }
 
     @Test
-    void queuedRunIsLookedForOnlyWhileAnotherNodeLacksRedisAndTheJobCanStart() throws Exception {
+    void queuedRunIsPolledOnlyWhileAnotherNodeLacksRedisAndTheJobCanStart() throws Exception {
         SnapshotBuilder fleet = new SnapshotBuilder("");
         lose(fleet, "web2", "redis", List.of("web1"));
         assertThat(fleet.build().queuedWithoutEvent()).isEmpty();

@@ -43,7 +43,7 @@ final class NodeRulesTest {
     }
 
     @Test
-    void fileThatLacksTheJobsOfAnApplicationIsNotToBeDeployed() throws Exception {
+    void mismatchWithJobsConfiguredInCodeDoesNotAdviseDeployingTheFile() throws Exception {
         SnapshotBuilder fleet = new SnapshotBuilder("", "command: []");
         var inCode = new SnapshotBuilder("", "command: [], ttl: 90s").configuration;
         fleet.node("web1", Duration.ZERO, inCode, JsonObject.of("handlers", JsonArray.of("price")));

@@ -48,7 +48,7 @@ final class OverlapRuleTest {
     }
 
     @Test
-    void groupsAndDeploymentsAreSubjectsToo() throws Exception {
+    void overlapsOfGroupsAndDeploymentsAreReported() throws Exception {
         SnapshotBuilder fleet = new SnapshotBuilder("group: catalog");
         assertThat(fleet.report().isUnknown(new Problem.Key("overlap", "deployment")))
                 .isTrue();

@@ -90,7 +90,7 @@ final class PausedJobTest {
     }
 
     @Test
-    void newestOrderWinsAfterADataLoss() throws Exception {
+    void newestPauseOrResumeWinsAfterADataLoss() throws Exception {
         fleet.time().advance(Duration.ofDays(57 * 365)); // Pauses are numbered by the time since 2024.
         ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: {}, b: {} }");
         shop.pause("a", Duration.ofHours(1));

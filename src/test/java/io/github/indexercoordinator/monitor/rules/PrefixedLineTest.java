@@ -22,7 +22,7 @@ final class PrefixedLineTest {
     }
 
     @Test
-    void retriesNeedNoNodeAndHideNoFailure() throws Exception {
+    void retriesOfAPrefixedLineNeedNoNodeAndHideNoFailure() throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, "jobs: { a: { command: [], retries: [30s] } }");
         assertThat(shop.problems()).isEmpty();
 
@@ -33,7 +33,7 @@ final class PrefixedLineTest {
     }
 
     @Test
-    void inheritedRetriesDoNotHideAnOverdueLine() throws Exception {
+    void inheritedRetriesDoNotHideAnOverduePrefixedLine() throws Exception {
         SnapshotBuilder snapshot = new SnapshotBuilder("defaults: { retries: [30s] }", "command: [], expectEvery: 1m");
         snapshot.ran("web1", "exec", "succeeded", Duration.ofHours(1));
         assertThat(snapshot.problems()).isEqualTo("overdue price");

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 final class ProblemKindTest {
     /** The labels are public names, so this also catches a renamed constant. */
     @Test
-    void manualListsExactlyTheKinds() throws Exception {
+    void manualListsExactlyTheProblemKinds() throws Exception {
         List<String> documented = Files.readAllLines(Path.of("docs/reference/problems-and-metrics.md")).stream()
                 .dropWhile(line -> !line.startsWith("| Kind "))
                 .takeWhile(line -> line.startsWith("|"))

@@ -27,7 +27,7 @@ final class RemediesTest {
     }
 
     @Test
-    void stoppingAHungRunKeepsTheQueuedOne() throws Exception {
+    void stoppingAHungRunKeepsTheQueuedRun() throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, "jobs: { a: { hungAfter: 1m, whenBusy: queue } }");
         fleet.trigger("web1", "a", "t1");
         assertThat(remedy(shop, "hung a")).contains("drop any queued run: indexer-coordinator cancel a");
@@ -43,7 +43,7 @@ final class RemediesTest {
     }
 
     @Test
-    void stoppingARunThatKeepsBeingInterruptedKeepsTheQueuedOne() throws Exception {
+    void stoppingARunThatKeepsBeingInterruptedKeepsTheQueuedRun() throws Exception {
         String jobs = "jobs: { a: { whenBusy: queue } }";
         ObservedFleet shop = new ObservedFleet(fleet, jobs);
         fleet.trigger("web1", "a", "t1");
@@ -128,7 +128,7 @@ final class RemediesTest {
     }
 
     @Test
-    void interruptedLineIsRerunWithoutTheSlotThatItHasUsed() throws Exception {
+    void remedyForAnInterruptedPrefixedLineOmitsTheSlotOption() throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, "jobs: { a: { command: [] } }");
         shop.attempt("a", shop.slotCall()).kill();
         assertThat(remedy(shop, "interrupted a")).endsWith("run its crontab line without --slot");
@@ -152,7 +152,7 @@ final class RemediesTest {
     }
 
     @Test
-    void pauseAfterAFailedDeploymentIsEndedAgain() throws Exception {
+    void remedyForAFailedDeploymentResumesTheJobsThatItPauses() throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, "jobs: { a: {} }");
         shop.exec("--all").exit(1);
 

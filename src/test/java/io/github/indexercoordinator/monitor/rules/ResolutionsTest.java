@@ -29,7 +29,7 @@ final class ResolutionsTest {
 
     @ParameterizedTest
     @CsvSource({"0, recovered", "1, replaced", "-1, removed"})
-    void hungRunThatSucceedsFailsOrIsCancelled(int exitCode, String resolution) throws Exception {
+    void resolutionOfAHungRunDependsOnHowTheRunEnds(int exitCode, String resolution) throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: { hungAfter: 1m } }");
         fleet.trigger("web1", "a", "t1");
         fleet.advanceSeconds(100);
@@ -48,7 +48,7 @@ final class ResolutionsTest {
 
     @Test
     @Tag("slow")
-    void failedDeploymentExpires() throws Exception {
+    void problemOfAFailedDeploymentExpiresAfterADay() throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: {} }");
         shop.exec("--all").exit(1);
         fleet.advanceSeconds(24 * 3600 + 60);
@@ -130,7 +130,7 @@ final class ResolutionsTest {
     }
 
     @Test
-    void unreadableLedgerRecoversOnlyIfEveryStoreReturnsAReadableOne() throws Exception {
+    void unreadableLedgerRecoversOnlyIfEveryStoresCopyIsReadable() throws Exception {
         SnapshotBuilder fleet = new SnapshotBuilder("");
         Problem unreadable = stored("unreadable-state", "price");
 
@@ -177,7 +177,7 @@ final class ResolutionsTest {
         "killed-children, price, EXPIRED",
         "kind-of-a-newer-release, price, EXPIRED"
     })
-    void absenceAloneIsNoRecovery(String kind, String subject, Resolution expected) throws Exception {
+    void absenceOfAProblemAloneDoesNotProveRecovery(String kind, String subject, Resolution expected) throws Exception {
         HealthReport report = new SnapshotBuilder("").report();
         assertThat(report.resolutions().apply(stored(kind, subject))).isEqualTo(expected);
     }

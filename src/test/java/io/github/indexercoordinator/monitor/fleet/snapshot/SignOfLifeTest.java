@@ -32,14 +32,14 @@ final class SignOfLifeTest {
         "14, no heartbeat for 46 s, false",
         "90, renewed 0 s ago, true"
     })
-    void threeMissedHeartbeatsAreNoSignOfLife(int left, String text, boolean alive) {
+    void holderIsNotAliveAfterMoreThanThreeMissedHeartbeats(int left, String text, boolean alive) {
         SignOfLife sign = seen("web1:7:0123456789abcdef", left).orElseThrow();
         assertEquals(text, sign.text());
         assertEquals(alive, sign.alive());
     }
 
     @Test
-    void ofAnotherProgramsOrARevokedLockNothingIsKnown() {
+    void externalOrRevokedLockHasNoSignOfLife() {
         assertEquals(Optional.empty(), seen("shell", 14));
         assertEquals(Optional.empty(), seen("revoked:web1:7:0123456789abcdef", 14));
     }

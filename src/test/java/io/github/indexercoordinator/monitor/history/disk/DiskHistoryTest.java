@@ -250,7 +250,7 @@ final class DiskHistoryTest {
     }
 
     @Test
-    void theNewestRunAndTheNewestFailureOutlastTheirAge() {
+    void newestRunAndNewestFailureOutlastTheRetentionPeriod() {
         Node before = new Node();
         SampleRun oldFailure = before.end(before.begin("price", "failed", "http", 5_000));
         SampleRun failure = before.end(before.begin("price", "failed", "http", 5_000));
@@ -270,7 +270,7 @@ final class DiskHistoryTest {
 
     @Test
     @Tag("gate")
-    void frequentAndVerboseJobsDoNotPushOutANightlyOne() throws IOException {
+    void frequentAndVerboseJobsDoNotEvictANightlyJob() throws IOException {
         Node node = new Node(20_000_000, 1_000_000);
         List<SampleRun> nightly = List.of(node.run("nightly", 5_000), node.run("nightly", 5_000));
         SampleRun verbose = node.run("verbose", 100_000);
@@ -298,7 +298,7 @@ final class DiskHistoryTest {
     }
 
     @Test
-    void theJobWithTheMostFilesLosesThemAtTheLimit() {
+    void fileLimitEvictsFromTheJobWithTheMostFiles() {
         Retention retention = new Retention(KEEP, Long.MAX_VALUE, Limits.OUTPUT_FILES);
         RunDirectory nightly = RunDirectory.of(root(), "nightly", false);
         RunDirectory frequent = RunDirectory.of(root(), "frequent", false);
@@ -394,7 +394,7 @@ final class DiskHistoryTest {
 
     @Test
     @Tag("gate")
-    void runsInQuickSuccessionAreAllStoredAndTheLastOneOutlastsItsSegment() {
+    void runsInQuickSuccessionAreAllStoredAndTheLastOutlastsItsSegment() {
         Node node = new Node();
         List<SampleRun> all = new ArrayList<>();
         for (int i = 0; i < 20; i++) {

@@ -51,7 +51,7 @@ final class CompletenessRuleIT {
     }
 
     @Test
-    void aNewFleetIsCompleteForAnyPeriod() throws Exception {
+    void historyOfANewFleetIsCompleteForAnyPeriod() throws Exception {
         LossReporter web1 = join("web1");
         EventId position = position(link);
         append(NAMES.stream(), "*");
@@ -65,7 +65,7 @@ final class CompletenessRuleIT {
     }
 
     @Test
-    void aNewFleetMayStartBeforeRedis() {
+    void historyOfANewFleetThatStartsBeforeRedisIsComplete() {
         LossReporter web1 = new LossReporter(link, "web1", NAMES, Optional::empty, MAX_LENGTH);
         web1.observeDown();
         answer(web1.flush());
@@ -88,7 +88,7 @@ final class CompletenessRuleIT {
 
     @Test
     @Tag("gate")
-    void aNodeThatFellSilentMayHaveTakenEventsWithIt() throws Exception {
+    void nodeWhoseHeartbeatsStopCausesAHistoryGap() throws Exception {
         join("web1");
         EventId position = position(link);
         long silence = Membership.GONE_AFTER.toMillis();
@@ -101,7 +101,7 @@ final class CompletenessRuleIT {
     }
 
     @Test
-    void aFailoverIsAGapWithoutAnyReport() throws Exception {
+    void failoverCausesAHistoryGapWithoutAnyReport() throws Exception {
         try (RedisProcess replica = new RedisProcess().start()) {
             join("web1");
             EventId position = position(link);
@@ -123,7 +123,7 @@ final class CompletenessRuleIT {
     }
 
     @Test
-    void aRunOnDiskTellsAnEmptiedServerFromANewOne() throws Exception {
+    void runOnDiskDistinguishesAnEmptiedServerFromANewServer() throws Exception {
         LossReporter web1 = join("web1");
         answer(web1.reportEarlierRun(Instant.now().minus(Duration.ofHours(1))));
 
@@ -165,7 +165,7 @@ final class CompletenessRuleIT {
     }
 
     @Test
-    void aCleanStopNeedsNoHdel() throws Exception {
+    void cleanStopCausesNoGapWithoutTheHdelPermission() throws Exception {
         server.ask("ACL", "SETUSER", "coordinator", "-hdel");
         answer(join("web1").leave());
         join("web1");

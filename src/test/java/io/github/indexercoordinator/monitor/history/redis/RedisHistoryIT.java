@@ -78,7 +78,7 @@ class RedisHistoryIT {
     }
 
     @Test
-    void theNewestComeFirstAndSkipsOnlyWhenAskedFor() throws Exception {
+    void eventsAreNewestFirstAndIncludeSkipsOnlyOnRequest() throws Exception {
         append(NAMES.stream(), "1000-0", "price", "lock-won");
         append(NAMES.skips(), "1000-5", "price", "skipped");
         append(NAMES.stream(), "2000-0", "price", "released");
@@ -90,7 +90,7 @@ class RedisHistoryIT {
     }
 
     @Test
-    void whereAPageEndsTheNextOneGoesOn() throws Exception {
+    void nextPageContinuesWhereThePreviousPageEnded() throws Exception {
         append(NAMES.stream(), "1000-0", "price", "lock-won");
         append(NAMES.skips(), "1000-5", "price", "skipped");
         append(NAMES.stream(), "2000-0", "price", "released");
@@ -159,7 +159,7 @@ class RedisHistoryIT {
     }
 
     @Test
-    void entriesFromBeforeARestartProveNothing() throws Exception {
+    void entriesFromBeforeARedisRestartDoNotProveCompleteness() throws Exception {
         append(NAMES.stream(), "1000-0", "price", "lock-won");
         server.ask("ACL", "SETUSER", "default", "+info");
 
@@ -176,7 +176,7 @@ class RedisHistoryIT {
     }
 
     @Test
-    void oneIndexersEventsAreFoundAmongThousandsOfOthers() throws Exception {
+    void eventsOfOneJobAreFoundAmongThousandsOfOthers() throws Exception {
         append(NAMES.stream(), "1-0", "stock", "lock-won");
         redis.tell(
                 "EVAL",
@@ -190,7 +190,7 @@ class RedisHistoryIT {
     }
 
     @Test
-    void whatIsNoEventIsPassedOver() throws Exception {
+    void streamEntriesThatAreNotEventsAreIgnored() throws Exception {
         append(NAMES.stream(), "1-0", "price", "of-a-later-version");
         redis.tell("XADD", NAMES.stream(), "2-0", "event", "{half");
         redis.tell("XADD", NAMES.stream(), "3-0", "another", "program");
@@ -200,7 +200,7 @@ class RedisHistoryIT {
 
     /** Otherwise, any client that can write to the stream could exhaust the reader's memory. */
     @Test
-    void whatWouldTakeTooMuchMemoryIsPassedOver() throws Exception {
+    void oversizedOrNestedEventsAreIgnored() throws Exception {
         append(NAMES.stream(), "1-0", "price", "lock-won");
         List<String> parts = Collections.nCopies(Limits.EVENT_PARTS + 1, "x");
         for (Object large : List.of("x".repeat(Limits.EVENT_BYTES), parts, new JsonObject(), List.of(List.of()))) {
@@ -220,7 +220,7 @@ class RedisHistoryIT {
     }
 
     @Test
-    void aServerThatIsGoneIsAFailure() throws Exception {
+    void historyReadFailsIfRedisIsDown() throws Exception {
         assertEquals(List.of(), events(Optional.empty(), 0, 9, false));
         server.close();
 
