@@ -14,7 +14,7 @@ class BackoffTest {
     private final Backoff backoff = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(2), new Random(1));
 
     @Test
-    void doublesUpToItsLimitWithinItsJitter() {
+    void backoffDoublesUpToItsLimitWithinItsJitter() {
         for (long whole : List.of(100L, 200L, 400L, 800L, 1600L, 2000L, 2000L)) {
             long wait = backoff.next().toMillis();
             assertTrue(wait >= whole / 2 && wait <= whole, wait + " ms of " + whole);
@@ -22,14 +22,14 @@ class BackoffTest {
     }
 
     @Test
-    void beginsAnewAfterReset() {
+    void backoffRestartsFromItsFirstDelayAfterAReset() {
         Stream.generate(backoff::next).limit(10).forEach(wait -> assertTrue(wait.toMillis() > 0));
         backoff.reset();
         assertTrue(backoff.next().toMillis() <= 100);
     }
 
     @Test
-    void differsFromNodeToNode() {
+    void backoffDelaysAreRandomized() {
         long distinct = Stream.generate(() -> {
                     backoff.reset();
                     return backoff.next();
