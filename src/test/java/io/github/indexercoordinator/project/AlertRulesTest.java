@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class AlertRulesTest {
     @Test
     @Tag("gate")
-    void promtoolFindsNoFaultInTheRules() throws Exception {
+    void alertRulesPassTheirPromtoolTests() throws Exception {
         assumeTrue(installed("promtool"), "promtool is not installed: the alert rules are not checked by it");
         Process check = new ProcessBuilder("promtool", "test", "rules", "src/test/resources/prometheus-rules-test.yml")
                 .redirectErrorStream(true)
@@ -31,7 +31,7 @@ class AlertRulesTest {
     }
 
     @Test
-    void theDashboardIsWhatGrafanaTakes() throws IOException {
+    void dashboardPanelsHaveUniqueIdsAndQueries() throws IOException {
         Set<Integer> ids = new HashSet<>();
         for (JsonObject panel : panels()) {
             assertTrue(ids.add(panel.getInteger("id")), panel::encode);

@@ -69,14 +69,14 @@ final class EventBusExampleIT {
     }
 
     @Test
-    void pageShowsTheWholeSource() throws Exception {
+    void manualShowsTheWholeSourceOfTheEventBusExample() throws Exception {
         MarkdownPage page = MarkdownPage.read(Path.of("docs/reference/embedding.md"));
 
         assertThat(page.section("Use the event bus").codeBlocks("java")).containsExactly(Files.readString(SOURCE));
     }
 
     @Test
-    void reactsToItsRunAndStopsOnASignal() throws Exception {
+    void eventBusExampleReactsToItsRunAndStopsOnASignal() throws Exception {
         redis.start();
 
         Process example = startExample(Map.of());
@@ -90,7 +90,7 @@ final class EventBusExampleIT {
     }
 
     @Test
-    void reactsOnceToEachSuccessOfItsJobOnAnotherNode() throws Exception {
+    void eventBusExampleReactsOnceToEachSuccessOnAnotherNode() throws Exception {
         Promise<Void> firstRun = Promise.promise();
         List<JsonObject> releases = new CopyOnWriteArrayList<>();
         AtomicInteger runs = new AtomicInteger();
@@ -134,7 +134,7 @@ final class EventBusExampleIT {
     }
 
     @Test
-    void exitsIfTheNodeCannotStart() throws Exception {
+    void eventBusExampleExitsIfTheNodeCannotStart() throws Exception {
         redis.start();
 
         assertExits(1, startExample(Map.of("COORDINATOR_LOCK_TTL", "soon")));

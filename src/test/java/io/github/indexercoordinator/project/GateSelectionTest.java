@@ -27,7 +27,7 @@ final class GateSelectionTest {
 
     /** Maven ignores a name that matches nothing, so a renamed test would silently leave the gate. */
     @Test
-    void everyListedTestExists() throws Exception {
+    void everyListedGateTestExists() throws Exception {
         List<Path> sources;
         try (Stream<Path> files = Files.walk(Path.of("src/test/java"))) {
             sources = files.toList();
@@ -85,7 +85,7 @@ final class GateSelectionTest {
     }
 
     @Test
-    void subclassesInheritChangesAndTags() throws Exception {
+    void gateSelectionAppliesChangesAndTagsToSubclasses() throws Exception {
         createRepository();
         project.write("src/test/java/Contract.java", "abstract class Contract {}");
         project.write("src/test/java/SqlContract.java", SLOW + "abstract class SqlContract extends Contract {}");

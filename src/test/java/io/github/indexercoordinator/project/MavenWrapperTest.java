@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("gate")
 final class MavenWrapperTest {
     @Test
-    void installsMavenWithoutCurlWgetOrUnzip(@TempDir Path folder) throws Exception {
+    void wrapperInstallsMavenWithoutCurlWgetOrUnzip(@TempDir Path folder) throws Exception {
         ScratchProject project = new ScratchProject(folder);
         project.copyScript("mvnw");
         project.write("java-home", System.getProperty("java.home"));

@@ -18,7 +18,7 @@ final class PhpLayersTest {
     private static final Pattern REFERENCE = Pattern.compile("IndexerCoordinator\\\\Cron\\\\(\\w+)");
 
     @Test
-    void folderUsesOnlyTheFoldersBelowIt() throws IOException {
+    void phpFolderUsesOnlyTheFoldersBelowIt() throws IOException {
         MarkdownPage page = MarkdownPage.read(Path.of("docs/internals/magento.md"));
         List<String> layers = find(TABLE_ROW, page.section("The PHP package").text());
 
