@@ -48,17 +48,17 @@ final class FileRequestIT {
 
     @ParameterizedTest
     @EnumSource
-    void everyConnectionIsClosedWithoutAReply(Form form) throws Exception {
+    void mysqlFileRequestClosesEveryConnectionWithoutAReply(Form form) throws Exception {
         assertRefused(form, request("private"));
     }
 
     @Test
-    void aMissingFileIsRefusedInTheSameWay() throws Exception {
+    void mysqlRequestForAMissingFileIsRefusedInTheSameWay() throws Exception {
         assertRefused(Form.COMMAND, request("missing"));
     }
 
     @Test
-    void aRequestAfterOtherResultsIsRefused() throws Exception {
+    void mysqlFileRequestAfterOtherResultsIsRefused() throws Exception {
         assertRefused(
                 Form.COMMAND,
                 OK_WITH_MORE_RESULTS,

@@ -125,7 +125,7 @@ final class OutboundTlsIT {
 
     @ParameterizedTest
     @EnumSource
-    void storesAreTrusted(Form form) throws Exception {
+    void storesWithATrustedCertificateAreAccepted(Form form) throws Exception {
         String job = form.name().toLowerCase(Locale.ROOT);
         CoordinatorProcess process = installation.start(
                 form, redis(HOST) + mysql(HOST) + JOB.replace("feed", job), "exec", job, "--", "true");
