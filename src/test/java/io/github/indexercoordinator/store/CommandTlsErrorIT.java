@@ -46,7 +46,7 @@ final class CommandTlsErrorIT {
     }
 
     @Test
-    void onlyANodeRetries() throws Exception {
+    void failedTlsLoginIsRetriedByANodeButNotByACommand() throws Exception {
         int port = MariadbProcess.shared().port();
         try (FaultProxy ofCommand = new FaultProxy("127.0.0.1", port);
                 FaultProxy ofNode = new FaultProxy("127.0.0.1", port)) {

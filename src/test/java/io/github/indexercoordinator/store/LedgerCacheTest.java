@@ -169,7 +169,7 @@ final class LedgerCacheTest {
     }
 
     @Test
-    void lateReplyDoesNotReplaceANewerOne() {
+    void lateReplyDoesNotReplaceANewerCacheEntry() {
         List<Promise<Void>> replies = new ArrayList<>();
         LedgerCache slow = cacheOf(new DelayedReplies(redis, replies));
         Future<Map<String, Entry>> older = slow.refresh(PRICE);
@@ -202,7 +202,7 @@ final class LedgerCacheTest {
     }
 
     @Test
-    void onlyTheRestoredCopyOfTwoIsParsedAgain() {
+    void onlyTheChangedCopyOfALedgerIsParsedAgain() {
         SilenceableStore mysql = store("mysql");
         LedgerCache both = cacheOf(redis, mysql);
         redis.remembers("price", JsonObject.of("fence", 5));
@@ -218,7 +218,7 @@ final class LedgerCacheTest {
     }
 
     @Test
-    void copyOfAStoreCountsOnlyWhileItResponds() {
+    void ledgerCopyCountsOnlyWhileItsStoreResponds() {
         SilenceableStore mysql = store("mysql");
         LedgerCache both = cacheOf(redis, mysql);
         mysql.remembers("price", JsonObject.of("fence", 7));

@@ -38,7 +38,7 @@ class StoreHealthTest {
     }
 
     @Test
-    void eachChangeIsToldOnce() {
+    void eachChangeOfStoreHealthIsReportedOnce() {
         health.listenerFor("redis").up();
         refuse("redis");
         refuse("redis");
@@ -48,7 +48,7 @@ class StoreHealthTest {
     }
 
     @Test
-    void aStoreThatIsDownFromTheStartIsTold() {
+    void storeThatIsDownFromTheStartIsReported() {
         refuse("redis");
         assertEquals(List.of("redis down: refused"), told);
         assertEquals(Optional.of("refused"), health.error("redis"));
@@ -56,7 +56,7 @@ class StoreHealthTest {
     }
 
     @Test
-    void aNodeIsReadyWhenOneStoreAndEveryRequiredOneResponds() {
+    void nodeIsReadyWhenOneStoreAndEveryRequiredStoreRespond() {
         List<Member> members = List.of(member("redis", false), member("mysql", true));
         assertEquals(List.of("no lock store responds: redis, mysql"), health.whyUnavailable(new LockStores(members)));
         health.listenerFor("redis").up();

@@ -25,14 +25,14 @@ final class ClientRouteTest {
         "NAT that keeps the port,        10.0.0.7,  10.0.0.1:40000,  false",
         "proxy on the database's server, 10.0.0.7,  localhost:40000, false"
     })
-    void routeIsDirectOnlyIfTheServerShowsOurOwnEnd(String name, String local, String listed, boolean direct) {
+    void routeIsDirectOnlyIfTheServerListsOurOwnAddress(String name, String local, String listed, boolean direct) {
         ClientRoute route = new ClientRoute(listed, Optional.of(new InetSocketAddress(local, 40000)), 3306, 3306, "db");
 
         assertThat(route.isDirect(Set::of)).isEqualTo(direct);
     }
 
     @Test
-    void localProxyThatHappensToUseOurPortProvesNothing() {
+    void localProxyThatHappensToUseOurPortIsNotADirectRoute() {
         ClientRoute route = new ClientRoute("127.0.0.1:40000", Optional.of(LOCAL), 6033, 3306, "db");
         TcpConnection ofProxy = new TcpConnection(LOCAL, new InetSocketAddress(InetAddress.getLoopbackAddress(), 3306));
 
@@ -41,7 +41,7 @@ final class ClientRouteTest {
     }
 
     @Test
-    void socketFileNeedsTheServerOnThisHostAndPort() {
+    void socketFileIsADirectRouteOnlyToAServerOnThisHostAndPort() {
         assertThat(bySocket("localhost", 3306, HostName.current())).isTrue();
         assertThat(bySocket("localhost", 3307, HostName.current())).isFalse();
         assertThat(bySocket("localhost", 3306, "a container")).isFalse();

@@ -58,7 +58,7 @@ final class DatabaseAddressIT {
     }
 
     @Test
-    void anyOtherAddressWithTheSamePortIsUnknown() throws Exception {
+    void otherAddressWithTheDatabasePortIsUnknownWithoutDns() throws Exception {
         MariadbProcess server = MariadbProcess.shared();
         MysqlSessions sessions = sessionsWithoutDns(server);
         InetAddress other = InetAddress.getByAddress(new byte[] {10, 0, 0, 2});

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(VertxExtension.class)
 class DeadlineQueueTest {
     @Test
-    void whatWasAnsweredIsNotKeptUntilItWouldHaveBeenLate(Vertx vertx) throws Exception {
+    void answeredRequestIsNotRetainedUntilItsDeadline(Vertx vertx) throws Exception {
         DeadlineQueue queue = new DeadlineQueue(vertx, Duration.ofHours(1), () -> {});
 
         WeakReference<byte[]> answer = answered(queue);
@@ -30,7 +30,7 @@ class DeadlineQueueTest {
     }
 
     @Test
-    void limitCountsFromThePreviousReply(Vertx vertx) {
+    void deadlineCountsFromThePreviousReply(Vertx vertx) {
         Promise<Long> overdueAt = Promise.promise();
         Duration limit = Duration.ofMillis(200);
         DeadlineQueue queue = new DeadlineQueue(vertx, limit, () -> overdueAt.complete(System.nanoTime()));

@@ -79,7 +79,7 @@ final class LoginGateTest {
     @ParameterizedTest
     @EnumSource(names = {"SILENT", "ABORTED"})
     @Tag("gate")
-    void dayHasFewerThanAHundredUnfinishedHandshakes(Failure kind) {
+    void dayLongOutageCausesFewerThanAHundredUnfinishedHandshakes(Failure kind) {
         fault = kind;
 
         assertThat(loginsDuring(Duration.ofDays(1))).isLessThan(100);
@@ -88,7 +88,7 @@ final class LoginGateTest {
 
     @ParameterizedTest
     @EnumSource(names = {"SILENT", "ABORTED"})
-    void waitingCommandAddsTwoLoginsToTheFirstOfEachSession(Failure kind) {
+    void waitingCommandMakesOneLoginPerSessionAndTwoMore(Failure kind) {
         fault = kind;
         gate.limit(Duration.ofHours(1));
 
@@ -102,7 +102,7 @@ final class LoginGateTest {
     }
 
     @Test
-    void mixedFailuresAndReloadsShareTheBudget() {
+    void mixedFailuresAndReloadsShareTheLoginBudget() {
         for (int minute = 0; minute < Duration.ofDays(1).toMinutes(); minute++) {
             fault = random.nextBoolean() ? Failure.SILENT : Failure.ABORTED;
             time.advance(Duration.ofMinutes(1));
@@ -153,7 +153,7 @@ final class LoginGateTest {
     }
 
     @Test
-    void refusedPortIsNeverSlowedDown() {
+    void loginsToARefusedPortAreNeverSlowedDown() {
         time.advance(MOMENT);
         fault = Failure.HARMLESS;
         time.advance(Duration.ofHours(3));
@@ -164,7 +164,7 @@ final class LoginGateTest {
     }
 
     @Test
-    void reloadAllowsOneProbeAndEverySessionNamesTheNext() {
+    void reloadAllowsOneProbeAndEverySessionReportsTheNextAttempt() {
         time.advance(Duration.ofHours(6));
         gate.probeNow();
 
@@ -187,7 +187,7 @@ final class LoginGateTest {
     }
 
     @Test
-    void successRestoresTheFullPace() {
+    void successfulLoginRestoresTheFullLoginRate() {
         time.advance(Duration.ofHours(3));
         gate.succeeded(() -> {});
 

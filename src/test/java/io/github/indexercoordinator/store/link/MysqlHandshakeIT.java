@@ -85,7 +85,7 @@ final class MysqlHandshakeIT {
     }
 
     @Test
-    void onlyOneLinkProbesASilentServer() throws Exception {
+    void onlyOneConnectionProbesAnUnresponsiveServer() throws Exception {
         int port = serve(client -> {});
 
         assertThat(failure(port, 1)).hasMessageContaining("no response");
@@ -144,7 +144,7 @@ final class MysqlHandshakeIT {
     }
 
     @Test
-    void onlyUnfinishedHandshakesCount() throws Exception {
+    void onlyUnfinishedHandshakesSlowDownLogins() throws Exception {
         String server = MariadbProcess.shared().uri("shop");
         assertThat(startsProbing(server.replace("mysql:", "mysqls:"))).isTrue();
         assertThat(startsProbing(server.replace("test@", "test:wrong@"))).isFalse();

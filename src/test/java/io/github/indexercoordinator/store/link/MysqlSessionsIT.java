@@ -90,7 +90,7 @@ final class MysqlSessionsIT {
     }
 
     @Test
-    void reusedPortOrIdIsSpared() throws Exception {
+    void sessionWithAReusedPortOrIdIsNotKilled() throws Exception {
         MariadbProcess server = MariadbProcess.shared();
         MysqlProbe other = new MysqlProbe(vertx, server.uri("shop"));
         Session session = sessionOf(other);
@@ -116,7 +116,7 @@ final class MysqlSessionsIT {
     }
 
     @Test
-    void orphanNeedsItsIdOrAStatementFromBeforeTheExit() throws Exception {
+    void orphanIsIdentifiedByItsIdOrByAStatementOlderThanTheExit() throws Exception {
         MariadbProcess server = MariadbProcess.shared();
         MysqlSessions sessions = sessions(server.uri("shop"), "");
         Session orphan = leaveRunning("DO BENCHMARK(1000000000000, 1)", server);
@@ -156,7 +156,7 @@ final class MysqlSessionsIT {
     }
 
     @Test
-    void behindAProxyAMatchingPortProvesNothing() throws Exception {
+    void matchingPortIdentifiesNoSessionBehindAProxy() throws Exception {
         try (FaultProxy proxy =
                 new FaultProxy("127.0.0.1", MariadbProcess.shared().port())) {
             String uri = MariadbProcess.uri(proxy.port(), "shop");
@@ -172,7 +172,7 @@ final class MysqlSessionsIT {
 
     @Tag("slow")
     @Test
-    void findsClientsByNameThroughTcpAndThroughASocketFile() throws Exception {
+    void clientListedByHostNameIsFoundOverTcpAndASocketFile() throws Exception {
         try (MariadbProcess server = new MariadbProcess("--skip-name-resolve=0").start()) {
             Session command = sessionOf(new MysqlProbe(vertx, server.uri("shop").replace("test@", "root@")));
             String root = "mysql://root@127.0.0.1:" + server.port() + "/shop";

@@ -80,7 +80,7 @@ final class NameWatchIT {
     }
 
     @Test
-    void differentRedisIsReportedOnceItIsWritableAndUntilTheNameIsBack() throws Exception {
+    void differentRedisIsReportedOnceWritableUntilTheNameMovesBack() throws Exception {
         try (RedisProcess old = new RedisProcess().start();
                 RedisProcess other = new RedisProcess().start()) {
             NameWatch watch = watch(old);

@@ -21,7 +21,7 @@ class PacedAcceptsIT {
     private static final int CLIENTS = 300;
 
     @Test
-    void whileTheFirstIsLookedAtTheOthersWaitWithTheKernel() throws Exception {
+    void connectionsWaitInTheKernelWhileTheFirstIsHandled() throws Exception {
         Vertx vertx = PacedAccepts.vertx(new VertxOptions(), null);
         CompletableFuture<Void> allAreThere = new CompletableFuture<>();
         CompletableFuture<Long> taken = new CompletableFuture<>();

@@ -17,7 +17,7 @@ class RedisAddressTest {
     }
 
     @Test
-    void printsItselfWithoutItsPassword() {
+    void redisAddressIsPrintedWithoutItsPassword() {
         RedisAddress options = of("redis://:s3cret@db.example/2");
         assertFalse(options.toString().contains("s3cret"), options::toString);
         assertEquals("db.example:6379", options.hostAndPort());
@@ -32,7 +32,7 @@ class RedisAddressTest {
                 "redis://:s3cret@ho st",
                 "redis://:s3cret%@host"
             })
-    void refusesWhatIsNoAddressWithoutRepeatingIt(String uri) {
+    void invalidRedisAddressIsRejectedWithoutQuotingItsPassword(String uri) {
         String message =
                 assertThrows(IllegalArgumentException.class, () -> of(uri)).toString();
         assertTrue(message.contains("address"), message);
@@ -40,7 +40,7 @@ class RedisAddressTest {
     }
 
     @Test
-    void nameTravelsWithTheAddress() {
+    void clientNameIsAddedToTheRedisEndpoint() {
         assertEquals(
                 "redis://h/1?protocol=2&client=role",
                 RedisClient.options(of("redis://h/1?protocol=2"), Duration.ofSeconds(5))

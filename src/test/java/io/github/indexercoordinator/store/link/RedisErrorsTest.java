@@ -32,14 +32,14 @@ class RedisErrorsTest {
                 "CONNECTION_CLOSED | UNKNOWN | ''",
                 "ILLEGAL_STATE Unknown RESP type H | UNKNOWN | ''"
             })
-    void serversAnswersAreToldApart(String message, Kind kind, String code) {
+    void redisErrorRepliesAreClassifiedByKindAndCode(String message, Kind kind, String code) {
         LinkFailure failure = RedisErrors.of(ErrorType.create(message));
         assertEquals(kind, failure.kind());
         assertEquals(code, failure.code());
     }
 
     @Test
-    void onlyWhatSurelyWasNotSentCountsAsThat() {
+    void closedConnectionCountsAsNotSentButAResetAsUnknown() {
         assertEquals(
                 Kind.NOT_SENT,
                 RedisErrors.of(new IOException("Connection is closed")).kind());
@@ -49,7 +49,7 @@ class RedisErrorsTest {
     }
 
     @Test
-    void aPersonReadsNoNamesOfClasses() {
+    void commonNetworkErrorsAreDescribedInPlainWords() {
         assertEquals("no response within 2000 ms", words(new TimeoutException("Timeout 2000 (ms) fired")));
         assertEquals("connection refused", words(new ConnectException("Connection refused: localhost/127.0.0.1:1")));
         assertEquals("unknown host: redis9", words(new UnknownHostException("redis9")));
@@ -61,7 +61,7 @@ class RedisErrorsTest {
     }
 
     @Test
-    void controlCharactersAreNotPassedOn() {
+    void controlCharactersAreRemovedFromRedisErrors() {
         String message = RedisErrors.of(ErrorType.create("ERR a\u001b[31mb\nc")).getMessage();
         assertFalse(String.valueOf(message).chars().anyMatch(Character::isISOControl), message);
     }

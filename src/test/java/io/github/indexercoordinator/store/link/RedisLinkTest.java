@@ -51,7 +51,7 @@ class RedisLinkTest {
 
     /** Otherwise, a faulty or malicious sentinel could crash every node. */
     @Test
-    void aFloodOfMovesIsLookedAtOnce(Vertx vertx) {
+    void floodOfMoveNoticesCausesOneAddressLookup(Vertx vertx) {
         var unused = new RedisLink(vertx, new Moving(), new Random(1), LinkListener.NONE);
         for (int i = 0; i < 1000; i++) {
             moved.run();

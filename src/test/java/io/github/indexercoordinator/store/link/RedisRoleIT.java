@@ -81,7 +81,7 @@ class RedisRoleIT {
     }
 
     @Test
-    void aConnectionOverWhichNothingIsSentEndsWhenItsServerIsDemoted() throws Exception {
+    void idleConnectionIsClosedWhenItsServerIsDemoted() throws Exception {
         RedisLink link = link(primary);
         eventually("connected", link::isUp);
         primary.handOver(replica);
@@ -90,7 +90,7 @@ class RedisRoleIT {
     }
 
     @Test
-    void aServerThatDropsItsClientsIsAskedNoFasterThanOneThatIsAway() throws Exception {
+    void reconnectsBackOffIfTheServerKeepsDroppingItsClients() throws Exception {
         RedisLink link = link(primary);
         RedisProbe probe = new RedisProbe(vertx, primary.uri());
         long begun = System.nanoTime();

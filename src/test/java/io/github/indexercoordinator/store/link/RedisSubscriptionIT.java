@@ -68,7 +68,7 @@ class RedisSubscriptionIT {
     }
 
     @Test
-    void hearsChannelsAndPatternsOnceConfirmed() throws Exception {
+    void confirmedSubscriptionReceivesChannelAndPatternMessages() throws Exception {
         RedisSubscription subscription = subscribed();
         assertEquals(List.of("a", "1", "b", "1"), probe.list("pubsub", "numsub", "a", "b"));
         heard("a", "one");
@@ -78,7 +78,7 @@ class RedisSubscriptionIT {
     }
 
     @Test
-    void tooLargeMessageIsThrownAwayUnread() throws Exception {
+    void oversizedMessageIsDiscardedUnread() throws Exception {
         RedisSubscription subscription = subscribed();
         probe.tell("publish", "a", "x".repeat(8 * 1024 * 1024));
         heard("a", "y".repeat(LIMIT));
@@ -87,7 +87,7 @@ class RedisSubscriptionIT {
     }
 
     @Test
-    void subscribesAnewWhenItsConnectionIsKilled() throws Exception {
+    void subscriptionIsRestoredAfterItsConnectionIsKilled() throws Exception {
         RedisSubscription subscription = subscribed();
         probe.tell("client", "kill", "type", "pubsub");
         confirmed(2);
@@ -97,7 +97,7 @@ class RedisSubscriptionIT {
     }
 
     @Test
-    void subscribesAnewWhenTheServerIsRestarted() throws Exception {
+    void subscriptionIsRestoredAfterAServerRestart() throws Exception {
         RedisSubscription subscription = subscribed();
         redis.kill();
         eventually("lost", () -> !subscription.isConfirmed());
@@ -110,7 +110,7 @@ class RedisSubscriptionIT {
 
     @Test
     @Tag("gate")
-    void noticesAServerThatHasStopped() throws Exception {
+    void subscriptionDetectsAFrozenServer() throws Exception {
         RedisSubscription subscription = subscribed();
         redis.freeze();
         eventually("lost", () -> !subscription.isConfirmed());
@@ -132,7 +132,7 @@ class RedisSubscriptionIT {
     }
 
     @Test
-    void leavesNoConnectionBehind() throws Exception {
+    void closedSubscriptionLeavesNoConnection() throws Exception {
         RedisSubscription subscription = subscribed();
         assertEquals(1, probe.connections(ROLE));
         probe.tell("client", "kill", "type", "pubsub");

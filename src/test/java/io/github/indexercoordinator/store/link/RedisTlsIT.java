@@ -93,21 +93,21 @@ class RedisTlsIT {
     }
 
     @Test
-    void serverOfATrustedCertificateIsUsed() throws Exception {
+    void serverWithATrustedCertificateIsAccepted() throws Exception {
         SelfSigned server = SelfSigned.of("localhost", folder);
         serve(server, "no", server.certificate());
         answers(link("localhost", new TlsSettings(server.certificate().toString(), "", "", true)));
     }
 
     @Test
-    void serverThatNobodyVouchesForIsRefused() throws Exception {
+    void serverWithAnUntrustedCertificateIsRefused() throws Exception {
         SelfSigned server = SelfSigned.of("localhost", folder);
         serve(server, "no", server.certificate());
         refuses(link("localhost", TlsSettings.STANDARD));
     }
 
     @Test
-    void serverOfAnotherNameIsRefusedUnlessNamesDoNotMatter() throws Exception {
+    void serverWithADifferentNameIsRefusedUnlessVerificationIsOff() throws Exception {
         SelfSigned server = SelfSigned.of("other.example", folder);
         String ca = server.certificate().toString();
         serve(server, "no", server.certificate());
@@ -116,7 +116,7 @@ class RedisTlsIT {
     }
 
     @Test
-    void aCertificateThatWasExchangedIsTrusted() throws Exception {
+    void replacedCaFileIsUsedAtTheNextReconnect() throws Exception {
         Path ca = folder.resolve("ca.crt");
         SelfSigned before = SelfSigned.of("localhost", Files.createDirectory(folder.resolve("before")));
         Files.copy(before.certificate(), ca);
@@ -132,7 +132,7 @@ class RedisTlsIT {
     }
 
     @Test
-    void clientShowsItsCertificateWhereTheServerWantsOne() throws Exception {
+    void clientPresentsItsCertificateIfTheServerRequiresOne() throws Exception {
         SelfSigned server = SelfSigned.of("localhost", folder);
         SelfSigned client = SelfSigned.of("node", folder);
         String ca = server.certificate().toString();

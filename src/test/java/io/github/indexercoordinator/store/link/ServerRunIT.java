@@ -44,7 +44,7 @@ final class ServerRunIT {
     }
 
     @Test
-    void durableServerThatLostItsFilesCounts() throws Exception {
+    void durableServerThatLostItsFilesCountsAsADataLoss() throws Exception {
         try (RedisProcess redis = start("--appendonly", "yes", "--appendfsync", "always")) {
             assertThat(seesLoss(run)).isFalse();
             redis.kill();
@@ -55,7 +55,7 @@ final class ServerRunIT {
     }
 
     @Test
-    void newProcessWaitsOnlyIfConfiguredAndOtherwiseNeedsNoInfo() throws Exception {
+    void newProcessAssumesADataLossOnlyIfConfiguredAndElseNeedsNoInfo() throws Exception {
         try (RedisProcess redis = start()) {
             assertThat(seesLoss(new ServerRun(true, "marker"))).isTrue();
             assertThat(seesLoss(run)).isFalse();

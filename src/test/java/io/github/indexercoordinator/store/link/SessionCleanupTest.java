@@ -48,7 +48,7 @@ final class SessionCleanupTest {
     }
 
     @Test
-    void killsAfterALongOutageUntilTheSessionIsGone() {
+    void cleanupKillsAfterALongOutageUntilTheSessionIsGone() {
         time.advance(Duration.ofHours(3));
         found = Future.succeededFuture(Optional.of(Set.of(OWN)));
         time.advance(SessionCleanup.INTERVAL.multipliedBy(2));
@@ -62,14 +62,14 @@ final class SessionCleanupTest {
     }
 
     @Test
-    void endsIfTheServerNeverReturns() {
+    void sessionCleanupEndsIfTheServerNeverReturns() {
         time.advance(SessionCleanup.LIMIT.plus(SessionCleanup.INTERVAL));
 
         assertThat(time.armed()).isZero();
     }
 
     @Test
-    void endsIfTheKillIsRefused() {
+    void sessionCleanupEndsIfTheKillIsRefused() {
         found = Future.succeededFuture(Optional.of(Set.of(OWN)));
         refused = Set.of(OWN);
 
@@ -79,7 +79,7 @@ final class SessionCleanupTest {
     }
 
     @Test
-    void endsAfterAMinuteBehindAProxy() {
+    void sessionCleanupEndsAfterAMinuteBehindAProxy() {
         found = Future.succeededFuture(Optional.empty());
 
         time.advance(Duration.ofSeconds(30));

@@ -86,7 +86,7 @@ final class SubscriptionKeepAliveIT {
     }
 
     @Test
-    void messageKeepsTheSubscription() throws Exception {
+    void messageDuringAKeepAliveKeepsTheSubscription() throws Exception {
         try (RedisProcess redis = new RedisProcess().start();
                 Subscriber subscriber = new Subscriber(redis.port(), "a", address -> address)) {
             subscriber.assertSurvives(() -> redis.ask("PUBLISH", "a", "trigger"));
@@ -95,7 +95,7 @@ final class SubscriptionKeepAliveIT {
 
     @Test
     @Tag("slow")
-    void messageKeepsTheSubscriptionToACluster(@TempDir Path folder) throws Exception {
+    void messageDuringAKeepAliveKeepsTheSubscriptionToACluster(@TempDir Path folder) throws Exception {
         try (RedisProcess redis = new RedisProcess(
                         "--cluster-enabled",
                         "yes",
@@ -112,7 +112,7 @@ final class SubscriptionKeepAliveIT {
 
     @Test
     @Tag("slow")
-    void noticeKeepsTheSubscriptionToASentinel() throws Exception {
+    void noticeDuringAKeepAliveKeepsTheSubscriptionToASentinel() throws Exception {
         try (RedisGroup group = new RedisGroup()) {
             group.start();
             int port = URI.create(group.firstSentinel()).getPort();

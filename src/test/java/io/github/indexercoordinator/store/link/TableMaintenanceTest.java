@@ -19,7 +19,7 @@ final class TableMaintenanceTest {
                 "/*!99999 SELECT */ /*M! SELECT */ OPTIMIZE TABLE t",
                 "/*!40000 ALTER TABLE `t` ENABLE KEYS */"
             })
-    void recognizesEverySpelling(String statement) {
+    void everySpellingOfOptimizeAndRepairCountsAsTableMaintenance(String statement) {
         assertThat(TableMaintenance.isRunning(statement, "Opening tables")).isTrue();
     }
 
@@ -33,13 +33,13 @@ final class TableMaintenanceTest {
                 "ALTER TABLE t ADD n INT",
                 "CALL optimize_prices()"
             })
-    void ignoresOtherStatements(String statement) {
+    void otherStatementsDoNotCountAsTableMaintenance(String statement) {
         assertThat(TableMaintenance.isRunning(statement, "executing")).isFalse();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"Repair by sorting", "Repair with keycache", "Sorting index"})
-    void recognizesAnIndexRebuildInAnyStatement(String state) {
+    void indexRebuildInAnyStatementCountsAsTableMaintenance(String state) {
         assertThat(TableMaintenance.isRunning("SELECT * FROM t", state)).isTrue();
     }
 }

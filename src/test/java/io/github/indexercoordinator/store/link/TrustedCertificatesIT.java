@@ -30,7 +30,7 @@ final class TrustedCertificatesIT {
     }
 
     @Test
-    void theFirstExistingBundleAddsToTheJvmDespiteADamagedEntry() throws Exception {
+    void firstExistingBundleExtendsTheJvmsTrustDespiteADamagedEntry() throws Exception {
         Path bundle = Files.writeString(
                 folder.resolve("bundle"),
                 "# Főtanúsítvány\n-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n"

@@ -26,7 +26,7 @@ final class MemoryLockStoreTest extends LockStoreContract {
     }
 
     @Test
-    void aNameThatAProgramChoseIsRememberedForAWhileAndNoLonger() {
+    void ledgerOfANamedSocketLockExpiresAfterItsRetention() {
         AtomicLong clock = new AtomicLong();
         MemoryLockStore alone = new MemoryLockStore(clock::get);
         write(alone, "app_lock:report", "", "1", "token");

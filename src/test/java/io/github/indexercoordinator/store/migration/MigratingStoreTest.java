@@ -42,7 +42,7 @@ final class MigratingStoreTest {
     }
 
     @Test
-    void forwardsEverythingButReads() throws Exception {
+    void migratingStoreForwardsEverythingButReads() throws Exception {
         Delegate<LockStore> inner = new Delegate<>(
                 LockStore.class,
                 new LockStore.Write(List.of("a"), "old", "new", "token", "", Duration.ZERO, Optional.empty()));

@@ -38,7 +38,7 @@ final class DatabaseTaggingStoreTest {
 
     /** Two methods are not forwarded, because MySQL publishes no events and reports no data loss. */
     @Test
-    void forwardsCallsThatConcernNoLedger() throws Exception {
+    void taggingStoreForwardsCallsThatConcernNoLedger() throws Exception {
         Delegate<LockStore> inner = new Delegate<>(LockStore.class);
 
         inner.assertReceivesAllExcept(

@@ -124,7 +124,7 @@ abstract class MysqlFaultContract {
     }
 
     @Test
-    void shopQueriesGiveUpOnTheServerAndKeepTheirSession() throws Exception {
+    void shopQueriesTimeOutOnTheServerAndKeepTheirSession() throws Exception {
         admin.tell("CREATE TABLE IF NOT EXISTS state (n INT)");
         MysqlReads reads = closedWith(vertx, new MysqlReads(vertx, address(uri())), MysqlReads::close);
         long session = persistently(() -> sessionId(reads));
@@ -346,7 +346,7 @@ abstract class MysqlFaultContract {
     }
 
     @Test
-    void getLockThatIsTakenDuringALeaseRefusesItsRenewalButLeavesItsRow() throws Exception {
+    void getLockTakenDuringALeaseRefusesTheRenewalButLeavesTheRow() throws Exception {
         MysqlLockStore store = open(uri());
         loseGetLockToAdmin(store);
         admin.tell("UPDATE indexer_lock SET expires_at = 1");

@@ -98,7 +98,7 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
     }
 
     @Test
-    void aProgramWithGetLockExcludesUsAndIsExcluded() throws Exception {
+    void externalGetLockAndTheStoreExcludeEachOther() throws Exception {
         assertEquals("1", probe().tell("SELECT GET_LOCK(" + GET_LOCK + ", 0)"));
         assertEquals(Optional.empty(), look("price").locks().get(0).remainingTtl());
         View refused = hold(NAMES, "", "{}", "a", TTL);
@@ -149,7 +149,7 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
     }
 
     @Test
-    void whatWasTakenAwayOrHandedOverIsFreeForOtherSessions() throws Exception {
+    void getLockIsFreedAfterARevocationOrASessionLockRelease() throws Exception {
         hold(NAMES, "", "{}", "a", TTL);
         free(NAMES, "{}", "{}", "a", "revoked:ops@web1:1");
         free(NAMES, "{}", "{}", "a", "");
@@ -166,7 +166,7 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
     }
 
     @Test
-    void whatAProgramHasChosenIsRemovedOnceNobodyHoldsIt() throws Exception {
+    void sweepDeletesExpiredNamedSocketLocksButNoJobLocks() throws Exception {
         hold(List.of("price", "app_lock:report"), "", "{}", "a", TTL);
         hold(List.of("app_lock:import"), "", "{}", "b", TTL);
         probe().tell("UPDATE indexer_lock SET expires_at = 1 WHERE name <> 'app_lock:import'");
@@ -191,7 +191,7 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
     }
 
     @Test
-    void aTableThatSomebodyHasDroppedIsMadeAgain() throws Exception {
+    void droppedLockTableIsRecreated() throws Exception {
         probe().tell("DROP TABLE indexer_lock");
         eventually("made again", () -> {
             try {
@@ -204,7 +204,7 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
     }
 
     @Test
-    void aServerThatRefusesWritesShowsWhatIsThereAndIsNoAnswer() throws Exception {
+    void readOnlyServerServesReadsButFailsWrites() throws Exception {
         hold(NAMES, "", "{}", "a", TTL);
         probe().tell("CREATE USER IF NOT EXISTS plain@'%'");
         probe().tell("GRANT SELECT, INSERT, UPDATE, DELETE ON contract.* TO plain@'%'");
@@ -223,7 +223,7 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
     }
 
     @Test
-    void whatSomebodyElseHasWrittenIsShownAsItIs() throws Exception {
+    void foreignLedgerIsReadUnchangedAndALongOwnerIsTruncated() throws Exception {
         hold(NAMES, "", "{}", "a", TTL);
         probe().tell("UPDATE indexer_lock SET ledger = 'not JSON', owner = REPEAT('x', 250)");
         View seen = look("price");
@@ -232,7 +232,7 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
     }
 
     @Test
-    void aDatabaseHasOneIdentityForAllWhoReachIt() throws Exception {
+    void databaseIdentityIsSharedByClientsAndDiffersBetweenDatabases() throws Exception {
         String identity = identity(serverUri());
         assertTrue(identity.matches("[0-9a-f]{8}"), identity);
         assertEquals(identity, identity(serverUri()));
@@ -475,7 +475,7 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
     }
 
     @Test
-    void sweepDeletesOnlyApplicationLocksWhoseRetentionIsOver() throws Exception {
+    void sweepDeletesOnlyNamedSocketLocksWhoseRetentionIsOver() throws Exception {
         long now = serverMicros();
         long retention = LockStore.APPLICATION_LEDGER_RETENTION.toNanos() / 1000;
         insertRow("app_lock:held", "a", now + retention / 2);
@@ -503,7 +503,7 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
     }
 
     @Test
-    void expiredApplicationLockIsNotListed() throws Exception {
+    void expiredNamedSocketLockIsNotListed() throws Exception {
         insertRow("app_lock:expired", "a", 1);
 
         assertThat(answer(store().applicationLocks())).isEmpty();

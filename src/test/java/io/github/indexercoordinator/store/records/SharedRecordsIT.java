@@ -113,7 +113,7 @@ final class SharedRecordsIT {
     }
 
     @Test
-    void aWriteCanCountItsLifeFromAnEarlierTime() throws Exception {
+    void recordLifetimeCanCountFromAnEarlierTime() throws Exception {
         StoreConnections connections = stores.connect(stores.yaml(Setup.BOTH)).stores();
         RecordStore redis = new RedisRecordStore(connections.redis().all().get(0), "indexer:history");
         RecordStore mysql = new MysqlRecordStore(
@@ -137,7 +137,7 @@ final class SharedRecordsIT {
     }
 
     @Test
-    void oneRespondingStoreIsEnoughAndNoneIsAnError() throws Exception {
+    void recordsNeedOneRespondingStoreAndFailWithoutAny() throws Exception {
         SharedRecords both = stores.connect(stores.yaml(Setup.BOTH)).stores().records();
         SharedRecords redisOnly =
                 stores.connect(stores.yaml(Setup.REDIS)).stores().records();

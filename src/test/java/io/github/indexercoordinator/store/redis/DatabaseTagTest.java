@@ -11,7 +11,7 @@ final class DatabaseTagTest {
     private final DatabaseTag tag = new DatabaseTag(5);
 
     @Test
-    void fieldComesFirst() {
+    void databaseTagIsTheFirstJsonField() {
         assertThat(tag.addTo("{\"late\":true}")).isEqualTo("{\"redisDatabase\":5,\"late\":true}");
         assertThat(tag.addTo("{}")).isEqualTo("{\"redisDatabase\":5}");
     }
@@ -23,7 +23,7 @@ final class DatabaseTagTest {
                 " {\"indexer\": \"price\", \"redisDatabase\": 56}",
                 "{\"redisDatabase\":\"56\"}"
             })
-    void differentNumberIsForeign(String message) {
+    void messageWithADifferentDatabaseNumberIsForeign(String message) {
         assertThat(tag.foreignIn(Buffer.buffer(message))).contains(56);
     }
 
@@ -39,7 +39,7 @@ final class DatabaseTagTest {
                 "{\"redisDatabase\":99999999999}",
                 "{\"redisDatabase\":6"
             })
-    void ownNumberOrNoneIsAccepted(String message) {
+    void messageWithTheOwnDatabaseNumberOrNoneIsAccepted(String message) {
         assertThat(tag.foreignIn(Buffer.buffer(message))).isEmpty();
     }
 }

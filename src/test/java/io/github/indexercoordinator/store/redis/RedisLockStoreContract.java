@@ -109,7 +109,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
     }
 
     @Test
-    void aShellScriptExcludesUsAndIsExcluded() throws Exception {
+    void shellScriptLockAndTheStoreExcludeEachOther() throws Exception {
         assertEquals("OK", tell("set", keys.lock("price"), "script-17", "NX", "PX", "60000"));
         View refused = hold(NAMES, "", "{}", "a", TTL);
         assertFalse(refused.applied());
@@ -138,14 +138,14 @@ abstract class RedisLockStoreContract extends LockStoreContract {
     }
 
     @Test
-    void aLockWithoutAnEndIsHeldUntilSomebodyDeletesIt() throws Exception {
+    void lockKeyWithoutATtlCountsAsHeld() throws Exception {
         tell("set", keys.lock("price"), "for ever");
         assertEquals(Optional.empty(), look("price").locks().get(0).remainingTtl());
         assertFalse(hold(NAMES, "", "{}", "a", TTL).applied());
     }
 
     @Test
-    void whateverElseStandsThereIsHeldAndBreaksNothing() throws Exception {
+    void malformedOrHugeLockValueIsReadAsAHeldLock() throws Exception {
         tell("lpush", keys.lock("price"), "x");
         assertEquals("(not a string)", look("price").locks().get(0).owner());
         tell("set", keys.lock("stock"), "");
@@ -175,7 +175,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
     }
 
     @Test
-    void whatAProgramHasChosenIsSoonForgotten() throws Exception {
+    void ledgerOfANamedSocketLockExpiresSoonerThanAJobsLedger() throws Exception {
         String report = LockKeys.chosen("report");
         hold(List.of(report), "", "{}", "a", Duration.ofSeconds(30));
         assertEquals("a", tell("get", keys.lock(report)));
@@ -191,7 +191,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
     }
 
     @Test
-    void anEventIsToldOnceHoweverOftenItsWriteIsMade() throws Exception {
+    void eventIsStoredOnceEvenIfItsWriteIsRepeated() throws Exception {
         LockEvent won = new LockEvent("a", "price", "lock-won", "{\"n\":1}", false);
         Write write = new Write(NAMES, "", "{}", "a", "a", TTL, Optional.of(won));
         assertTrue(answer(store().write(write)).applied());
@@ -214,7 +214,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
     }
 
     @Test
-    void whatProgramsDoPushesNoRunsOut() throws Exception {
+    void namedSocketLockEventsUseASeparateHistoryStream() throws Exception {
         String report = LockKeys.chosen("report");
         LockEvent won = new LockEvent("a", report, "lock-won", "{}", false);
         hold(List.of(report), "", "{}", "a", TTL);
@@ -225,7 +225,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
     }
 
     @Test
-    void whatMendsIsToldOnlyAfterWhatItMends() throws Exception {
+    void eventThatNeedsALockWonIsStoredOnlyAfterThatLockWon() throws Exception {
         LockEvent over = new LockEvent("a", "price", "released", "{\"n\":2}", true);
         assertTrue(answer(store().write(new Write(NAMES, "", "{}", "a", "", TTL, Optional.of(over))))
                 .applied());
@@ -239,7 +239,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
     }
 
     @Test
-    void aServerWithoutMemoryRefusesAsAWhole() throws Exception {
+    void serverWithoutMemoryRejectsTheWholeWrite() throws Exception {
         hold(NAMES, "", "{}", "a", TTL);
         tell("config", "set", "maxmemory", "1");
         try {
@@ -366,7 +366,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
     }
 
     @Test
-    void listOfApplicationLocksDropsExpiredEntriesAndExpiresItself() throws Exception {
+    void listOfNamedSocketLocksDropsExpiredEntriesAndExpiresItself() throws Exception {
         tell("zadd", keys.held(), "1", keys.lock("app_lock:expired"));
         long before = serverMicros() / 1_000_000;
 

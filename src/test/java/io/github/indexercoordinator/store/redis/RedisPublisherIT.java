@@ -76,7 +76,7 @@ class RedisPublisherIT {
     }
 
     @Test
-    void aStreamKeepsAboutItsMostEntries() throws Exception {
+    void streamIsTrimmedToAboutItsMaximumLength() throws Exception {
         publish(SampleEvents.revoked(), 500);
 
         long length = length("indexer:history");
@@ -100,7 +100,7 @@ class RedisPublisherIT {
     }
 
     @Test
-    void onlyTheFirstEntryOfAnIntervalSearchesForExpiredOnes() throws Exception {
+    void onlyTheFirstEntryOfAnIntervalTrimsExpiredEntries() throws Exception {
         redis.tell(
                 "EVAL",
                 "for i = 1, 102 do redis.call('XADD', KEYS[1], i .. '-0', 'event', 'old') end",
@@ -115,7 +115,7 @@ class RedisPublisherIT {
     }
 
     @Test
-    void skipsAreCountedForAWeekAndPushNoRunsOut() throws Exception {
+    void skipsAreCountedForAWeekAndKeptOutOfTheRunHistory() throws Exception {
         publish(SampleEvents.skipped(), 2);
 
         String counts = NAMES.skipCounts(SampleEvents.AT);
@@ -127,7 +127,7 @@ class RedisPublisherIT {
     }
 
     @Test
-    void hourHasALimitEvenForTheCountersOfJobs() throws Exception {
+    void hourlySkipCountersAreLimitedEvenForJobTotals() throws Exception {
         String counts = NAMES.skipCounts(SampleEvents.AT);
         redis.tell("EVAL", "for i = 1, 20000 do redis.call('HSET', KEYS[1], i, 1) end", 1, counts);
 
@@ -138,7 +138,7 @@ class RedisPublisherIT {
     }
 
     @Test
-    void listenersHearEvenWhenMemoryIsFull() throws Exception {
+    void listenersReceiveEventsEvenWhenRedisMemoryIsFull() throws Exception {
         BlockingQueue<String> heard = listen("indexer:events:lock-won:price");
         redis.tell("CONFIG", "SET", "maxmemory", "1");
 
@@ -148,7 +148,7 @@ class RedisPublisherIT {
     }
 
     @Test
-    void anOutagesEventsStandInTheHistoryOnceAndInTheirOrder() throws Exception {
+    void eventsFromAnOutageAreStoredOnceAndInOrder() throws Exception {
         RedisLink link = closedWith(
                 vertx, new RedisLink(vertx, options("publisher"), new Random(1), LinkListener.NONE), RedisLink::close);
         AtomicBoolean answersLost = new AtomicBoolean(true);

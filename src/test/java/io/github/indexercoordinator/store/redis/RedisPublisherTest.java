@@ -95,7 +95,7 @@ class RedisPublisherTest {
     }
 
     @Test
-    void anEventWithoutIndexerHasAShorterChannel() {
+    void eventWithoutAJobHasAShorterChannel() {
         publisher.publish(SampleEvents.storeDown(), false);
 
         assertEquals("shop1:indexer:events:store-down", calls.get(1).get(0));
@@ -111,35 +111,35 @@ class RedisPublisherTest {
     }
 
     @Test
-    void aForeignTokenIsNotCountedUnderItsName() {
+    void foreignOwnerTokenIsLeftOutOfTheSkipCounter() {
         publisher.publish(SampleEvents.skipped(Optional.empty(), "another-for-each-run"), false);
 
         assertEquals("[\"price\",\"web1\",\"held\",null]", calls.get(1).get(4));
     }
 
     @Test
-    void rejectionsPushNoRunsOut() {
+    void rejectionsGoToTheSkipStream() {
         publisher.publish(SampleEvents.rejected(), false);
 
         assertEquals(List.of("shop1:indexer:history:skips"), calls.get(0));
     }
 
     @Test
-    void whatAStoreHasAnnouncedIsNotToldAgain() {
+    void eventThatTheStoreHasPublishedIsNotPublishedAgain() {
         publisher.publish(SampleEvents.won(), true);
 
         assertTrue(calls.isEmpty());
     }
 
     @Test
-    void heartbeatsStayInThisJvm() {
+    void heartbeatEventsAreNotPublishedToRedis() {
         publisher.publish(SampleEvents.heartbeat(), false);
 
         assertTrue(calls.isEmpty());
     }
 
     @Test
-    void whatRedisDidNotTakeComesLateInItsOrderAndBeforeWhatIsNewer() {
+    void bufferedEventsAreSentLateInOrderAndBeforeNewerEvents() {
         answer = SILENCE;
         publisher.publish(SampleEvents.won(), false);
         publisher.publish(SampleEvents.lost(), false);
@@ -155,7 +155,7 @@ class RedisPublisherTest {
     }
 
     @Test
-    void whileRedisStaysSilentOneIsTriedAgainAndAgain() {
+    void onlyOneBufferedEventIsRetriedWhileRedisIsDown() {
         answer = SILENCE;
         publishThreeTimes(SampleEvents.won());
         calls.clear();
@@ -168,7 +168,7 @@ class RedisPublisherTest {
     }
 
     @Test
-    void ofMoreThanAThousandTheOldestAreDroppedAndCounted() {
+    void oldestEventsAreDroppedAndCountedBeyondAThousand() {
         answer = SILENCE;
         publisher.publish(SampleEvents.lost(), false);
         for (int i = 0; i < 1_000; i++) {
@@ -207,7 +207,7 @@ class RedisPublisherTest {
     }
 
     @Test
-    void afterwardsEventsAreNewAgain() {
+    void eventsAreNotMarkedLateAfterTheBufferHasDrained() {
         answer = SILENCE;
         publisher.publish(SampleEvents.lost(), false);
         answer = Future.succeededFuture();
