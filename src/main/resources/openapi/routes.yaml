@@ -326,7 +326,7 @@ paths:
           description: "The holder changed, and nothing was revoked."
         "503":
           $ref: "#/components/responses/Error"
-          description: No lock store responds.
+          description: "No lock store responds, or none has confirmed the change. The lock may or may not be revoked."
         default: { $ref: "#/components/responses/Error" }
 
   /api/runs/{runId}:

@@ -150,6 +150,9 @@ final class ReleaseCommand extends Subcommand implements Callable<Integer> {
         if (answer.revocation() instanceof Revocation.Unchanged unchanged) {
             throw new CommandFailure(ExitCode.HELD, unchanged(holder, unchanged.now()));
         }
+        if (answer.revocation() instanceof Revocation.Unconfirmed unconfirmed) {
+            throw new CommandFailure(ExitCode.UNAVAILABLE, unconfirmed.explanation());
+        }
         say(done(holder, answer.event().free()));
     }
 

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The operator's actions on locks, such as status, pause, resume and revoke. Nodes and commands both use them. A change
@@ -64,11 +65,15 @@ public record LockOperations(LockStores stores) {
          */
         record Revoked(boolean published) implements Revocation {}
 
-        /**
-         * Nothing was revoked. The lock's holder has changed, the lock is a {@code GET_LOCK} that only its holder can
-         * release, or the writes failed.
-         */
+        /** Nothing was revoked, because the holder has changed, or holds a {@code GET_LOCK} that only it can release. */
         record Unchanged(LockStatus now) implements Revocation {}
+
+        /**
+         * A write failed, and no store has confirmed the revocation. It may still have been applied.
+         *
+         * @param explanation the error and the remedy, for the operator
+         */
+        record Unconfirmed(String explanation) implements Revocation {}
     }
 
     /**
@@ -303,15 +308,24 @@ public record LockOperations(LockStores stores) {
         stores.members().forEach(member -> all.put(member.store(), revoke(member.store(), request, MAX_ATTEMPTS)));
         return Future.join(List.copyOf(all.values())).transform(joined -> {
             Set<LockStore> done = new HashSet<>();
+            List<String> writeErrors = new ArrayList<>();
             all.forEach((store, revoked) -> {
                 if (revoked.succeeded() && revoked.result()) {
                     done.add(store);
+                } else if (revoked.cause() instanceof WriteFailure failure) {
+                    writeErrors.add(store.name() + ": " + failure.getMessage());
                 }
             });
-            return done.isEmpty()
-                    ? status(request.names().get(0)).map(Revocation.Unchanged::new)
-                    : Future.succeededFuture(
-                            new Revocation.Revoked(done.stream().anyMatch(LockStore::publishesEvents)));
+            if (!done.isEmpty()) {
+                return Future.succeededFuture(
+                        new Revocation.Revoked(done.stream().anyMatch(LockStore::publishesEvents)));
+            }
+            if (!writeErrors.isEmpty()) {
+                return Future.succeededFuture(new Revocation.Unconfirmed(
+                        "the lock may not be revoked, because no lock store has confirmed the change;"
+                                + " check the lock and try again (" + String.join("; ", writeErrors) + ")"));
+            }
+            return status(request.names().get(0)).map(Revocation.Unchanged::new);
         });
     }
 
@@ -356,8 +370,11 @@ public record LockOperations(LockStores stores) {
     private static Future<Boolean> revoke(LockStore store, Revoke request, int tries) {
         return store.read(request.names()).compose(view -> {
             Lock lock = view.locks().get(0);
-            if (!lock.owner().equals(request.ownerToken()) || tries == 0) {
+            if (!lock.owner().equals(request.ownerToken())) {
                 return Future.succeededFuture(false);
+            }
+            if (tries == 0) {
+                return Future.failedFuture(new WriteFailure("too many concurrent changes"));
             }
             Copy copy = Copy.of(view.ledgerText());
             LastRun last = copy.ledger().last();
@@ -379,7 +396,15 @@ public record LockOperations(LockStores stores) {
                             Duration.ZERO,
                             store.publishesEvents() ? Optional.of(request.event()) : Optional.empty()))
                     .compose(written ->
-                            written.applied() ? isReleased(store, request) : revoke(store, request, tries - 1));
+                            written.applied() ? isReleased(store, request) : revoke(store, request, tries - 1))
+                    .recover(cause -> Future.failedFuture(new WriteFailure(cause.getMessage())));
         });
+    }
+
+    /** A store that has shown the holder did not confirm the write that revokes its lock. */
+    private static final class WriteFailure extends Exception {
+        WriteFailure(@Nullable String reason) {
+            super(reason);
+        }
     }
 }

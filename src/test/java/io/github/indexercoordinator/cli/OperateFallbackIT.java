@@ -93,6 +93,20 @@ final class OperateFallbackIT extends TwoStores {
     }
 
     @Test
+    void releaseReportsAStoreThatFailsTheWrite() throws Exception {
+        lockInMysql("customer", WEB2);
+        mysql.tell("""
+                CREATE TRIGGER refuse BEFORE UPDATE ON indexer_lock FOR EACH ROW
+                IF NEW.owner LIKE 'revoked:%' THEN SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = 'injected'; END IF""");
+
+        Spoken spoken = site.type("release customer --force");
+
+        assertThat(spoken.err()).contains("may not be revoked", "injected").doesNotContain("only the holder");
+        assertThat(spoken.exitCode()).isEqualTo(ExitCode.UNAVAILABLE.value());
+        assertThat(inMysql("customer")).isEqualTo(WEB2);
+    }
+
+    @Test
     void releaseRevokesAGroupLockHeldByExec() throws Exception {
         CompletableFuture<Spoken> exec = site.typing("exec --group=catalog -- work");
         Command command = site.launcher.next();

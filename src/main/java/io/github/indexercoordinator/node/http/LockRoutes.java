@@ -41,10 +41,17 @@ public record LockRoutes(KnownJobs indexers, LockOperations locks, Revoker revok
         locks.status(indexer)
                 .compose(status -> status.holder()
                         .filter(held -> now || !held.revoked())
-                        .map(held -> revoke(held, now, by))
-                        .orElseGet(() -> Future.succeededFuture(Optional.of(asItIs(status)))))
-                .onSuccess(done -> done.ifPresentOrElse(request::json, () -> request.fail(changed(indexer))))
-                .onFailure(failure -> request.fail(ErrorResponses.storesUnavailable(failure)));
+                        .map(held -> revoker.revoke(held, now, by).compose(answer -> response(indexer, answer)))
+                        .orElseGet(() -> Future.succeededFuture(asItIs(status))))
+                .onSuccess(request::json)
+                .onFailure(failure -> request.fail(httpError(failure)));
+    }
+
+    private static HttpException httpError(Throwable failure) {
+        if (failure instanceof HttpException error) {
+            return error;
+        }
+        return ErrorResponses.storesUnavailable(failure);
     }
 
     private static JsonObject asItIs(LockStatus status) {
@@ -57,15 +64,16 @@ public record LockRoutes(KnownJobs indexers, LockOperations locks, Revoker revok
                 .put("free", status.holder().isEmpty());
     }
 
-    /** Revokes the lock and publishes the event. Empty if the holder has changed in the meantime. */
-    private Future<Optional<JsonObject>> revoke(Holder holder, boolean now, String by) {
-        return revoker.revoke(holder, now, by).map(answer -> {
-            if (answer.revocation() instanceof Revocation.Revoked told) {
-                events.publish(answer.event(), told.published());
-                return Optional.of(done(answer.event()));
-            }
-            return Optional.empty();
-        });
+    /** Publishes the event of a confirmed revocation. Fails with an {@link HttpException} for any other result. */
+    private Future<JsonObject> response(String indexer, Revoker.Answer answer) {
+        if (answer.revocation() instanceof Revocation.Revoked revoked) {
+            events.publish(answer.event(), revoked.published());
+            return Future.succeededFuture(done(answer.event()));
+        }
+        if (answer.revocation() instanceof Revocation.Unconfirmed unconfirmed) {
+            return Future.failedFuture(new HttpException(503, unconfirmed.explanation()));
+        }
+        return Future.failedFuture(changed(indexer));
     }
 
     private static JsonObject done(LockRevoked event) {

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.node.http;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
@@ -86,6 +87,18 @@ class LockRoutesTest {
         assertEquals(404, http.send("DELETE", "/api/locks/stok", "", TOKEN).status());
         node.locks.silent = true;
         assertEquals(503, http.send("DELETE", "/api/locks/stock", "", TOKEN).status());
+    }
+
+    @Test
+    void lockDeletionReturns503IfTheReplyToItsWriteIsLost() throws IOException {
+        running();
+        node.locks.answersLost = true;
+
+        RawHttp.Answer answer = http.send("DELETE", "/api/locks/stock", "", TOKEN);
+
+        assertThat(answer.status()).isEqualTo(503);
+        assertThat(answer.body()).contains("may not be revoked", "no answer");
+        assertThat(node.locks.owner("stock")).isEqualTo(REVOKED);
     }
 
     @CanIgnoreReturnValue
