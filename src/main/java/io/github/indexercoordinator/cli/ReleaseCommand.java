@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
                     + " holder by then."
         })
 final class ReleaseCommand extends Subcommand implements Callable<Integer> {
-    @Parameters(arity = "0..1", paramLabel = "JOB", description = "A job, or an application lock as app_lock:NAME.")
+    @Parameters(arity = "0..1", paramLabel = "JOB", description = "A job, or a named socket lock as app_lock:NAME.")
     private String indexer = "";
 
     @Option(

@@ -37,7 +37,7 @@ final class RunsCommand extends Subcommand implements Callable<Integer> {
     @Parameters(
             arity = "0..1",
             paramLabel = "JOB",
-            description = "A job, or an application lock as app_lock:NAME. Default: all jobs.")
+            description = "A job, or a named socket lock as app_lock:NAME. Default: all jobs.")
     private List<String> named = List.of();
 
     @Option(

@@ -110,7 +110,7 @@ public final class DoorVerticle extends VerticleBase {
                     .forEach(member -> member.store()
                             .deleteExpiredApplicationLocks()
                             .onFailure(cause -> LOG.warn(
-                                    "cannot remove expired application locks from {}: {}",
+                                    "cannot remove expired named socket locks from {}: {}",
                                     member.name(),
                                     cause.getMessage())));
         }
