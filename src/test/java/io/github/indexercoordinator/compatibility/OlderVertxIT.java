@@ -48,7 +48,8 @@ final class OlderVertxIT {
 
     @ParameterizedTest
     @CsvSource({"io.vertx.redis.client, Redis, REDIS", "io.vertx.sqlclient, PoolOptions, MYSQL"})
-    void linkageErrorFailsTheStartAndIsNotReportedAsAnOutage(String inPackage, String type, Setup setup) throws Exception {
+    void linkageErrorFailsTheStartAndIsNotReportedAsAnOutage(String inPackage, String type, Setup setup)
+            throws Exception {
         Path stub = Files.writeString(
                 folder.resolve(type + ".java"), "package " + inPackage + "; public interface " + type + " {}");
         assertThat(ToolProvider.getSystemJavaCompiler()

@@ -74,7 +74,8 @@ final class CalendarScheduleTest {
         0 4 15,l * *        | 2028-02-01T00:00:00Z | 2028-02-15T03:00:00Z 2028-02-29T03:00:00Z
         0 4 ? * mon#1,FRIL  | 2027-01-01T00:00:00Z | 2027-01-04T03:00:00Z 2027-01-29T03:00:00Z
         """)
-    void intervalAndCalendarFormsYieldTheExpectedSlots(String expression, Instant after, String slots) throws Exception {
+    void intervalAndCalendarFormsYieldTheExpectedSlots(String expression, Instant after, String slots)
+            throws Exception {
         Schedule schedule = new Schedule(CronExpression.parse(expression), ZoneId.of("Europe/Berlin"));
         List<Instant> expected =
                 Stream.of(slots.split(" ", -1)).map(Instant::parse).toList();

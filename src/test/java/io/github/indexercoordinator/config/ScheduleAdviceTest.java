@@ -87,8 +87,8 @@ final class ScheduleAdviceTest {
         0 0 */73 * *            | 12   | @every 73d          | 5
         """)
     @Tag("gate")
-    void misleadingScheduleKeepsItsMeaningAndWarnsWithTheIntendedForm(String written, long slots, String suggested, long meant)
-            throws Exception {
+    void misleadingScheduleKeepsItsMeaningAndWarnsWithTheIntendedForm(
+            String written, long slots, String suggested, long meant) throws Exception {
         assertThat(warningsOf(written)).singleElement().asString().contains('"' + suggested + '"');
         assertThat(slotsIn2027(written)).isEqualTo(slots);
         assertThat(slotsIn2027(suggested)).isEqualTo(meant);

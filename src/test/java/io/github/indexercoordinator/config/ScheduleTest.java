@@ -37,7 +37,8 @@ final class ScheduleTest {
             0 0 13 * 5   | UTC              | 2026-03-06T00:00Z | 2026-03-13T00:00Z 2026-03-20T00:00Z
             0 0 29 2 *   | UTC              | 2026-03-01T00:00Z | 2028-02-29T00:00Z
             """)
-    void cronScheduleYieldsTheExpectedSlotsAcrossClockChanges(String expression, String zone, String after, String slots) {
+    void cronScheduleYieldsTheExpectedSlotsAcrossClockChanges(
+            String expression, String zone, String after, String slots) {
         Schedule schedule = schedule(expression, zone);
         List<Instant> expected =
                 Arrays.stream(slots.split(" ")).map(ScheduleTest::instant).toList();

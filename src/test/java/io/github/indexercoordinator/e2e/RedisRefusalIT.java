@@ -17,7 +17,8 @@ final class RedisRefusalIT {
         "CONFIG SET min-replicas-to-write 1, CONFIG SET min-replicas-to-write 0, false",
         "ACL SETUSER default -expire, ACL SETUSER default +expire, true",
     })
-    void redisThatRejectsWritesCountsAsDownUntilItAcceptsThem(String fault, String repair, boolean running) throws Exception {
+    void redisThatRejectsWritesCountsAsDownUntilItAcceptsThem(String fault, String repair, boolean running)
+            throws Exception {
         try (RedisProcess redis = new RedisProcess().start()) {
             Fleet fleet = new Fleet(redis);
             try {

@@ -37,7 +37,8 @@ class NodeVertxTest {
         "domain old|search . svc, redis, redis redis.svc",
         "'', redis, redis.lan redis"
     })
-    void searchDomainsAreTriedInTheSameOrderAsByTheCLibrary(String lines, String host, String expected) throws Exception {
+    void searchDomainsAreTriedInTheSameOrderAsByTheCLibrary(String lines, String host, String expected)
+            throws Exception {
         try (NameServer names = new NameServer()) {
             Vertx vertx = names.vertx(DnsSearch.parse(lines.replace('|', '\n'), Map.of(), "web1.lan"));
             answer(((VertxInternal) vertx)

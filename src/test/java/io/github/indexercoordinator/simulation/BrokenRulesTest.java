@@ -90,7 +90,8 @@ final class BrokenRulesTest {
                 "an exec queues the triggers of all its jobs ~ lock.Holder ~ node().isEmpty() && !revoked() ~ run.isEmpty() && !revoked() ~ FAULT (slot|trigger) lost during an exec",
                 "revoking an exec settles nothing ~ lock.Ledger ~ last.info().kind() == RunKind.JOB ? Math.max(settledFence, gone.fence()) : settledFence ~ Math.max(settledFence, gone.fence()) ~ FAULT .* lost after an exec was revoked",
             })
-    void dueRunSimulationDetectsBrokenRule(String rule, String type, String right, String wrong, String fault) throws Exception {
+    void dueRunSimulationDetectsBrokenRule(String rule, String type, String right, String wrong, String fault)
+            throws Exception {
         compile(type, right, wrong);
         Map<String, Long> broken = simulateUntil(found -> has(found, fault), Topology.ONE_STORE.fleet(), HISTORY_BATCH);
         assertTrue(has(broken, fault), () -> "not detected: " + broken);
@@ -104,7 +105,8 @@ final class BrokenRulesTest {
                 "the locks are taken before the run is recorded ~ lock.LockRound ~ race.stores().members().size() == 1 ~ true ~ FAULT (trigger id ran twice|interrupted names)",
                 "a poll updates a store that is behind ~ lock.LedgerRepair ~ copies.size() < 2 ~ true ~ FAULT stores disagree",
             })
-    void twoStoreSimulationDetectsBrokenRule(String rule, String type, String right, String wrong, String fault) throws Exception {
+    void twoStoreSimulationDetectsBrokenRule(String rule, String type, String right, String wrong, String fault)
+            throws Exception {
         compile(type, right, wrong);
         Map<String, Long> broken =
                 simulateUntil(found -> has(found, fault), Topology.REDIS_AND_MYSQL.fleet(), HISTORY_BATCH);

@@ -44,8 +44,8 @@ final class ShopHealthIT {
 
     @ParameterizedTest
     @CsvSource({"invalid, 5, false", "invalid, 11, true", "working, 11, true", "valid, 11, false"})
-    void rebuildThatFailsEveryMinuteIsReportedAfterTenMinutes(String status, int minutes, boolean open, @TempDir Path folder)
-            throws Exception {
+    void rebuildThatFailsEveryMinuteIsReportedAfterTenMinutes(
+            String status, int minutes, boolean open, @TempDir Path folder) throws Exception {
         VirtualFleet fleet = new VirtualFleet(folder);
         fleet.start("jobs: { %s: {} }".formatted(RULE), "web1");
         for (int run = 0; run < minutes; run++) {

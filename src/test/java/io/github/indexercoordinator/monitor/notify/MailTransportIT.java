@@ -61,7 +61,8 @@ final class MailTransportIT {
             STARTTLS_ONLY, localhost,   smtp://u:p@localhost,  REQUIRED,   true,  tls
             PLAIN,         localhost,   smtp://127.0.0.2,      AUTO,       false, plain
             """)
-    void mailIsDeliveredWithEachCompatibleTlsSetting(Mode mode, String certificate, URI uri, MailTls tls, boolean ca, String transport) throws Exception {
+    void mailIsDeliveredWithEachCompatibleTlsSetting(
+            Mode mode, String certificate, URI uri, MailTls tls, boolean ca, String transport) throws Exception {
         SelfSigned identity = Objects.requireNonNull(CERTIFICATES.get(certificate));
         try (SmtpServer server = new SmtpServer(uri.getHost(), mode, identity)) {
             assertThat(error(

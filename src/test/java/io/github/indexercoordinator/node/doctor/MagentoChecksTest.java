@@ -24,7 +24,8 @@ final class MagentoChecksTest {
         "magento/framework,                  2.4.8-beta1, WARNING, Magento Open Source 2.4.8-beta1 has not been tested",
         "magento/product-enterprise-edition, 2.4.8,       WARNING, Adobe Commerce 2.4.8 has not been tested",
     })
-    void doctorNamesMagentosEditionAndVersion(String otherPackage, String version, Grade grade, String text) throws Exception {
+    void doctorNamesMagentosEditionAndVersion(String otherPackage, String version, Grade grade, String text)
+            throws Exception {
         Files.writeString(root.resolve("composer.lock"), """
                 {"packages": [{"name": "magento/product-community-edition", "version": "%2$s"},
                               {"name": "%1$s", "version": "%2$s"}]}""".formatted(otherPackage, version));
