@@ -71,7 +71,7 @@ record EmbeddedSetup(
         HostResources host = new HostResources(clock, Clock.systemUTC(), launcher);
         NodeVerticle node = new NodeVerticle(
                 configuration, host, token, settings.appliedBy(ConfigurationLoader.ofProcess(shops.insisting())));
-        node.storeRunsIn(StateFolder.usual(System.getenv(), home));
+        node.storeRunsIn(StateFolder.defaultPath(System.getenv(), home));
         exposed.applyTo(node);
         return node;
     }

@@ -62,7 +62,7 @@ final class ForegroundNode implements NodeRunner {
     private final CompletableFuture<Void> signalled = new CompletableFuture<>();
     private final CompletableFuture<Void> signalledAgain = new CompletableFuture<>();
     private final Semaphore reloadRequests = new Semaphore(0);
-    private volatile @Nullable Vertx working;
+    private volatile @Nullable Vertx runningVertx;
     private Set<String> handledSignals = Set.of();
 
     /**
@@ -81,14 +81,14 @@ final class ForegroundNode implements NodeRunner {
      */
     @Override
     public void prepare() {
-        handledSignals = Signals.pass(signal -> {
+        handledSignals = Signals.handle(signal -> {
             if (signal.name().equals("HUP")) {
                 reloadRequests.release();
                 return;
             }
             LOG.atInfo().addKeyValue("signal", signal.name()).log("stopping");
             boolean first = signalled.complete(null);
-            Vertx vertx = working;
+            Vertx vertx = runningVertx;
             if (!first && vertx != null) {
                 IndexerVerticle.stopNow(vertx.eventBus());
                 signalledAgain.complete(null);
@@ -129,14 +129,14 @@ final class ForegroundNode implements NodeRunner {
         }
         HostResources host = hosts.call();
         Vertx vertx = NodeVertx.start(host.metrics());
-        working = vertx;
+        runningVertx = vertx;
         try {
             ConfigurationLoader discovery = ConfigurationLoader.ofProcess(
                     MagentoInstallations.ofProcess().insisting());
             NodeVerticle node = new NodeVerticle(configuration, host, token, discovery);
-            node.storeRunsIn(StateFolder.usual(System.getenv(), Path.of(System.getProperty("user.home"))));
+            node.storeRunsIn(StateFolder.defaultPath(System.getenv(), Path.of(System.getProperty("user.home"))));
             NodeExposure.STANDALONE.applyTo(node);
-            work(vertx, node, configuration);
+            runUntilSignal(vertx, node, configuration);
         } finally {
             close(vertx);
         }
@@ -153,9 +153,10 @@ final class ForegroundNode implements NodeRunner {
         }
     }
 
-    private void work(Vertx vertx, NodeVerticle node, Configuration configuration) throws Exception {
-        String deployment =
-                vertx.deployVerticle(node).recover(ForegroundNode::explain).await();
+    private void runUntilSignal(Vertx vertx, NodeVerticle node, Configuration configuration) throws Exception {
+        String deployment = vertx.deployVerticle(node)
+                .recover(ForegroundNode::asConfigurationError)
+                .await();
         LOG.atInfo()
                 .addKeyValue("node", configuration.node())
                 .addKeyValue("version", Version.current())
@@ -213,7 +214,7 @@ final class ForegroundNode implements NodeRunner {
     }
 
     /** Reports an I/O failure at startup, such as a port that is already in use, as a configuration error. */
-    private static Future<String> explain(Throwable failure) {
+    private static Future<String> asConfigurationError(Throwable failure) {
         return Future.failedFuture(
                 failure instanceof IOException
                         ? new ConfigurationException(List.of(String.valueOf(failure.getMessage())))

@@ -45,7 +45,7 @@ final class HandlerRun implements HandlerProcess, JobContext {
     private final AtomicBoolean lost = new AtomicBoolean();
 
     /** Set when the run completes or is abandoned, whichever happens first. */
-    private final AtomicBoolean over = new AtomicBoolean();
+    private final AtomicBoolean finished = new AtomicBoolean();
 
     private volatile GuardTerm term;
 
@@ -86,7 +86,7 @@ final class HandlerRun implements HandlerProcess, JobContext {
     @Override
     public void log(String line) {
         synchronized (output) {
-            if (!over.get()) {
+            if (!finished.get()) {
                 output.print(line);
             }
         }
@@ -99,10 +99,10 @@ final class HandlerRun implements HandlerProcess, JobContext {
 
     @Override
     public boolean holdsLease() {
-        if (!over.get() && clock.now().compareTo(term.stopAt()) >= 0) {
+        if (!finished.get() && clock.now().compareTo(term.stopAt()) >= 0) {
             leaseLost();
         }
-        return !lost.get() && !over.get();
+        return !lost.get() && !finished.get();
     }
 
     @Override
@@ -112,7 +112,7 @@ final class HandlerRun implements HandlerProcess, JobContext {
 
     @Override
     public void stop() {
-        if (!over.get() && !stopping.getAndSet(true)) {
+        if (!finished.get() && !stopping.getAndSet(true)) {
             onNewThread(stopRequested::complete);
         }
     }
@@ -143,7 +143,7 @@ final class HandlerRun implements HandlerProcess, JobContext {
     }
 
     private void abandon() {
-        if (!over.getAndSet(true)) {
+        if (!finished.getAndSet(true)) {
             ended.fail(new UnprovenEndException("its future did not complete within killGrace"));
         }
     }
@@ -163,7 +163,7 @@ final class HandlerRun implements HandlerProcess, JobContext {
                 log(stackTrace(result.cause()));
             }
         } finally {
-            if (over.getAndSet(true)) {
+            if (finished.getAndSet(true)) {
                 LogLine.at(LOG, Level.WARN)
                         .addKeyValue("indexer", job())
                         .addKeyValue("run", runId())

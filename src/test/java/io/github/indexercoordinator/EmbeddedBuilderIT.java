@@ -54,7 +54,7 @@ final class EmbeddedBuilderIT {
 
     @Test
     void eachTriggerRunsAndAnExceptionFailsTheRun() throws Exception {
-        stores.mysql().tell("DO 0");
+        stores.mysql().query("DO 0");
         AtomicInteger calls = new AtomicInteger();
         EmbeddedNode node = answer(builder.mysql(stores.mysqlUri())
                 .job("report", context -> {
@@ -90,11 +90,11 @@ final class EmbeddedBuilderIT {
 
     @Test
     void lostLeaseInterruptsTheJob() throws Exception {
-        stores.redis().tell("PING");
+        stores.redis().command("PING");
         StubbornJob job = new StubbornJob();
         job.runOn(builder.redis(stores.redisServer().uri()).set("lock.heartbeat", "2s"));
 
-        stores.redis().tell("SET", "indexer_lock:report", "other", "PX", "60000");
+        stores.redis().command("SET", "indexer_lock:report", "other", "PX", "60000");
         answer(job.interrupted.future());
         job.mayReturn.release();
         awaitOutcomes("lock-lost");

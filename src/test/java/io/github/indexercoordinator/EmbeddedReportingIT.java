@@ -174,7 +174,7 @@ final class EmbeddedReportingIT {
     }
 
     private EmbeddedNode.Builder node(String name) throws Exception {
-        stores.redis().tell("PING");
+        stores.redis().command("PING");
         return EmbeddedNode.builder()
                 .redis(stores.redisServer().uri())
                 .set("redis.commandTimeout", "5s")

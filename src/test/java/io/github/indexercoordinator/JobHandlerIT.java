@@ -196,7 +196,7 @@ final class JobHandlerIT {
         assertThat(call.context().holdsLease()).isTrue();
         assertThat(lockOwner()).startsWith("revoked:app:");
         if (setup == Setup.BOTH) {
-            assertThat(stores.mysql().tell("SELECT owner FROM indexer_lock WHERE name LIKE '%:report'"))
+            assertThat(stores.mysql().query("SELECT owner FROM indexer_lock WHERE name LIKE '%:report'"))
                     .isEqualTo(lockOwner());
         }
         call.result().complete();
@@ -222,7 +222,9 @@ final class JobHandlerIT {
             network.reset();
             eventually(
                     "the lock expires in Redis",
-                    () -> stores.redis().tell("EXISTS", "indexer_lock:report").equals("0"));
+                    () -> stores.redis()
+                            .command("EXISTS", "indexer_lock:report")
+                            .equals("0"));
             network.refuse(false);
             eventually("Redis has the lock again", () -> lockOwner().contains("app:") || !context.holdsLease());
             awaitHeartbeats(4);
@@ -244,7 +246,7 @@ final class JobHandlerIT {
         try (LogCapture log = new LogCapture("indexer.output")) {
             // Repeated, because a renewal that is in flight restores the key.
             eventually("the lease is lost", () -> {
-                stores.redis().tell("DEL", "indexer_lock:report");
+                stores.redis().command("DEL", "indexer_lock:report");
                 return !first.context().holdsLease();
             });
             eventually("the run is abandoned", () -> !log.messages(Level.ERROR).isEmpty());
@@ -311,7 +313,7 @@ final class JobHandlerIT {
         answer(app.node().close());
 
         assertThat(stores.redis().outcome("report")).isEqualTo("interrupted");
-        assertThat(stores.redis().tell("EXISTS", "indexer_lock:report")).isEqualTo("0");
+        assertThat(stores.redis().command("EXISTS", "indexer_lock:report")).isEqualTo("0");
     }
 
     @Test
@@ -406,7 +408,7 @@ final class JobHandlerIT {
     }
 
     private String lockOwner() throws Exception {
-        return stores.redis().tell("GET", "indexer_lock:report");
+        return stores.redis().command("GET", "indexer_lock:report");
     }
 
     private List<JsonObject> events(String name) {

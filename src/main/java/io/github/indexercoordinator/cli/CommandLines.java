@@ -157,12 +157,12 @@ public final class CommandLines {
         @Override
         public int handleExecutionException(Exception failure, CommandLine command, ParseResult parsed) {
             PrintWriter err = command.getErr();
-            if (failure instanceof ConfigurationException faulty) {
-                faulty.faults().forEach(fault -> print(err, Terminal.text(fault)));
+            if (failure instanceof ConfigurationException invalid) {
+                invalid.faults().forEach(fault -> print(err, Terminal.text(fault)));
                 return ExitCode.CONFIGURATION.value();
             }
             if (failure instanceof CommandFailure expected) {
-                print(err, Terminal.text(expected.getMessage()) + whereToLook(expected));
+                print(err, Terminal.text(expected.getMessage()) + configurationHint(expected));
                 return expected.exitCode();
             }
             if (failure instanceof CommandStartException unfitHost) {
@@ -180,9 +180,9 @@ public final class CommandLines {
          * Names the configuration file if a server is unavailable. The server's address may be wrong, or the command
          * may have read a different file than the user expects.
          */
-        private String whereToLook(CommandFailure failure) {
+        private String configurationHint(CommandFailure failure) {
             return failure.exitCode() == ExitCode.UNAVAILABLE.value()
-                    ? root.read()
+                    ? root.loadedFile()
                             .map(file -> " (configured in " + file + "; run doctor for details)")
                             .orElse("")
                     : "";

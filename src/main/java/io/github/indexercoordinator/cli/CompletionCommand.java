@@ -24,7 +24,7 @@ final class CompletionCommand extends Subcommand implements Runnable {
     @Override
     public void run() {
         if (!List.of("bash", "zsh").contains(shell)) {
-            throw misused("completion is not available for " + shell + "; use bash or zsh");
+            throw usageError("completion is not available for " + shell + "; use bash or zsh");
         }
         CommandLine program = commandLine().getParent();
         print(List.of(AutoComplete.bash(program.getCommandName(), program)));

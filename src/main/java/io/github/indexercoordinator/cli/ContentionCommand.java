@@ -37,7 +37,7 @@ import picocli.CommandLine.Parameters;
             "Name a job to see details and its latest skips."
         })
 final class ContentionCommand extends Subcommand implements Callable<Integer> {
-    private static final int MOST_SKIPS = 10;
+    private static final int MAX_SKIPS = 10;
 
     @Parameters(arity = "0..*", paramLabel = "JOB", description = "The jobs to show. Default: all.")
     private List<String> indexers = List.of();
@@ -70,14 +70,14 @@ final class ContentionCommand extends Subcommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         if (since.compareTo(Limits.CONTENTION_TIME) > 0) {
-            throw misused(
+            throw usageError(
                     "--since is at most " + Limits.CONTENTION_TIME.toDays() + "d, because older data is not kept");
         }
         if (since.isZero()) {
-            throw misused("--since must be greater than zero, such as 24h");
+            throw usageError("--since must be greater than zero, such as 24h");
         }
         Configuration configuration = root.configuration();
-        List<String> wanted = NamedIndexers.orEvery(indexers, configuration);
+        List<String> wanted = NamedIndexers.orAllIfEmpty(indexers, configuration);
         NodeTarget target = target(node, configuration);
         try (CommandLoop loop = new CommandLoop()) {
             if (at == null) {
@@ -88,7 +88,7 @@ final class ContentionCommand extends Subcommand implements Callable<Integer> {
                                 root.host(),
                                 target,
                                 history -> new ContentionReading(wanted, history, InstantSource.system()).read(begin)))
-                        .json(wanted, MOST_SKIPS));
+                        .json(wanted, MAX_SKIPS));
             } else {
                 Instant moment = at;
                 List<JsonObject> events = loop.await(() -> HistorySession.read(

@@ -60,7 +60,7 @@ final class CoordinatorCommand {
     @Spec
     private @Nullable CommandSpec spec;
 
-    private @Nullable Path read;
+    private @Nullable Path loadedFile;
 
     CoordinatorCommand(ConfigurationSource source, CliEnvironment host) {
         this.source = source;
@@ -77,7 +77,7 @@ final class CoordinatorCommand {
 
     Configuration configuration(Purpose purpose) throws ConfigurationException {
         if (verbose) {
-            LogSetup.tellOfConnections();
+            LogSetup.logConnections();
         }
         return use(source.load(file, purpose), purpose);
     }
@@ -98,7 +98,7 @@ final class CoordinatorCommand {
     }
 
     private Configuration use(Configuration configuration, Purpose purpose) throws ConfigurationException {
-        read = configuration.file();
+        loadedFile = configuration.file();
         if (purpose == Purpose.CLIENT || purpose == Purpose.TRIGGER) {
             MagentoAccess.requireAllJobs(configuration);
         }
@@ -119,8 +119,8 @@ final class CoordinatorCommand {
     }
 
     /** The configuration file that was read; empty until the configuration has been loaded. */
-    Optional<Path> read() {
-        return Optional.ofNullable(read);
+    Optional<Path> loadedFile() {
+        return Optional.ofNullable(loadedFile);
     }
 
     boolean verbose() {

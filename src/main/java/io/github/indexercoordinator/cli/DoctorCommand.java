@@ -63,7 +63,7 @@ final class DoctorCommand extends Subcommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        LogSetup.tellNothingOfConnections();
+        LogSetup.disableConnectionLogging();
         Configuration configuration = root.configuration();
         List<Finding> findings = new ArrayList<>(configuration(configuration));
         DoctorReading.Result stores = stores(configuration);
@@ -188,7 +188,7 @@ final class DoctorCommand extends Subcommand implements Callable<Integer> {
                     Optional.empty());
         }
         try (StoreSession session = StoreSession.open(configuration, root.host().clock())) {
-            return session.whatever(
+            return session.askEvenIfDown(
                     servers -> new DoctorReading(configuration, servers.stores(), servers.magento()).read());
         }
     }

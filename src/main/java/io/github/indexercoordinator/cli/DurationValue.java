@@ -1,7 +1,7 @@
 package io.github.indexercoordinator.cli;
 
 import io.github.indexercoordinator.config.Durations;
-import io.github.indexercoordinator.config.yaml.UnfitException;
+import io.github.indexercoordinator.config.yaml.InvalidValueException;
 import java.time.Duration;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -15,7 +15,7 @@ final class DurationValue implements ITypeConverter<Duration> {
     public Duration convert(String text) {
         try {
             return Durations.read(text);
-        } catch (UnfitException e) {
+        } catch (InvalidValueException e) {
             throw new TypeConversionException(String.valueOf(e.getMessage()));
         }
     }

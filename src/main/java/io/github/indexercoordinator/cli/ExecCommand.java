@@ -219,7 +219,7 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
                         root.host().clock(),
                         this::hint,
                         this::note)
-                .run(command, patience(), this::refused);
+                .run(command, waitTimeout(), this::refused);
     }
 
     private String slotId(Duration length, Instant called) {
@@ -228,7 +228,7 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
             SlotWarning.about(chosen, quiet).ifPresent(this::note);
             return chosen.id(called);
         } catch (IllegalArgumentException e) {
-            throw misused(String.valueOf(e.getMessage()));
+            throw usageError(String.valueOf(e.getMessage()));
         }
     }
 
@@ -237,8 +237,8 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
         try {
             launcher.checkHost(command);
             return launcher;
-        } catch (CommandStartException unfit) {
-            throw new CommandFailure(ExecSession.NOT_STARTED, String.valueOf(unfit.getMessage()));
+        } catch (CommandStartException startFailure) {
+            throw new CommandFailure(ExecSession.NOT_STARTED, String.valueOf(startFailure.getMessage()));
         }
     }
 
@@ -248,7 +248,7 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
      * line into a waiting JVM.
      */
     private Optional<Duration> storeGrace(Configuration configuration, Instant called) {
-        if (wait.patience().isPresent() || calledTime != null) {
+        if (wait.timeout().isPresent() || calledTime != null) {
             return Optional.empty();
         }
         return Optional.of(
@@ -259,11 +259,11 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
         CommandLauncher launcher;
         try {
             launcher = checked(root.host().launchers().create());
-        } catch (CommandStartException | CommandFailure unfit) {
+        } catch (CommandStartException | CommandFailure startFailure) {
             boolean recorded = recordUnstartedCall(configuration, call);
             throw new CommandFailure(
                     ExecSession.NOT_STARTED,
-                    unfit.getMessage() + ". The slot is left to the other servers"
+                    startFailure.getMessage() + ". The slot is left to the other servers"
                             + (recorded ? "" : ", but no lock store has recorded this call"));
         }
         return waitForSlot(configuration, call, storeGrace, launcher);
@@ -297,13 +297,13 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
                                     Exec.Order.ofSlot(configuration, job, next),
                                     Optional.of(launcher)),
                             call,
-                            new SlotWait.Limits(patience(), storeGrace, conflictExitCode()),
+                            new SlotWait.Limits(waitTimeout(), storeGrace, conflictExitCode()),
                             () -> recoveryWait(configuration).flatMap(node -> node.refusal(job)));
         }
     }
 
     private ExecConnections connections(CommandLoop loop, Configuration configuration, Optional<Duration> storeGrace) {
-        Duration explicitWait = wait.patience().filter(given -> resumed == null).orElse(Duration.ZERO);
+        Duration explicitWait = wait.timeout().filter(given -> resumed == null).orElse(Duration.ZERO);
         return new ExecConnections(
                 loop, configuration, root.host().clock(), storeGrace.orElse(explicitWait), storeGrace.isPresent());
     }
@@ -333,12 +333,13 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
         LockTarget target = all ? LockTarget.ofAll(configuration) : LockTarget.of(configuration, names);
         RunKind kind = all ? RunKind.DEPLOYMENT : LockTarget.execKind(configuration, names);
         // A resume waits one TTL at most: by then the guard has killed the command.
-        Duration patience = resumed == null ? patience() : target.terms().ttl();
+        Duration waitTimeout = resumed == null ? waitTimeout() : target.terms().ttl();
         Optional<RecoveryWait> recovery = recoveryWait(configuration);
         if (resumed == null && recovery.isPresent()) {
-            patience = recovery.get().await(target.named().get(0), patience);
+            waitTimeout = recovery.get().await(target.named().get(0), waitTimeout);
         }
-        return new Exec.Order(target, patience, patience, RunInfo.exec(configuration.node(), kind), resumed != null);
+        return new Exec.Order(
+                target, waitTimeout, waitTimeout, RunInfo.exec(configuration.node(), kind), resumed != null);
     }
 
     private Optional<RecoveryWait> recoveryWait(Configuration configuration) {
@@ -350,11 +351,11 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
 
     private List<String> names(Configuration configuration) throws CommandFailure {
         if (command.isEmpty()) {
-            throw misused("Missing command: exec JOB... -- COMMAND...");
+            throw usageError("Missing command: exec JOB... -- COMMAND...");
         }
         List<String> names = new ArrayList<>(NamedIndexers.check(indexers, configuration));
         if (slot != null && (all || !groups.isEmpty() || indexers.size() != 1)) {
-            throw misused("--slot needs exactly one job, without --all or --group: exec --slot JOB -- COMMAND...");
+            throw usageError("--slot needs exactly one job, without --all or --group: exec --slot JOB -- COMMAND...");
         }
         NamedIndexers.checkGroups(groups, configuration);
         groups.forEach(group -> names.add(IndexerSettings.lockName(group)));
@@ -362,18 +363,18 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
             names.addAll(configuration.indexers().keySet());
         }
         if (names.isEmpty()) {
-            throw misused("Nothing to lock: name a configured job, or use --group=GROUP or --all");
+            throw usageError("Nothing to lock: name a configured job, or use --group=GROUP or --all");
         }
         return names;
     }
 
     private int refused(String holder) {
-        hint(holder + (patience().isZero() ? "" : "; gave up waiting, so the command was not started"));
+        hint(holder + (waitTimeout().isZero() ? "" : "; gave up waiting, so the command was not started"));
         return conflictExitCode();
     }
 
     private int conflictExitCode() {
-        ExitCode usual = patience().isZero() ? ExitCode.HELD : ExitCode.ELAPSED;
+        ExitCode usual = waitTimeout().isZero() ? ExitCode.HELD : ExitCode.ELAPSED;
         return conflictExitCode == null ? usual.value() : conflictExitCode;
     }
 
@@ -383,8 +384,8 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
         }
     }
 
-    private Duration patience() {
-        return wait.patience().orElse(slot == null ? Duration.ZERO : SlotWait.DEFAULT_PATIENCE);
+    private Duration waitTimeout() {
+        return wait.timeout().orElse(slot == null ? Duration.ZERO : SlotWait.DEFAULT_TIMEOUT);
     }
 
     /**

@@ -87,7 +87,7 @@ final class HistorySession {
 
     private static FleetHistory.Local sources(
             Vertx vertx, Configuration configuration, CliEnvironment host, NodeTarget target, History node) {
-        Path state = StateFolder.usual(host.environment(), Path.of(System.getProperty("user.home")));
+        Path state = StateFolder.defaultPath(host.environment(), Path.of(System.getProperty("user.home")));
         Optional<History> disk = Optional.of(DiskHistory.directory(state, configuration))
                 .filter(Files::isReadable)
                 .map(root -> new DiskHistory(

@@ -63,7 +63,7 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
     private boolean waiting;
     private String lastWarning = "";
     /** The id of the finished run that --follow skips; empty if there is none, and null before the first poll. */
-    private @Nullable String passedOver;
+    private @Nullable String skippedRunId;
 
     private boolean waitedForStart;
 
@@ -102,10 +102,10 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         if (full && follow) {
-            throw misused("--full and --follow cannot be combined; use --full after the run has ended");
+            throw usageError("--full and --follow cannot be combined; use --full after the run has ended");
         }
         if (run != null && run.isBlank()) {
-            throw misused("--run needs a run's id; the runs command lists them");
+            throw usageError("--run needs a run's id; the runs command lists them");
         }
         Configuration configuration = root.configurationForStores();
         followsExecs = follow
@@ -129,14 +129,14 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
         return (id == null ? newestRuns(history) : history.runs(History.Query.ofRun(job, id))).compose(records -> {
             records.page().outage().map(History.Outage::warning).ifPresent(this::warnOnce);
             Optional<RecordedRun> found = id == null ? newestJobRun(records) : records.run(id);
-            if (passedOver == null) {
-                passedOver = found.filter(newest -> !active(records.state(newest)))
+            if (skippedRunId == null) {
+                skippedRunId = found.filter(newest -> !active(records.state(newest)))
                         .map(RecordedRun::id)
                         .orElse("");
             }
             if (follow
                     && id == null
-                    && found.map(RecordedRun::id).orElse(passedOver).equals(passedOver)) {
+                    && found.map(RecordedRun::id).orElse(skippedRunId).equals(skippedRunId)) {
                 return await(vertx, history);
             }
             if (id == null && !follow) {
@@ -146,7 +146,7 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
                 return showRun(vertx, history, found.get(), records.state(found.get()));
             }
             // The output may outlast the run's events.
-            return id == null ? none(history, records) : print(history, records.reference(job, id));
+            return id == null ? reportNoRun(history, records) : print(history, records.reference(job, id));
         });
     }
 
@@ -175,7 +175,7 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
                 .filter(each -> each.kind().countsAsResult())
                 .findFirst();
         if (result.isEmpty()) {
-            return none(history, records);
+            return reportNoRun(history, records);
         }
         RecordedRun newest = result.get();
         RecordedRun own = newestJobRun(records).orElse(newest);
@@ -216,12 +216,12 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
     private Future<ExitCode> showRun(Vertx vertx, FleetHistory history, RecordedRun chosen, State state) {
         if (full) {
             return print(history, chosen.reference()).andThen(printed -> {
-                tell(chosen);
+                noteLatestEvent(chosen);
                 noteState(state, Optional.empty());
             });
         }
         if (shown == null && follow && active(state)) {
-            tell(chosen);
+            noteLatestEvent(chosen);
         }
         shown = chosen.id();
         return history.tail(chosen.reference(), lines).transform(tail -> {
@@ -234,17 +234,17 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
                     || (lastWarning.isEmpty() && chosen.kind() == RunKind.JOB)
                     || (chosen.kind() == RunKind.EXEC && state == State.RUNNING);
             if (follow && active(state) && mayContinue) {
-                return again(vertx, history);
+                return pollAgain(vertx, history);
             }
             if (state == State.RUNNING && !waitedForStart && isNotStartedYet(chosen, tail.cause())) {
                 waitedForStart = true;
-                return again(vertx, history);
+                return pollAgain(vertx, history);
             }
             endUnfinishedLine();
-            tell(chosen);
+            noteLatestEvent(chosen);
             noteState(state, part);
             if (follow && run == null && state == State.LOST) {
-                passedOver = shown;
+                skippedRunId = shown;
                 shown = null;
                 lines = 0;
                 return await(vertx, history);
@@ -348,7 +348,7 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
     }
 
     /** Reports that no run was found. A job that has never run is not an error, unless its full output is requested. */
-    private Future<ExitCode> none(FleetHistory history, RunRecords records) {
+    private Future<ExitCode> reportNoRun(FleetHistory history, RunRecords records) {
         boolean neverRan = records.runs().isEmpty()
                 && Optional.ofNullable(records.locks().get(job))
                         .filter(status -> status.ledger().fence() == 0)
@@ -372,10 +372,10 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
             waiting = true;
             note(job + " is not running; waiting for its next run");
         }
-        return again(vertx, history);
+        return pollAgain(vertx, history);
     }
 
-    private Future<ExitCode> again(Vertx vertx, FleetHistory history) {
+    private Future<ExitCode> pollAgain(Vertx vertx, FleetHistory history) {
         return vertx.timer(1, TimeUnit.SECONDS).compose(due -> show(vertx, history));
     }
 
@@ -415,7 +415,7 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
         commandLine().getOut().flush();
     }
 
-    private void tell(RecordedRun chosen) {
+    private void noteLatestEvent(RecordedRun chosen) {
         note(EventText.at(chosen.latest().json()) + " " + EventText.line(chosen));
     }
 }

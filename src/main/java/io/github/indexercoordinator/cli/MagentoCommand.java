@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
         })
 final class MagentoCommand extends Subcommand {
     static final String MODULE = "IndexerCoordinator_Locks";
-    static final Path PLACE = Path.of("app", "code", "IndexerCoordinator", "Locks");
+    static final Path MODULE_DIRECTORY = Path.of("app", "code", "IndexerCoordinator", "Locks");
     /** The module's files, relative to its directory. */
     static final List<String> FILES = List.of(
             "Connection.php",
@@ -55,19 +55,19 @@ final class MagentoCommand extends Subcommand {
     int install(@Parameters(paramLabel = "DIRECTORY", description = "Magento's root directory.") Path directory)
             throws Exception {
         check(directory, "install");
-        Path place = directory.resolve(PLACE);
+        Path moduleDirectory = directory.resolve(MODULE_DIRECTORY);
         for (String file : FILES) {
-            Path target = place.resolve(file);
+            Path target = moduleDirectory.resolve(file);
             Files.createDirectories(target.getParent());
             try (InputStream text = JarText.open("/magento-locks/" + file)) {
                 Files.copy(text, target, StandardCopyOption.REPLACE_EXISTING);
             }
         }
-        say("copied the module to " + place);
+        say("copied the module to " + moduleDirectory);
         magento(directory, "module:enable");
         say("enabled the module; list its locks with: bin/magento indexer-lock:status");
         say("in production mode, run: bin/magento setup:di:compile");
-        socket(directory);
+        printSocketSteps(directory);
         return ExitCode.DONE.value();
     }
 
@@ -75,7 +75,7 @@ final class MagentoCommand extends Subcommand {
      * Prints the remaining setup steps. It must also work on a build server, which has neither a configuration nor an
      * env.php.
      */
-    private void socket(Path directory) throws Exception {
+    private void printSocketSteps(Path directory) throws Exception {
         Configuration configuration;
         try {
             configuration = root.configuration();
@@ -99,14 +99,15 @@ final class MagentoCommand extends Subcommand {
             throws Exception {
         check(directory, "uninstall");
         magento(directory, "module:disable");
-        Path place = directory.resolve(PLACE);
+        Path moduleDirectory = directory.resolve(MODULE_DIRECTORY);
         // A module that Composer installed keeps its entry in config.php. Its files remain, and setup:upgrade would
         // enable it again if it had no entry.
-        boolean copied = Files.isDirectory(place);
+        boolean copied = Files.isDirectory(moduleDirectory);
         for (String file : FILES) {
-            Files.deleteIfExists(place.resolve(file));
+            Files.deleteIfExists(moduleDirectory.resolve(file));
         }
-        for (Path folder : List.of(place.resolve("etc"), place, directory.resolve(PLACE.getParent()))) {
+        for (Path folder : List.of(
+                moduleDirectory.resolve("etc"), moduleDirectory, directory.resolve(MODULE_DIRECTORY.getParent()))) {
             String[] others = folder.toFile().list();
             if (others != null && others.length == 0) {
                 Files.delete(folder);
@@ -115,7 +116,7 @@ final class MagentoCommand extends Subcommand {
         if (copied) {
             removeFromModuleList(directory.resolve("app/etc/config.php"));
         }
-        say("deleted " + place + "; Magento now uses only its own lock provider");
+        say("deleted " + moduleDirectory + "; Magento now uses only its own lock provider");
         say("in production mode, run: bin/magento setup:di:compile");
         return ExitCode.DONE.value();
     }
@@ -138,7 +139,7 @@ final class MagentoCommand extends Subcommand {
      * Checks that the directory is a Magento installation that this user owns. Files created by a different user,
      * especially root, would break the shop later.
      */
-    private static void check(Path directory, String what) throws CommandFailure, IOException {
+    private static void check(Path directory, String subcommand) throws CommandFailure, IOException {
         Path magento = directory.resolve("bin/magento");
         if (!Files.isRegularFile(magento)) {
             throw new CommandFailure(ExitCode.USAGE, magento + " does not exist; specify Magento's root directory");
@@ -148,20 +149,20 @@ final class MagentoCommand extends Subcommand {
             throw new CommandFailure(
                     ExitCode.USAGE,
                     "Magento's files belong to " + owner + ", so nothing was changed. Run: sudo -u " + owner
-                            + " indexer-coordinator magento " + what + " " + directory);
+                            + " indexer-coordinator magento " + subcommand + " " + directory);
         }
     }
 
-    private void magento(Path directory, String what) throws Exception {
+    private void magento(Path directory, String subcommand) throws Exception {
         String program = directory.resolve("bin/magento").toAbsolutePath().toString();
-        ProcessBuilder builder = new ProcessBuilder(program, what, MODULE)
+        ProcessBuilder builder = new ProcessBuilder(program, subcommand, MODULE)
                 .directory(directory.toFile())
                 .inheritIO();
         CallerLocale.restore(builder.environment());
         int code = builder.start().waitFor();
         if (code != 0) {
             throw new CommandFailure(
-                    ExitCode.RUN_FAILED, "bin/magento " + what + " " + MODULE + " failed with exit code " + code);
+                    ExitCode.RUN_FAILED, "bin/magento " + subcommand + " " + MODULE + " failed with exit code " + code);
         }
     }
 }

@@ -20,7 +20,7 @@ import picocli.CommandLine.ParameterException;
 final class NamedIndexers {
     private static final Pattern DURATION = Pattern.compile("\\d+(ms|s|m|h|d)");
 
-    private static final int MOST_NAMED = 20;
+    private static final int MAX_LISTED_JOBS = 20;
 
     private NamedIndexers() {}
 
@@ -44,7 +44,7 @@ final class NamedIndexers {
      *
      * @throws CommandFailure if a named job is not configured
      */
-    static List<String> orEvery(List<String> named, Configuration configuration) throws CommandFailure {
+    static List<String> orAllIfEmpty(List<String> named, Configuration configuration) throws CommandFailure {
         return named.isEmpty() ? List.copyOf(configuration.indexers().keySet()) : check(named, configuration);
     }
 
@@ -63,8 +63,8 @@ final class NamedIndexers {
         if (ids.isEmpty()) {
             return "; no jobs are configured";
         }
-        String more = ids.size() > MOST_NAMED ? " and " + (ids.size() - MOST_NAMED) + " more" : "";
-        return ids.stream().limit(MOST_NAMED).collect(Collectors.joining(", ", "; configured jobs: ", more));
+        String more = ids.size() > MAX_LISTED_JOBS ? " and " + (ids.size() - MAX_LISTED_JOBS) + " more" : "";
+        return ids.stream().limit(MAX_LISTED_JOBS).collect(Collectors.joining(", ", "; configured jobs: ", more));
     }
 
     /**
@@ -87,7 +87,7 @@ final class NamedIndexers {
     static String stoppable(String name, Configuration configuration, BootClock clock) throws Exception {
         if (!configuration.indexers().containsKey(name) && StoreConnections.hasSharedStore(configuration)) {
             try (StoreSession session = StoreSession.open(configuration, clock)) {
-                if (session.whatever(
+                if (session.askEvenIfDown(
                         servers -> RemovedJob.isRunning(name, servers.stores().operations()))) {
                     return name;
                 }

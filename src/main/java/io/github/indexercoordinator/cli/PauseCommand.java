@@ -98,9 +98,9 @@ final class PauseCommand extends Subcommand implements Callable<Integer> {
             var unused = session.ask(
                     servers -> servers.stores().redis().askNodesToReread().map(true));
         }
-        Map<String, String> silent = new LinkedHashMap<>();
-        changed.forEach(each -> silent.putAll(each.storeErrors()));
-        silent.forEach((store, why) ->
+        Map<String, String> storeErrors = new LinkedHashMap<>();
+        changed.forEach(each -> storeErrors.putAll(each.storeErrors()));
+        storeErrors.forEach((store, why) ->
                 command.note(store + " is unavailable (" + why + "); the nodes will copy the change to it later"));
         return changed;
     }
@@ -109,7 +109,7 @@ final class PauseCommand extends Subcommand implements Callable<Integer> {
         try {
             return new Pause.Order(length, Operator.of(configuration), reason);
         } catch (IllegalArgumentException e) {
-            throw misused(String.valueOf(e.getMessage()));
+            throw usageError(String.valueOf(e.getMessage()));
         }
     }
 }

@@ -60,7 +60,7 @@ final class ReleaseCommand extends Subcommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         if (indexer.isEmpty() == group.isEmpty()) {
-            throw misused("specify either one job or --group=GROUP");
+            throw usageError("specify either one job or --group=GROUP");
         }
         Configuration configuration = root.configuration();
         String name = name(configuration);
@@ -132,7 +132,7 @@ final class ReleaseCommand extends Subcommand implements Callable<Integer> {
     private void release(StoreSession session, Configuration configuration, Holder holder) throws Exception {
         String held = HolderText.line(holder) + HolderText.run(holder);
         if (!force) {
-            throw misused(held + "; to revoke the lock and stop the run, add --force");
+            throw usageError(held + "; to revoke the lock and stop the run, add --force");
         }
         say(held);
         if (holder.revoked() && !now) {

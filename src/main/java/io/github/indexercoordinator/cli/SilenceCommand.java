@@ -55,7 +55,7 @@ final class SilenceCommand extends Subcommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         if (clear == (length != null) || (clear && !reason.isEmpty())) {
-            throw misused("use either --for DURATION [--reason TEXT], or --clear");
+            throw usageError("use either --for DURATION [--reason TEXT], or --clear");
         }
         Configuration configuration = root.configurationForStores();
         Optional<Silences.Order> order = Optional.ofNullable(length).map(time -> order(time, configuration));
@@ -89,7 +89,7 @@ final class SilenceCommand extends Subcommand implements Callable<Integer> {
         try {
             return new Silences.Order(time, Operator.of(configuration), reason);
         } catch (IllegalArgumentException e) {
-            throw misused(String.valueOf(e.getMessage()));
+            throw usageError(String.valueOf(e.getMessage()));
         }
     }
 

@@ -82,13 +82,13 @@ final class StatusCommand extends Subcommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         if (timeout < 0 || (timeout > 0 && !check)) {
-            throw misused("--timeout takes a positive number of seconds, and needs --check");
+            throw usageError("--timeout takes a positive number of seconds, and needs --check");
         }
         if (!check) {
             return run();
         }
         if (follow) {
-            throw misused("--check cannot be combined with --follow");
+            throw usageError("--check cannot be combined with --follow");
         }
         try {
             return timeout == 0 ? run() : runWithTimeout();
@@ -113,7 +113,7 @@ final class StatusCommand extends Subcommand implements Callable<Integer> {
     }
 
     /** The report on the requested jobs, and their output. */
-    private record Shown(StatusReport report, Map<String, OutputPart> outputs) {}
+    private record ReportWithOutput(StatusReport report, Map<String, OutputPart> outputs) {}
 
     private int run() throws Exception {
         Configuration configuration = root.configuration();
@@ -126,8 +126,9 @@ final class StatusCommand extends Subcommand implements Callable<Integer> {
         }
     }
 
-    private Shown read(StoreSession session, NodeTarget target, Configuration configuration) throws Exception {
-        Shown shown = session.whatever(servers -> {
+    private ReportWithOutput read(StoreSession session, NodeTarget target, Configuration configuration)
+            throws Exception {
+        ReportWithOutput shown = session.askEvenIfDown(servers -> {
             StatusDetailsReader details = new StatusDetailsReader(configuration, servers);
             return details.report(indexers).compose(report -> select(report, details.outputs()));
         });
@@ -138,7 +139,8 @@ final class StatusCommand extends Subcommand implements Callable<Integer> {
         if (node == null && shown.report().listsNode(configuration.node())) {
             return shown;
         }
-        return new Shown(shown.report().withMovedStores(MovedStoreQuery.ask(target, configuration)), shown.outputs());
+        return new ReportWithOutput(
+                shown.report().withMovedStores(MovedStoreQuery.ask(target, configuration)), shown.outputs());
     }
 
     /**
@@ -146,7 +148,8 @@ final class StatusCommand extends Subcommand implements Callable<Integer> {
      *
      * @param own this command's own report, for which no lock store responded; empty if no shared store is configured
      */
-    private Shown askNode(NodeTarget target, Configuration configuration, Optional<StatusReport> own) throws Exception {
+    private ReportWithOutput askNode(NodeTarget target, Configuration configuration, Optional<StatusReport> own)
+            throws Exception {
         try (CommandLoop loop = new CommandLoop()) {
             NodeClient client = loop.await(
                     () -> Future.succeededFuture(new NodeClient(loop.vertx(), target, configuration.fleet())));
@@ -159,7 +162,7 @@ final class StatusCommand extends Subcommand implements Callable<Integer> {
                         remote.report(own).recover(cause -> Future.failedFuture(CommandFailure.after(why, cause))));
             } catch (CommandFailure noNode) {
                 checkNames(List.copyOf(configuration.indexers().keySet()), configuration);
-                Shown unread = new Shown(own.orElseThrow(() -> noNode), Map.of());
+                ReportWithOutput unread = new ReportWithOutput(own.orElseThrow(() -> noNode), Map.of());
                 if (check) {
                     return unread;
                 }
@@ -188,18 +191,18 @@ final class StatusCommand extends Subcommand implements Callable<Integer> {
         }
     }
 
-    private Future<Shown> select(StatusReport report, JobOutputs outputs) {
+    private Future<ReportWithOutput> select(StatusReport report, JobOutputs outputs) {
         Future<Map<String, OutputPart>> read =
                 json || check ? Future.succeededFuture(Map.of()) : outputs.of(report, indexers);
-        return read.map(found -> new Shown(report.only(indexers), found));
+        return read.map(found -> new ReportWithOutput(report.only(indexers), found));
     }
 
     /**
      * Shows the status once, or repeatedly with {@code --follow}. After the first read, a {@link CommandFailure} is
      * only printed and does not end the command.
      */
-    private int watch(Callable<Shown> source, Configuration configuration) throws Exception {
-        Shown first = source.call();
+    private int watch(Callable<ReportWithOutput> source, Configuration configuration) throws Exception {
+        ReportWithOutput first = source.call();
         show(first, configuration);
         while (follow) {
             Thread.sleep(FOLLOW_INTERVAL.toMillis());
@@ -215,7 +218,7 @@ final class StatusCommand extends Subcommand implements Callable<Integer> {
         return (first.report().readFailure().isPresent() ? ExitCode.UNAVAILABLE : ExitCode.DONE).value();
     }
 
-    private void show(Shown shown, Configuration configuration) {
+    private void show(ReportWithOutput shown, Configuration configuration) {
         if (json) {
             print(List.of(shown.report().toJson().encode()));
         } else if (check) {

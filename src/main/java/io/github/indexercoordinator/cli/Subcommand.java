@@ -62,7 +62,7 @@ abstract class Subcommand implements CommandOutput {
     }
 
     /** Creates the usage error for invalid or conflicting arguments. */
-    final ParameterException misused(String what) {
+    final ParameterException usageError(String what) {
         return new ParameterException(commandLine(), what);
     }
 }

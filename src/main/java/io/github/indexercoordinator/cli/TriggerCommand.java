@@ -127,13 +127,13 @@ final class TriggerCommand extends Subcommand implements Callable<Integer> {
 
     private TriggerRequest request() {
         if (id != null && slot != null) {
-            throw misused("--id and --slot cannot be used together");
+            throw usageError("--id and --slot cannot be used together");
         }
         try {
-            TriggerRequest request = new TriggerRequest(indexers, triggerId(), wait.patience());
-            return slotCall().map(request::as).orElse(request);
+            TriggerRequest request = new TriggerRequest(indexers, triggerId(), wait.timeout());
+            return slotCall().map(request::withCall).orElse(request);
         } catch (IllegalArgumentException e) {
-            throw misused(String.valueOf(e.getMessage()));
+            throw usageError(String.valueOf(e.getMessage()));
         }
     }
 
@@ -142,7 +142,7 @@ final class TriggerCommand extends Subcommand implements Callable<Integer> {
             Duration calledAt = Durations.ofSeconds(calledUptime);
             return Optional.of(new TriggerRequest.Call(calledAt, /* waitsForStore= */ false));
         }
-        if (slot == null || wait.patience().isPresent()) {
+        if (slot == null || wait.timeout().isPresent()) {
             return Optional.empty();
         }
         return Optional.of(new TriggerRequest.Call(root.host().clock().now(), /* waitsForStore= */ true));

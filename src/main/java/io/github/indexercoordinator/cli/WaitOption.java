@@ -16,10 +16,10 @@ final class WaitOption {
             converter = DurationValue.class,
             description = "Wait for the run to finish (trigger) or for the locks (exec). With DURATION, exit 124"
                     + " after that time.")
-    private @Nullable Duration patience;
+    private @Nullable Duration timeout;
 
     /** How long to wait; empty without {@code --wait}. */
-    Optional<Duration> patience() {
-        return Optional.ofNullable(patience);
+    Optional<Duration> timeout() {
+        return Optional.ofNullable(timeout);
     }
 }

@@ -1,9 +1,9 @@
 package io.github.indexercoordinator.config;
 
 import io.github.indexercoordinator.config.RedisSettings.Topology;
-import io.github.indexercoordinator.config.yaml.Given;
 import io.github.indexercoordinator.config.yaml.JavaValues;
 import io.github.indexercoordinator.config.yaml.Place;
+import io.github.indexercoordinator.config.yaml.RawValue;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -92,7 +92,7 @@ public final class CodeSettings {
         for (String job : handlers) {
             String command = Schema.COMMAND.of(job);
             if (files.inherited().remove(command) || !files.values().containsKey(command)) {
-                files.values().put(command, new Given.Items(PLACE, List.of()));
+                files.values().put(command, new RawValue.Items(PLACE, List.of()));
             }
         }
     }
@@ -124,8 +124,8 @@ public final class CodeSettings {
             }
             return;
         }
-        document.values().put(Schema.REDIS_TOPOLOGY.path(), new Given.Scalar(PLACE, "none"));
-        if (values.get(Schema.MYSQL_URI).isEmpty() && values.sound(Schema.MYSQL_URI.path())) {
+        document.values().put(Schema.REDIS_TOPOLOGY.path(), new RawValue.Scalar(PLACE, "none"));
+        if (values.get(Schema.MYSQL_URI).isEmpty() && values.areValid(Schema.MYSQL_URI.path())) {
             values.fault(
                     "",
                     "no lock store; call redis(uri), mysql(uri) or file(path), or set redis.topology to none for a single node");

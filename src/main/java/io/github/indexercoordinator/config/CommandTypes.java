@@ -2,8 +2,8 @@ package io.github.indexercoordinator.config;
 
 import io.github.indexercoordinator.config.command.Shell;
 import io.github.indexercoordinator.config.command.ShellLine;
-import io.github.indexercoordinator.config.yaml.Given;
-import io.github.indexercoordinator.config.yaml.UnfitException;
+import io.github.indexercoordinator.config.yaml.InvalidValueException;
+import io.github.indexercoordinator.config.yaml.RawValue;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -28,15 +28,15 @@ final class CommandTypes {
         return new ValueType<>(ValueType.Form.JSON_LIST, CommandTypes::jobCommand, String::valueOf);
     }
 
-    private static List<String> jobCommand(Given given) throws UnfitException {
-        if (given instanceof Given.Scalar line && ShellLine.isShellLine(line.text())) {
+    private static List<String> jobCommand(RawValue given) throws InvalidValueException {
+        if (given instanceof RawValue.Scalar line && ShellLine.isShellLine(line.text())) {
             Types.refuseNul(line.text());
             return Shell.SH.command(line.text());
         }
-        if (given instanceof Given.Scalar blank && blank.text().isBlank()) {
-            throw new UnfitException("is empty; write a shell line, or [] for a job that only exec runs");
+        if (given instanceof RawValue.Scalar blank && blank.text().isBlank()) {
+            throw new InvalidValueException("is empty; write a shell line, or [] for a job that only exec runs");
         }
-        return given instanceof Given.Items list && list.items().isEmpty() ? List.of() : command(given);
+        return given instanceof RawValue.Items list && list.items().isEmpty() ? List.of() : command(given);
     }
 
     /** A command's environment variables. The values may be secret, so only the names are shown. */
@@ -47,17 +47,18 @@ final class CommandTypes {
                 map -> map.keySet().toString());
     }
 
-    private static List<String> command(Given given) throws UnfitException {
-        if (given instanceof Given.Scalar program
+    private static List<String> command(RawValue given) throws InvalidValueException {
+        if (given instanceof RawValue.Scalar program
                 && !program.text().isBlank()
                 && !ShellLine.isShellLine(program.text())) {
             return List.of(program.text());
         }
-        if (!(given instanceof Given.Items list)
+        if (!(given instanceof RawValue.Items list)
                 || list.items().isEmpty()
                 || list.items().get(0).isEmpty()) {
-            throw new UnfitException("must be a list of a program and its arguments, such as [bin/magento, --version];"
-                    + " for a shell line, write [sh, -c, 'LINE']");
+            throw new InvalidValueException(
+                    "must be a list of a program and its arguments, such as [bin/magento, --version];"
+                            + " for a shell line, write [sh, -c, 'LINE']");
         }
         for (String item : list.items()) {
             Types.refuseNul(item);
@@ -65,9 +66,9 @@ final class CommandTypes {
         return list.items();
     }
 
-    private static Map<String, String> variables(Given given) throws UnfitException {
-        if (!(given instanceof Given.Entries map)) {
-            throw new UnfitException("must be a map of names and values, such as { NAME: value }");
+    private static Map<String, String> variables(RawValue given) throws InvalidValueException {
+        if (!(given instanceof RawValue.Entries map)) {
+            throw new InvalidValueException("must be a map of names and values, such as { NAME: value }");
         }
         for (Map.Entry<String, String> entry : map.entries().entrySet()) {
             checkVariable(entry.getKey());
@@ -83,19 +84,19 @@ final class CommandTypes {
      * Rejects an unexpanded {@code $NAME} in PATH. It would name a directory that does not exist, and commands would
      * fail to start without a useful error.
      */
-    private static void checkPath(String path) throws UnfitException {
+    private static void checkPath(String path) throws InvalidValueException {
         Matcher bare = BARE_REFERENCE.matcher(path);
         if (bare.find()) {
-            throw new UnfitException(bare.group() + " is not expanded in PATH; write ${" + bare.group(1) + "}");
+            throw new InvalidValueException(bare.group() + " is not expanded in PATH; write ${" + bare.group(1) + "}");
         }
     }
 
-    private static void checkVariable(String name) throws UnfitException {
+    private static void checkVariable(String name) throws InvalidValueException {
         if (!VARIABLE_NAME.matcher(name).matches()) {
-            throw new UnfitException(Types.quote(name) + " cannot be the name of an environment variable");
+            throw new InvalidValueException(Types.quote(name) + " cannot be the name of an environment variable");
         }
         if (name.startsWith("INDEXER_") || name.startsWith("COORDINATOR_")) {
-            throw new UnfitException(name + " is reserved: the node sets INDEXER_* and removes COORDINATOR_*");
+            throw new InvalidValueException(name + " is reserved: the node sets INDEXER_* and removes COORDINATOR_*");
         }
     }
 }

@@ -92,7 +92,7 @@ record ConfigurationFile(Path path, String text, Optional<GroupPrincipal> operat
                 .or(() -> places.stream()
                         .filter(ConfigurationFile::isInForbiddenDirectory)
                         .findFirst())
-                .orElseThrow(() -> nowhere(places, workingDirectory));
+                .orElseThrow(() -> notFoundError(places, workingDirectory));
     }
 
     private static boolean isInForbiddenDirectory(Path file) {
@@ -100,7 +100,7 @@ record ConfigurationFile(Path path, String text, Optional<GroupPrincipal> operat
         return Files.isDirectory(directory) && !Files.isExecutable(directory);
     }
 
-    private static ConfigurationException nowhere(List<Path> places, Path workingDirectory) {
+    private static ConfigurationException notFoundError(List<Path> places, Path workingDirectory) {
         if (Files.isRegularFile(workingDirectory.resolve(NAME))) {
             return fault("no configuration file was given; to use the one in this directory, pass -c " + NAME);
         }
@@ -116,7 +116,7 @@ record ConfigurationFile(Path path, String text, Optional<GroupPrincipal> operat
             }
             return new ConfigurationFile(path, decode(path, bytes), OperatorGroup.owning(path));
         } catch (AccessDeniedException e) {
-            throw fault(path + ": cannot be read by this user" + whoCan(path));
+            throw fault(path + ": cannot be read by this user" + accessAdvice(path));
         } catch (IOException e) {
             throw fault(path + ": " + FileContent.reason(path));
         }
@@ -135,7 +135,7 @@ record ConfigurationFile(Path path, String text, Optional<GroupPrincipal> operat
     }
 
     /** Returns advice on who can read the file or, if an inaccessible directory hides the file, that directory. */
-    private static String whoCan(Path path) {
+    private static String accessAdvice(Path path) {
         try {
             PosixFileAttributes file = Files.readAttributes(path, PosixFileAttributes.class);
             String group = file.group().getName();
@@ -150,7 +150,7 @@ record ConfigurationFile(Path path, String text, Optional<GroupPrincipal> operat
             return "";
         } catch (IOException hidden) {
             Path parent = path.getParent();
-            return parent == null ? "" : whoCan(parent);
+            return parent == null ? "" : accessAdvice(parent);
         }
     }
 

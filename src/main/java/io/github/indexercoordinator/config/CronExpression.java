@@ -1,7 +1,7 @@
 package io.github.indexercoordinator.config;
 
-import io.github.indexercoordinator.config.yaml.Given;
-import io.github.indexercoordinator.config.yaml.UnfitException;
+import io.github.indexercoordinator.config.yaml.InvalidValueException;
+import io.github.indexercoordinator.config.yaml.RawValue;
 import java.time.Duration;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
@@ -69,14 +69,14 @@ public final class CronExpression {
                 all -> all.stream().map(CronExpression::toString).collect(Collectors.joining("\", \"", "\"", "\"")));
     }
 
-    private static List<CronExpression> read(Given given) throws UnfitException {
+    private static List<CronExpression> read(RawValue given) throws InvalidValueException {
         Set<CronExpression> all = new LinkedHashSet<>();
         for (String written : Types.listOf(Types.text()).read(Types.asList(given))) {
             String text = BLANKS.matcher(written).replaceAll(" ").strip();
-            if (given instanceof Given.Items
+            if (given instanceof RawValue.Items
                     && !text.startsWith("@")
                     && text.split(" ", -1).length < CronField.values().length) {
-                throw new UnfitException(
+                throw new InvalidValueException(
                         "each item needs five fields, and quotes if it contains a comma, as in [\"0,30 6 * * *\", \"@daily\"]");
             }
             if (!text.isEmpty()) {
@@ -90,7 +90,7 @@ public final class CronExpression {
      * Parses an expression. Also accepts alternatives of whole expressions (||) and of fields (|), as version 0.1.0
      * did.
      */
-    static CronExpression parse(String text) throws UnfitException {
+    static CronExpression parse(String text) throws InvalidValueException {
         Matcher every = EVERY.matcher(text);
         if (every.matches()) {
             return new CronExpression(text, List.of(), Optional.of(interval(every.group(1))));
@@ -99,25 +99,27 @@ public final class CronExpression {
         for (String line : text.split(" ?\\|\\| ?", -1)) {
             try {
                 alternatives.addAll(patternsOf(line));
-            } catch (UnfitException invalid) {
-                throw ForeignSchedules.advice(line).map(UnfitException::new).orElse(invalid);
+            } catch (InvalidValueException invalid) {
+                throw ForeignSchedules.advice(line)
+                        .map(InvalidValueException::new)
+                        .orElse(invalid);
             }
         }
         return new CronExpression(text, alternatives, Optional.empty());
     }
 
-    private static List<CronPattern> patternsOf(String line) throws UnfitException {
+    private static List<CronPattern> patternsOf(String line) throws InvalidValueException {
         String[] fields = NICKNAMES
                 .getOrDefault(line.toLowerCase(Locale.ROOT), line)
                 .replace('?', '*')
                 .split(" ", -1);
         if (AWS_FIELDS.matcher(line).matches()) {
-            throw new UnfitException(
+            throw new InvalidValueException(
                     "must have five fields, but has 6; if the last is the year, as in AWS, leave it out,"
                             + " and the job runs every year. Write weekdays by name, because 1 is Sunday in AWS");
         }
         if (fields.length != CronField.values().length) {
-            throw new UnfitException(explainFieldCount(fields));
+            throw new InvalidValueException(explainFieldCount(fields));
         }
         int count = Stream.of(fields)
                 .mapToInt(field -> field.split("\\|", -1).length)
@@ -130,20 +132,21 @@ public final class CronExpression {
         return patterns;
     }
 
-    private static Duration interval(String text) throws UnfitException {
+    private static Duration interval(String text) throws InvalidValueException {
         if (text.matches("(?i)PT(?=\\d)(\\d{1,4}H)?(\\d{1,4}M)?(\\d{1,6}S)?")) {
             Duration meant = interval(Duration.parse(text).toSeconds() + "s");
-            throw new UnfitException("@every takes no ISO duration; write \"@every " + Durations.show(meant) + '"');
+            throw new InvalidValueException(
+                    "@every takes no ISO duration; write \"@every " + Durations.show(meant) + '"');
         }
         try {
             Duration interval = Durations.read(text);
             if (interval.compareTo(SHORTEST_INTERVAL) >= 0 && interval.toNanosPart() == 0) {
                 return interval;
             }
-        } catch (UnfitException malformed) {
+        } catch (InvalidValueException malformed) {
             // The parser's message is meant for limits, which can be turned off, so the message below replaces it.
         }
-        throw new UnfitException("@every needs a duration in whole seconds, from 5s to "
+        throw new InvalidValueException("@every needs a duration in whole seconds, from 5s to "
                 + Durations.show(Durations.LONGEST) + ", such as \"@every 10s\" or \"@every 90m\"");
     }
 
@@ -216,7 +219,7 @@ public final class CronExpression {
                 return Optional.empty();
             }
             return Optional.of(parse(step == 60 ? rest : "@every " + step + "s").text);
-        } catch (UnfitException none) {
+        } catch (InvalidValueException none) {
             return Optional.empty();
         }
     }

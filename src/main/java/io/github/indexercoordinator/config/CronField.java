@@ -1,6 +1,6 @@
 package io.github.indexercoordinator.config;
 
-import io.github.indexercoordinator.config.yaml.UnfitException;
+import io.github.indexercoordinator.config.yaml.InvalidValueException;
 import java.util.BitSet;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -41,7 +41,7 @@ enum CronField {
     }
 
     /** The values that a comma-separated list selects. Sunday is always reported as 7, as in ISO 8601. */
-    BitSet parse(String list) throws UnfitException {
+    BitSet parse(String list) throws InvalidValueException {
         BitSet values = new BitSet();
         for (String element : list.split(",", -1)) {
             add(element, values);
@@ -49,7 +49,7 @@ enum CronField {
         return values;
     }
 
-    private void add(String text, BitSet values) throws UnfitException {
+    private void add(String text, BitSet values) throws InvalidValueException {
         Matcher nth = NTH_WEEKDAY.matcher(text);
         if (this == DAY && text.equalsIgnoreCase("L")) {
             values.set(LAST_DAY);
@@ -70,7 +70,7 @@ enum CronField {
         return 8 * nth + weekday;
     }
 
-    private int nthWeekday(String text, String day, @Nullable String nth) throws UnfitException {
+    private int nthWeekday(String text, String day, @Nullable String nth) throws InvalidValueException {
         int weekday = valueOfName(day.toLowerCase(Locale.ROOT));
         if (weekday < 0) {
             throw invalid(
@@ -88,7 +88,7 @@ enum CronField {
         return values.length() > max + 1;
     }
 
-    private void addRange(String text, BitSet values) throws UnfitException {
+    private void addRange(String text, BitSet values) throws InvalidValueException {
         Matcher element = ELEMENT.matcher(text);
         if (!element.matches()) {
             throw invalid(text, "is not a value, a range such as 1-5 or a step such as */2");
@@ -132,7 +132,7 @@ enum CronField {
         return this == WEEKDAY ? 7 : max - min + 1;
     }
 
-    private int value(String text) throws UnfitException {
+    private int value(String text) throws InvalidValueException {
         int value = text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : valueOfName(text.toLowerCase(Locale.ROOT));
         if (value < min || value > max) {
             throw invalid(text, "is not a number from " + min + " to " + max + (names.isEmpty() ? "" : " or a name"));
@@ -150,7 +150,8 @@ enum CronField {
         return -1;
     }
 
-    private UnfitException invalid(String text, String cause) {
-        return new UnfitException("the " + name().toLowerCase(Locale.ROOT) + " " + Types.quote(text) + " " + cause);
+    private InvalidValueException invalid(String text, String cause) {
+        return new InvalidValueException(
+                "the " + name().toLowerCase(Locale.ROOT) + " " + Types.quote(text) + " " + cause);
     }
 }

@@ -1,6 +1,6 @@
 package io.github.indexercoordinator.config;
 
-import io.github.indexercoordinator.config.yaml.UnfitException;
+import io.github.indexercoordinator.config.yaml.InvalidValueException;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.temporal.ChronoUnit;
@@ -21,7 +21,7 @@ final class CronPattern {
     private final Field weekday;
 
     private record Field(String text, BitSet values) {
-        static Field parse(CronField kind, String text) throws UnfitException {
+        static Field parse(CronField kind, String text) throws InvalidValueException {
             return new Field(text, kind.parse(text));
         }
 
@@ -38,7 +38,7 @@ final class CronPattern {
         }
     }
 
-    CronPattern(String[] fields) throws UnfitException {
+    CronPattern(String[] fields) throws InvalidValueException {
         minute = Field.parse(CronField.MINUTE, fields[0]);
         hour = Field.parse(CronField.HOUR, fields[1]);
         day = Field.parse(CronField.DAY, fields[2]);
@@ -46,12 +46,12 @@ final class CronPattern {
         weekday = Field.parse(CronField.WEEKDAY, fields[4]);
         if ((CronField.DAY.hasCalendarForm(day.values) && !weekday.isUnrestricted())
                 || (CronField.WEEKDAY.hasCalendarForm(weekday.values) && !day.isUnrestricted())) {
-            throw new UnfitException(
+            throw new InvalidValueException(
                     "with L or #, the other day field must be *; to combine days, write a list of schedules,"
                             + " which runs on the days of either");
         }
         if (calendarCycle().noneMatch(this::matches)) {
-            throw new UnfitException(
+            throw new InvalidValueException(
                     Types.quote(String.join(" ", fields)) + " never runs because that date does not exist");
         }
     }

@@ -14,7 +14,7 @@ public final class DefaultDirectory {
      * Returns a warning if such jobs exist. This reads the file system, so it is not part of loading a configuration.
      */
     public static Optional<String> warning(Configuration configuration) {
-        return warning(configuration, Path.of(Schema.DIRECTORY_OF_INDEXER.standard()));
+        return warning(configuration, Path.of(Schema.DIRECTORY_OF_INDEXER.defaultValue()));
     }
 
     static Optional<String> warning(Configuration configuration, Path directory) {

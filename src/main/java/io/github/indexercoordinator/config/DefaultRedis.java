@@ -20,7 +20,7 @@ public final class DefaultRedis {
             return Optional.empty();
         }
         return Optional.of("redis.uris is not set, so the default "
-                + Schema.REDIS_URIS.standard().get(0)
+                + Schema.REDIS_URIS.defaultValue().get(0)
                 + " is used; all servers must share one Redis, or each can run every job."
                 + " Set redis.uris, even if this address is right" + Warning.STOP_NODES_FIRST);
     }

@@ -1,7 +1,7 @@
 package io.github.indexercoordinator.config;
 
-import io.github.indexercoordinator.config.yaml.Given;
 import io.github.indexercoordinator.config.yaml.Place;
+import io.github.indexercoordinator.config.yaml.RawValue;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -17,7 +17,11 @@ import java.util.Set;
  * @param inherited the paths of job values that come from the {@code defaults} of an included file
  */
 record Document(
-        Place file, Map<String, Given> values, Map<String, Place> indexers, Set<String> found, Set<String> inherited) {
+        Place file,
+        Map<String, RawValue> values,
+        Map<String, Place> indexers,
+        Set<String> found,
+        Set<String> inherited) {
     static Document empty(Place file) {
         return new Document(file, new LinkedHashMap<>(), new LinkedHashMap<>(), new HashSet<>(), new HashSet<>());
     }

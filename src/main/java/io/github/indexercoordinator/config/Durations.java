@@ -1,6 +1,6 @@
 package io.github.indexercoordinator.config;
 
-import io.github.indexercoordinator.config.yaml.UnfitException;
+import io.github.indexercoordinator.config.yaml.InvalidValueException;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -22,15 +22,15 @@ public final class Durations {
     }
 
     /** Parses a duration. Only zero may omit its unit. */
-    public static Duration read(String text) throws UnfitException {
+    public static Duration read(String text) throws InvalidValueException {
         if (text.equals("0")) {
             return Duration.ZERO;
         }
         if (text.matches("[0-9]+")) {
-            throw new UnfitException(text + " has no unit: write " + text + "s for seconds (ms, s, m, h, d)");
+            throw new InvalidValueException(text + " has no unit: write " + text + "s for seconds (ms, s, m, h, d)");
         }
         if (text.matches("(?i)never|none|no|off|false|disabled?|unlimited|infinite|infinity|forever|-1")) {
-            throw new UnfitException(
+            throw new InvalidValueException(
                     "must be a number with a unit (ms, s, m, h, d) such as 30s; to turn a limit off, write 0s");
         }
         BigDecimal millis = BigDecimal.ZERO;
@@ -43,14 +43,14 @@ public final class Durations {
             throw malformed(text);
         }
         if (millis.compareTo(BigDecimal.valueOf(LONGEST.toMillis())) > 0) {
-            throw new UnfitException("must be at most " + show(LONGEST));
+            throw new InvalidValueException("must be at most " + show(LONGEST));
         }
         return Duration.ofMillis(millis.longValue());
     }
 
-    private static ChronoUnit unit(String name, String text) throws UnfitException {
+    private static ChronoUnit unit(String name, String text) throws InvalidValueException {
         if (text.matches("[0-9.]+\\h*M")) {
-            throw new UnfitException(text + " could mean minutes or months; write m for minutes or d for days");
+            throw new InvalidValueException(text + " could mean minutes or months; write m for minutes or d for days");
         }
         return switch (name.toLowerCase(Locale.ROOT)) {
             case "ms", "millisecond", "milliseconds" -> ChronoUnit.MILLIS;
@@ -63,8 +63,8 @@ public final class Durations {
         };
     }
 
-    private static UnfitException malformed(String text) {
-        return new UnfitException(
+    private static InvalidValueException malformed(String text) {
+        return new InvalidValueException(
                 "must be a number with a unit (ms, s, m, h, d) such as 30s, not " + Types.quote(text));
     }
 

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.indexercoordinator.config.host.FileAccess;
 import io.github.indexercoordinator.config.host.FileContent;
-import io.github.indexercoordinator.config.yaml.Given;
+import io.github.indexercoordinator.config.yaml.InvalidValueException;
 import io.github.indexercoordinator.config.yaml.Place;
-import io.github.indexercoordinator.config.yaml.UnfitException;
+import io.github.indexercoordinator.config.yaml.RawValue;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
@@ -124,9 +124,9 @@ public final class EnvFile {
     /** Why {@code env} would not accept a variable, without its name or value; empty if it would. */
     public static Optional<String> refusal(String name, String value) {
         try {
-            var unused = CommandTypes.variables().read(new Given.Entries(Place.variable(name), Map.of(name, value)));
+            var unused = CommandTypes.variables().read(new RawValue.Entries(Place.variable(name), Map.of(name, value)));
             return Optional.empty();
-        } catch (UnfitException e) {
+        } catch (InvalidValueException e) {
             if (value.indexOf('\0') >= 0) {
                 return Optional.of("a value must not contain a NUL character");
             }

@@ -2,9 +2,9 @@ package io.github.indexercoordinator.config;
 
 import static java.util.Objects.requireNonNull;
 
-import io.github.indexercoordinator.config.yaml.Given;
+import io.github.indexercoordinator.config.yaml.InvalidValueException;
 import io.github.indexercoordinator.config.yaml.Place;
-import io.github.indexercoordinator.config.yaml.UnfitException;
+import io.github.indexercoordinator.config.yaml.RawValue;
 import io.github.indexercoordinator.config.yaml.YamlParser;
 import io.github.indexercoordinator.config.yaml.YamlValues;
 import io.vertx.core.json.DecodeException;
@@ -48,17 +48,17 @@ final class EnvironmentSource {
         try {
             document.values()
                     .put(target.path(), given(place, text, target.key().type().form()));
-        } catch (UnfitException e) {
+        } catch (InvalidValueException e) {
             faults.add(place, target.path(), String.valueOf(e.getMessage()));
         }
     }
 
-    private static Given given(Place place, String text, ValueType.Form form) throws UnfitException {
+    private static RawValue given(Place place, String text, ValueType.Form form) throws InvalidValueException {
         return switch (form) {
-            case SCALAR -> new Given.Scalar(place, text);
-            case COMMA_SEPARATED -> new Given.Items(place, words(text));
-            case JSON_LIST -> new Given.Items(place, list(text));
-            case JSON_MAP -> new Given.Entries(place, map(text));
+            case SCALAR -> new RawValue.Scalar(place, text);
+            case COMMA_SEPARATED -> new RawValue.Items(place, words(text));
+            case JSON_LIST -> new RawValue.Items(place, list(text));
+            case JSON_MAP -> new RawValue.Entries(place, map(text));
             case JSON_TREE -> new YamlValues(place, value -> value, Types::quote).tree(YamlParser.parse(text, place));
         };
     }
@@ -70,21 +70,22 @@ final class EnvironmentSource {
                 .toList();
     }
 
-    private static List<String> list(String text) throws UnfitException {
+    private static List<String> list(String text) throws InvalidValueException {
         try {
             return new JsonArray(text).stream().map(EnvironmentSource::textOf).toList();
         } catch (DecodeException | ClassCastException | NullPointerException e) {
-            throw new UnfitException("must be a JSON array of strings, such as [\"bin/magento\", \"--version\"]");
+            throw new InvalidValueException(
+                    "must be a JSON array of strings, such as [\"bin/magento\", \"--version\"]");
         }
     }
 
-    private static Map<String, String> map(String text) throws UnfitException {
+    private static Map<String, String> map(String text) throws InvalidValueException {
         try {
             Map<String, String> entries = new LinkedHashMap<>();
             new JsonObject(text).forEach(entry -> entries.put(entry.getKey(), textOf(entry.getValue())));
             return entries;
         } catch (DecodeException | ClassCastException | NullPointerException e) {
-            throw new UnfitException("must be a JSON object of strings, such as {\"NAME\": \"value\"}");
+            throw new InvalidValueException("must be a JSON object of strings, such as {\"NAME\": \"value\"}");
         }
     }
 

@@ -1,9 +1,9 @@
 package io.github.indexercoordinator.config;
 
 import io.github.indexercoordinator.config.command.Shell;
-import io.github.indexercoordinator.config.yaml.Given;
+import io.github.indexercoordinator.config.yaml.InvalidValueException;
 import io.github.indexercoordinator.config.yaml.Place;
-import io.github.indexercoordinator.config.yaml.UnfitException;
+import io.github.indexercoordinator.config.yaml.RawValue;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -28,7 +28,7 @@ final class Faults {
 
     private final Set<Fault> faults = new LinkedHashSet<>();
     private final Set<String> unreadIncludes = new LinkedHashSet<>();
-    private final Map<Given, Consumer<Shell>> lineChecks = new HashMap<>();
+    private final Map<RawValue, Consumer<Shell>> lineChecks = new HashMap<>();
     private final Set<String> paths = new HashSet<>();
     private final Set<String> underJobs = new HashSet<>();
     private final Set<Warning> warnings = new LinkedHashSet<>();
@@ -39,7 +39,7 @@ final class Faults {
         faults.add(new Fault(place, path, text));
     }
 
-    void add(Place place, String path, UnfitException cause) {
+    void add(Place place, String path, InvalidValueException cause) {
         add(cause.placeOr(place), path, String.valueOf(cause.getMessage()));
     }
 
@@ -58,11 +58,11 @@ final class Faults {
     }
 
     /** Defers a check of a shell line, because a later key, another file or a variable may set its shell. */
-    void checkOnceShellIsKnown(Given line, Consumer<Shell> check) {
+    void checkOnceShellIsKnown(RawValue line, Consumer<Shell> check) {
         lineChecks.merge(line, check, Consumer::andThen);
     }
 
-    void checkLine(Given line, Shell shell) {
+    void checkLine(RawValue line, Shell shell) {
         lineChecks.getOrDefault(line, none -> {}).accept(shell);
     }
 
@@ -89,7 +89,7 @@ final class Faults {
     }
 
     /** Whether this key has an error, whose consequences need not be reported. */
-    boolean concern(String path) {
+    boolean hasErrorFor(String path) {
         return paths.contains(path);
     }
 

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 record LeaseReader(Values values, SlowestStore slowest) {
     LockSettings lock() {
         Duration ttl = values.get(Schema.LOCK_TTL);
-        Duration heartbeat = values.get(Schema.LOCK_HEARTBEAT, withinThird(Schema.LOCK_HEARTBEAT.standard(), ttl));
+        Duration heartbeat = values.get(Schema.LOCK_HEARTBEAT, withinThird(Schema.LOCK_HEARTBEAT.defaultValue(), ttl));
         Duration killGrace = values.get(Schema.LOCK_KILL_GRACE);
         check("lock.", ttl, heartbeat, killGrace);
         Duration minInterval = values.get(Schema.LOCK_MIN_INTERVAL);
@@ -21,7 +21,7 @@ record LeaseReader(Values values, SlowestStore slowest) {
     /** The lease settings of one job, with {@code lock} as their defaults. */
     LockSettings of(String indexer, LockSettings lock) {
         Duration ttl = values.of(indexer, Schema.TTL_OF_INDEXER, lock.ttl());
-        Duration heartbeat = values.of(indexer, Schema.HEARTBEAT, withinThird(wishedHeartbeat(lock), ttl));
+        Duration heartbeat = values.of(indexer, Schema.HEARTBEAT, withinThird(uncappedHeartbeat(lock), ttl));
         Duration killGrace = values.of(indexer, Schema.KILL_GRACE, lock.killGrace());
         String section = Schema.INDEXERS + "." + indexer + ".";
         if (values.has(section + "ttl") || values.has(section + "heartbeat") || values.has(section + "killGrace")) {
@@ -35,12 +35,12 @@ record LeaseReader(Values values, SlowestStore slowest) {
      * The heartbeat before it is capped. A default that was capped by a short global TTL is restored for a job with a
      * longer TTL.
      */
-    private Duration wishedHeartbeat(LockSettings lock) {
-        return values.has(Schema.LOCK_HEARTBEAT.path()) ? lock.heartbeat() : Schema.LOCK_HEARTBEAT.standard();
+    private Duration uncappedHeartbeat(LockSettings lock) {
+        return values.has(Schema.LOCK_HEARTBEAT.path()) ? lock.heartbeat() : Schema.LOCK_HEARTBEAT.defaultValue();
     }
 
     private void check(String section, Duration ttl, Duration heartbeat, Duration killGrace) {
-        if (!values.sound(section + "ttl", section + "heartbeat", section + "killGrace", slowest.key())) {
+        if (!values.areValid(section + "ttl", section + "heartbeat", section + "killGrace", slowest.key())) {
             return;
         }
         if (heartbeat.multipliedBy(3).compareTo(ttl) > 0) {
@@ -57,7 +57,7 @@ record LeaseReader(Values values, SlowestStore slowest) {
         Duration needed = heartbeat.plus(slowest.commandTimeout()).plus(killGrace);
         if (!slowest.fits(ttl, heartbeat, killGrace)) {
             values.fault(
-                    blamed(section),
+                    keyToReport(section),
                     "heartbeat " + show(heartbeat) + " + " + slowest.key() + " "
                             + show(slowest.commandTimeout()) + " + killGrace " + show(killGrace) + " = " + show(needed)
                             + " must be less than the ttl " + show(ttl)
@@ -68,7 +68,7 @@ record LeaseReader(Values values, SlowestStore slowest) {
     /**
      * The key to name in the error: one that was set explicitly, because the defaults are consistent with each other.
      */
-    private String blamed(String section) {
+    private String keyToReport(String section) {
         return Stream.of(section + "ttl", section + "killGrace", section + "heartbeat", slowest.key())
                 .filter(values::has)
                 .findFirst()

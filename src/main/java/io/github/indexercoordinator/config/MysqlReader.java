@@ -52,7 +52,7 @@ record MysqlReader(Values values, NamedFiles files) {
                 .map(Key::path)
                 // An empty mysql.uri is allowed: it turns MySQL off even though Magento has a database.
                 .filter(path -> path.startsWith(SECTION) && !path.equals(Schema.MYSQL_URI.path()))
-                .filter(path -> values.has(path) && values.sound(Schema.MYSQL_URI.path()))
+                .filter(path -> values.has(path) && values.areValid(Schema.MYSQL_URI.path()))
                 .findFirst()
                 .ifPresent(path -> values.fault(
                         path, "has no effect without " + Schema.MYSQL_URI.path() + "; set it or remove this key"));

@@ -2,8 +2,8 @@ package io.github.indexercoordinator.config;
 
 import io.github.indexercoordinator.config.host.FileAccess;
 import io.github.indexercoordinator.config.host.FileContent.Unreadable;
-import io.github.indexercoordinator.config.yaml.Given;
-import io.github.indexercoordinator.config.yaml.UnfitException;
+import io.github.indexercoordinator.config.yaml.InvalidValueException;
+import io.github.indexercoordinator.config.yaml.RawValue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -77,9 +77,9 @@ record NamedFiles(Values values, Path folder) {
                         inFile.path(),
                         path + " has several lines or surrounding spaces, which count as part of the password");
             }
-            var unused = inPlace.type().read(new Given.Scalar(values.place(inFile.path()), secret.value()));
+            var unused = inPlace.type().read(new RawValue.Scalar(values.place(inFile.path()), secret.value()));
             return secret;
-        } catch (Unreadable | UnfitException e) {
+        } catch (Unreadable | InvalidValueException e) {
             values.fault(inFile.path(), describe(inFile, values.get(inFile), path, e));
             return Secret.NONE;
         }

@@ -1,8 +1,8 @@
 package io.github.indexercoordinator.config;
 
 import io.github.indexercoordinator.config.NotifySettings.MailTls;
-import io.github.indexercoordinator.config.yaml.Given;
-import io.github.indexercoordinator.config.yaml.UnfitException;
+import io.github.indexercoordinator.config.yaml.InvalidValueException;
+import io.github.indexercoordinator.config.yaml.RawValue;
 import java.net.URL;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -82,27 +82,27 @@ final class NotifyTargets {
         }
     }
 
-    private static List<NotifySettings.Target> read(Given given) throws UnfitException {
-        if (given instanceof Given.Items list && list.items().isEmpty()) {
+    private static List<NotifySettings.Target> read(RawValue given) throws InvalidValueException {
+        if (given instanceof RawValue.Items list && list.items().isEmpty()) {
             return List.of();
         }
         List<NotifySettings.Target> targets = new ArrayList<>();
-        for (Given item : given instanceof Given.Sequence list ? list.items() : List.of(given)) {
+        for (RawValue item : given instanceof RawValue.Sequence list ? list.items() : List.of(given)) {
             targets.add(target(item));
         }
         return targets;
     }
 
-    private static NotifySettings.Target target(Given given) throws UnfitException {
-        if (!(given instanceof Given.Mapping target)) {
-            throw new UnfitException(given.place(), KINDS);
+    private static NotifySettings.Target target(RawValue given) throws InvalidValueException {
+        if (!(given instanceof RawValue.Mapping target)) {
+            throw new InvalidValueException(given.place(), KINDS);
         }
         List<String> kinds = target.entries().keySet().stream()
                 .filter(key -> !OPTIONS.contains(key))
                 .toList();
         String kind = kinds.size() == 1 ? kinds.get(0) : "";
         if (target.entries().containsKey("headers") && !kind.equals("webhook")) {
-            throw new UnfitException(given.place(), KINDS);
+            throw new InvalidValueException(given.place(), KINDS);
         }
         NotifySettings.Filter filter = new NotifySettings.Filter(
                 optionalField(target, "jobs", JOBS, List.of()),
@@ -118,32 +118,34 @@ final class NotifyTargets {
             case "slack" -> new NotifySettings.Slack(new Secret(field(target, kind, URL::read)), filter);
             case "mail" -> field(target, kind, mail -> mail(mail, filter));
             case "command" -> new NotifySettings.Command(field(target, kind, CommandTypes.command()::read), filter);
-            default -> throw new UnfitException(given.place(), KINDS);
+            default -> throw new InvalidValueException(given.place(), KINDS);
         };
     }
 
-    private static Map<String, Secret> headers(Given given) throws UnfitException {
-        if (!(given instanceof Given.Mapping map)) {
-            throw new UnfitException("must be a map such as { Authorization: \"Bearer …\" }");
+    private static Map<String, Secret> headers(RawValue given) throws InvalidValueException {
+        if (!(given instanceof RawValue.Mapping map)) {
+            throw new InvalidValueException("must be a map such as { Authorization: \"Bearer …\" }");
         }
         Map<String, Secret> headers = new HashMap<>();
         for (String name : map.entries().keySet()) {
             if (!name.matches("[a-z0-9_-]+")) {
-                throw new UnfitException("a name may contain only letters, digits, '-' and '_'; write { Name: value }");
+                throw new InvalidValueException(
+                        "a name may contain only letters, digits, '-' and '_'; write { Name: value }");
             }
             if (FIXED_HEADERS.contains(name)) {
-                throw new UnfitException(name + " is set by the node; remove it");
+                throw new InvalidValueException(name + " is set by the node; remove it");
             }
             headers.put(name, new Secret(field(map, name, HEADER_VALUE::read)));
         }
         return headers;
     }
 
-    private static NotifySettings.Mail mail(Given given, NotifySettings.Filter filter) throws UnfitException {
-        if (!(given instanceof Given.Mapping mail)
+    private static NotifySettings.Mail mail(RawValue given, NotifySettings.Filter filter) throws InvalidValueException {
+        if (!(given instanceof RawValue.Mapping mail)
                 || !mail.entries().keySet().containsAll(REQUIRED_MAIL_KEYS)
                 || !MAIL_KEYS.containsAll(mail.entries().keySet())) {
-            throw new UnfitException("must have the keys uri, from and to; the only other keys are tls, ca and helo");
+            throw new InvalidValueException(
+                    "must have the keys uri, from and to; the only other keys are tls, ca and helo");
         }
         ValueType<List<String>> recipients = Types.listOf(MAILBOX).where(list -> !list.isEmpty(), "name a recipient");
         NotifySettings.Mail target = new NotifySettings.Mail(
@@ -155,40 +157,42 @@ final class NotifyTargets {
                 optionalField(mail, "helo", HELO, ""),
                 filter);
         if (target.implicitTls() && target.tls() == MailTls.NONE) {
-            throw new UnfitException("tls: none contradicts smtps://; write smtp://");
+            throw new InvalidValueException("tls: none contradicts smtps://; write smtp://");
         }
         if (!target.ca().isEmpty() && (target.plainText() || target.tls() == MailTls.UNVERIFIED)) {
-            throw new UnfitException("ca has no effect without verified TLS; set tls: required, or remove ca");
+            throw new InvalidValueException("ca has no effect without verified TLS; set tls: required, or remove ca");
         }
         return target;
     }
 
-    private static Secret smtpUri(Given given) throws UnfitException {
+    private static Secret smtpUri(RawValue given) throws InvalidValueException {
         String expected = "must be like smtp://user:password@host:587, or smtps:// for TLS";
         String text = Types.text().read(given);
         Optional<MailUriOption> option = MailUriOption.in(text);
         try {
             ServerUri uri = option.map(MailUriOption::server).orElseGet(() -> ServerUri.parse(text));
             if (!uri.scheme().matches("smtps?") || !uri.path().matches("/?")) {
-                throw new UnfitException(expected + (uri.path().contains("@") ? "; " + ServerUri.ESCAPE_HINT : ""));
+                throw new InvalidValueException(
+                        expected + (uri.path().contains("@") ? "; " + ServerUri.ESCAPE_HINT : ""));
             }
             return option.map(MailUriOption::withoutValue).orElseGet(() -> new Secret(uri.encoded()));
         } catch (IllegalArgumentException e) {
-            throw new UnfitException(expected + "; " + e.getMessage());
+            throw new InvalidValueException(expected + "; " + e.getMessage());
         }
     }
 
-    private static <T> T optionalField(Given.Mapping map, String name, ValueType<T> type, T otherwise)
-            throws UnfitException {
+    private static <T> T optionalField(RawValue.Mapping map, String name, ValueType<T> type, T otherwise)
+            throws InvalidValueException {
         return map.entries().containsKey(name) ? field(map, name, type::read) : otherwise;
     }
 
-    private static <T> T field(Given.Mapping map, String name, ValueType.Reading<T> reading) throws UnfitException {
-        Given given = Objects.requireNonNull(map.entries().get(name));
+    private static <T> T field(RawValue.Mapping map, String name, ValueType.Reading<T> reading)
+            throws InvalidValueException {
+        RawValue given = Objects.requireNonNull(map.entries().get(name));
         try {
             return reading.read(given);
-        } catch (UnfitException e) {
-            throw new UnfitException(e.placeOr(given.place()), name + ": " + e.getMessage());
+        } catch (InvalidValueException e) {
+            throw new InvalidValueException(e.placeOr(given.place()), name + ": " + e.getMessage());
         }
     }
 }

@@ -19,7 +19,7 @@ record RedisReader(Values values, NamedFiles files) {
                 values.get(Schema.REDIS_COMMAND_TIMEOUT),
                 values.get(Schema.REDIS_REQUIRED),
                 values.get(Schema.REDIS_WAIT_AFTER_START));
-        if (values.sound(Schema.REDIS_TOPOLOGY.path(), Schema.REDIS_URIS.path())) {
+        if (values.areValid(Schema.REDIS_TOPOLOGY.path(), Schema.REDIS_URIS.path())) {
             checkTopology(
                     settings.topology(), settings.uris(), settings.sentinel().master());
             if ((tls.hasFiles() || settings.sentinel().tls().hasFiles())

@@ -83,8 +83,8 @@ public record Schedule(CronExpression expression, ZoneId zone) {
     private List<Instant> moments(LocalDateTime time, ZoneRules rules) {
         List<ZoneOffset> offsets = rules.getValidOffsets(time);
         if (offsets.isEmpty()) {
-            ZoneOffsetTransition leap = rules.getTransition(time);
-            return expression.everyHour() ? List.of() : List.of(leap.getInstant());
+            ZoneOffsetTransition gap = rules.getTransition(time);
+            return expression.everyHour() ? List.of() : List.of(gap.getInstant());
         }
         return offsets.stream()
                 .limit(expression.everyHour() ? 2 : 1)

@@ -1,6 +1,6 @@
 package io.github.indexercoordinator.config;
 
-import io.github.indexercoordinator.config.yaml.UnfitException;
+import io.github.indexercoordinator.config.yaml.InvalidValueException;
 import java.time.DayOfWeek;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -132,7 +132,7 @@ record ScheduleAdvice(CronPattern pattern) {
     private static boolean isValid(String interval) {
         try {
             return CronExpression.parse(interval).interval().isPresent();
-        } catch (UnfitException tooLong) {
+        } catch (InvalidValueException tooLong) {
             return false;
         }
     }

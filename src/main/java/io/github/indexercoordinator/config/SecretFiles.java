@@ -1,7 +1,7 @@
 package io.github.indexercoordinator.config;
 
+import io.github.indexercoordinator.config.yaml.InvalidValueException;
 import io.github.indexercoordinator.config.yaml.Place;
-import io.github.indexercoordinator.config.yaml.UnfitException;
 import io.github.indexercoordinator.config.yaml.YamlParser;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -42,7 +42,7 @@ public final class SecretFiles {
                     files.add(file.path());
                 }
             }
-        } catch (UnfitException e) {
+        } catch (InvalidValueException e) {
             throw new IllegalStateException("a loaded configuration is valid YAML", e);
         }
         for (Key<String> key : KEYS) {

@@ -1,6 +1,6 @@
 package io.github.indexercoordinator.config;
 
-import io.github.indexercoordinator.config.yaml.UnfitException;
+import io.github.indexercoordinator.config.yaml.InvalidValueException;
 import java.math.BigDecimal;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -16,13 +16,13 @@ public final class Sizes {
     private Sizes() {}
 
     /** Parses a size. Only zero may omit its unit. */
-    static long read(String text) throws UnfitException {
+    static long read(String text) throws InvalidValueException {
         if (text.equals("0")) {
             return 0;
         }
         Matcher size = SIZE.matcher(text.toUpperCase(Locale.ROOT));
         if (!size.matches()) {
-            throw new UnfitException(
+            throw new InvalidValueException(
                     "must be a number with a unit (B, KB, MB, GB) such as 20MB, not " + Types.quote(text));
         }
         int power = size.group(2) == null ? 0 : PREFIXES.indexOf(size.group(2)) + 1;
@@ -30,7 +30,7 @@ public final class Sizes {
                 BigDecimal.valueOf("I".equals(size.group(3)) ? 1024 : 1000).pow(power);
         BigDecimal bytes = new BigDecimal(size.group(1)).multiply(unit);
         if (bytes.compareTo(BigDecimal.valueOf(LARGEST)) > 0) {
-            throw new UnfitException("must be at most " + show(LARGEST));
+            throw new InvalidValueException("must be at most " + show(LARGEST));
         }
         return bytes.longValue();
     }

@@ -1,6 +1,6 @@
 package io.github.indexercoordinator.config;
 
-import io.github.indexercoordinator.config.yaml.UnfitException;
+import io.github.indexercoordinator.config.yaml.InvalidValueException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -52,7 +52,7 @@ record StoreUri(String scheme, String expected) {
         return uris.stream().map(Redactor::withoutLogin).toList().toString();
     }
 
-    private static List<String> redis(List<String> uris) throws UnfitException {
+    private static List<String> redis(List<String> uris) throws InvalidValueException {
         List<String> normalized = new ArrayList<>();
         for (String uri : uris) {
             normalized.add(redis("entry " + (normalized.size() + 1) + " ", uri));
@@ -60,13 +60,13 @@ record StoreUri(String scheme, String expected) {
         return List.copyOf(normalized);
     }
 
-    private static String redis(String entry, String text) throws UnfitException {
+    private static String redis(String entry, String text) throws InvalidValueException {
         if (isUnixSocket(text)) {
             checkRedisSocket(entry, text);
             return text;
         }
         if (text.strip().matches(PASSWORD_OPTION)) {
-            throw new UnfitException(entry + UNSUPPORTED_OPTIONS);
+            throw new InvalidValueException(entry + UNSUPPORTED_OPTIONS);
         }
         ServerUri uri = REDIS.read(entry, text);
         if (uri.path().contains("?")) {
@@ -82,34 +82,35 @@ record StoreUri(String scheme, String expected) {
         return redisUri.startsWith("unix:");
     }
 
-    private static void checkRedisSocket(String entry, String text) throws UnfitException {
+    private static void checkRedisSocket(String entry, String text) throws InvalidValueException {
         if (!text.matches("unix://" + SOCKET_PATH + "(\\?db=[0-9]{1,5})?")) {
-            throw new UnfitException(entry + "must be like unix:///run/redis/redis.sock?db=0;"
+            throw new InvalidValueException(entry + "must be like unix:///run/redis/redis.sock?db=0;"
                     + " put credentials in redis.username and redis.password");
         }
     }
 
-    private static void checkMysqlSocket(ServerUri uri) throws UnfitException {
+    private static void checkMysqlSocket(ServerUri uri) throws InvalidValueException {
         if (!uri.path().matches(DATABASE_PATH + "\\?socket=" + SOCKET_PATH) || MYSQL.encrypted(uri.encoded())) {
-            throw new UnfitException("must be like mysql://user@localhost/magento?socket=/run/mysqld/mysqld.sock,"
-                    + " with an absolute path and without TLS");
+            throw new InvalidValueException(
+                    "must be like mysql://user@localhost/magento?socket=/run/mysqld/mysqld.sock,"
+                            + " with an absolute path and without TLS");
         }
     }
 
-    private static String mysql(String text) throws UnfitException {
+    private static String mysql(String text) throws InvalidValueException {
         if (text.isEmpty()) {
             return text;
         }
         try {
             return checkedMysql(MYSQL.read("", text));
-        } catch (UnfitException refusal) {
-            throw JdbcUrl.explain(text).map(UnfitException::new).orElse(refusal);
+        } catch (InvalidValueException refusal) {
+            throw JdbcUrl.explain(text).map(InvalidValueException::new).orElse(refusal);
         }
     }
 
-    private static String checkedMysql(ServerUri uri) throws UnfitException {
+    private static String checkedMysql(ServerUri uri) throws InvalidValueException {
         if (uri.user().isEmpty()) {
-            throw new UnfitException(MYSQL.expected + "; the user is missing");
+            throw new InvalidValueException(MYSQL.expected + "; the user is missing");
         }
         if (!uri.path().matches(DATABASE_PATH + "(\\?socket=.*)?")) {
             throw invalidPath(uri, "must end with the name of the database, such as /magento");
@@ -121,19 +122,19 @@ record StoreUri(String scheme, String expected) {
     }
 
     /** An @ in the path is usually the end of a password that contains both @ and /. */
-    private static UnfitException invalidPath(ServerUri uri, String message) {
-        return new UnfitException(uri.path().contains("@") ? message + "; " + ServerUri.ESCAPE_HINT : message);
+    private static InvalidValueException invalidPath(ServerUri uri, String message) {
+        return new InvalidValueException(uri.path().contains("@") ? message + "; " + ServerUri.ESCAPE_HINT : message);
     }
 
     /** @param entry the start of an error message, naming the list entry */
-    private ServerUri read(String entry, String text) throws UnfitException {
+    private ServerUri read(String entry, String text) throws InvalidValueException {
         if (!text.strip().matches("(?is)" + scheme + "s?://.*")) {
-            throw new UnfitException(entry + expected);
+            throw new InvalidValueException(entry + expected);
         }
         try {
             return ServerUri.parse(text);
         } catch (IllegalArgumentException e) {
-            throw new UnfitException(entry + "is invalid: " + e.getMessage());
+            throw new InvalidValueException(entry + "is invalid: " + e.getMessage());
         }
     }
 }

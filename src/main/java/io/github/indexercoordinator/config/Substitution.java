@@ -1,6 +1,6 @@
 package io.github.indexercoordinator.config;
 
-import io.github.indexercoordinator.config.yaml.UnfitException;
+import io.github.indexercoordinator.config.yaml.InvalidValueException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,7 +38,7 @@ final class Substitution {
     }
 
     /** Replaces the references in a key's value. Unresolved references stay as written. */
-    String apply(String path, String text) throws UnfitException {
+    String apply(String path, String text) throws InvalidValueException {
         Matcher reference = REFERENCE.matcher(text);
         StringBuilder result = new StringBuilder();
         while (reference.find()) {
@@ -69,13 +69,14 @@ final class Substitution {
         return references().stream().map(Reference::name).collect(Collectors.toSet());
     }
 
-    private String value(String path, Matcher reference) throws UnfitException {
+    private String value(String path, Matcher reference) throws InvalidValueException {
         if (reference.group().equals("$${")) {
             return "${";
         }
         String name = reference.group("name");
         if (name == null) {
-            throw new UnfitException("\"${\" must start ${NAME} or ${NAME:-default}; write $${ for a literal ${");
+            throw new InvalidValueException(
+                    "\"${\" must start ${NAME} or ${NAME:-default}; write $${ for a literal ${");
         }
         String value = environment.getOrDefault(name, "");
         String fallback = reference.group("default");

@@ -1,6 +1,6 @@
 package io.github.indexercoordinator.config;
 
-import io.github.indexercoordinator.config.yaml.UnfitException;
+import io.github.indexercoordinator.config.yaml.InvalidValueException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -33,7 +33,7 @@ public record Timetable(List<Schedule> schedules) {
     }
 
     /** Parses a single cron expression. */
-    public static Timetable parse(String expression, ZoneId zone) throws UnfitException {
+    public static Timetable parse(String expression, ZoneId zone) throws InvalidValueException {
         return new Timetable(List.of(new Schedule(CronExpression.parse(expression), zone)));
     }
 

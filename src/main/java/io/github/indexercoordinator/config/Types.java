@@ -1,7 +1,7 @@
 package io.github.indexercoordinator.config;
 
-import io.github.indexercoordinator.config.yaml.Given;
-import io.github.indexercoordinator.config.yaml.UnfitException;
+import io.github.indexercoordinator.config.yaml.InvalidValueException;
+import io.github.indexercoordinator.config.yaml.RawValue;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.DateTimeException;
@@ -74,13 +74,13 @@ final class Types {
                 codes.shown());
     }
 
-    static ValueType<Integer> wholeNumber(int least, int most) {
+    static ValueType<Integer> wholeNumber(int min, int max) {
         return ValueType.scalar(Types::wholeNumber, String::valueOf)
-                .where(it -> it >= least && it <= most, "be from " + least + " to " + most);
+                .where(it -> it >= min && it <= max, "be from " + min + " to " + max);
     }
 
-    static ValueType<Boolean> truth() {
-        return ValueType.scalar(Types::truth, String::valueOf);
+    static ValueType<Boolean> bool() {
+        return ValueType.scalar(Types::bool, String::valueOf);
     }
 
     /** A zone of the tz database, or UTC. */
@@ -123,7 +123,7 @@ final class Types {
                                 + " name a Magento index as \"index:NAME\"");
     }
 
-    private static List<String> names(Given given) throws UnfitException {
+    private static List<String> names(RawValue given) throws InvalidValueException {
         List<String> names = oneOrMany(given);
         return names.stream().distinct().sorted().toList();
     }
@@ -135,7 +135,7 @@ final class Types {
                 given -> {
                     List<T> list = new ArrayList<>();
                     for (String item : oneOrMany(given)) {
-                        list.add(element.read(new Given.Scalar(given.place(), item)));
+                        list.add(element.read(new RawValue.Scalar(given.place(), item)));
                     }
                     return List.copyOf(list);
                 },
@@ -149,9 +149,9 @@ final class Types {
     }
 
     /** Makes a single value a list of one, without splitting it at commas. */
-    static Given asList(Given given) {
-        return given instanceof Given.Scalar one && !one.text().isBlank()
-                ? new Given.Items(one.place(), List.of(one.text()))
+    static RawValue asList(RawValue given) {
+        return given instanceof RawValue.Scalar one && !one.text().isBlank()
+                ? new RawValue.Items(one.place(), List.of(one.text()))
                 : given;
     }
 
@@ -161,9 +161,9 @@ final class Types {
                 delays.form(),
                 given -> {
                     // Elsewhere "retries: 3" is a count, and "retries: 0" must not mean one immediate retry.
-                    String single = given instanceof Given.Entries ? "" : String.join(",", oneOrMany(given));
+                    String single = given instanceof RawValue.Entries ? "" : String.join(",", oneOrMany(given));
                     if (single.matches("[0-9]+")) {
-                        throw new UnfitException(
+                        throw new InvalidValueException(
                                 "takes one delay per retry, not a count; write [30s, 5m] for two retries or [] for none");
                     }
                     return delays.read(given);
@@ -171,16 +171,16 @@ final class Types {
                 delays.shown());
     }
 
-    private static List<String> oneOrMany(Given given) throws UnfitException {
-        if (given instanceof Given.Items list) {
+    private static List<String> oneOrMany(RawValue given) throws InvalidValueException {
+        if (given instanceof RawValue.Items list) {
             return list.items();
         }
-        if (given instanceof Given.Scalar scalar) {
+        if (given instanceof RawValue.Scalar scalar) {
             return scalar.text().isBlank()
                     ? List.of()
                     : List.of(scalar.text().strip().split("\\s*,\\s*", -1));
         }
-        throw new UnfitException("must be one value or a list such as [a, b], not a map");
+        throw new InvalidValueException("must be one value or a list such as [a, b], not a map");
     }
 
     /** An HTTP or HTTPS URL, or the empty text. */
@@ -199,11 +199,12 @@ final class Types {
         }
     }
 
-    static Given.Scalar single(Given given) throws UnfitException {
-        if (given instanceof Given.Scalar scalar) {
+    static RawValue.Scalar single(RawValue given) throws InvalidValueException {
+        if (given instanceof RawValue.Scalar scalar) {
             return scalar;
         }
-        throw new UnfitException("must be one value, not a " + (given instanceof Given.Items ? "list" : "map"));
+        throw new InvalidValueException(
+                "must be one value, not a " + (given instanceof RawValue.Items ? "list" : "map"));
     }
 
     static String quote(String text) {
@@ -223,59 +224,59 @@ final class Types {
         return constant.name().toLowerCase(Locale.ROOT);
     }
 
-    private static <E> E choose(Map<String, E> byName, String names, String text) throws UnfitException {
+    private static <E> E choose(Map<String, E> byName, String names, String text) throws InvalidValueException {
         E chosen = byName.get(text.strip().toLowerCase(Locale.ROOT));
         if (chosen == null) {
-            throw new UnfitException("must be one of " + names + ", not " + quote(text));
+            throw new InvalidValueException("must be one of " + names + ", not " + quote(text));
         }
         return chosen;
     }
 
-    private static int wholeNumber(String text) throws UnfitException {
+    private static int wholeNumber(String text) throws InvalidValueException {
         if (!WHOLE.matcher(text).matches()) {
-            throw new UnfitException("must be a whole number in plain decimal digits, not " + quote(text));
+            throw new InvalidValueException("must be a whole number in plain decimal digits, not " + quote(text));
         }
         return Integer.parseInt(text);
     }
 
-    private static boolean truth(String text) throws UnfitException {
+    private static boolean bool(String text) throws InvalidValueException {
         return switch (text.toLowerCase(Locale.ROOT)) {
             case "true", "yes", "on" -> true;
             case "false", "no", "off" -> false;
-            default -> throw new UnfitException("must be true or false, not " + quote(text));
+            default -> throw new InvalidValueException("must be true or false, not " + quote(text));
         };
     }
 
-    private static ZoneId zone(String name) throws UnfitException {
+    private static ZoneId zone(String name) throws InvalidValueException {
         try {
             return ZoneId.of(ZoneId.getAvailableZoneIds().stream()
                     .filter(name::equalsIgnoreCase)
                     .findFirst()
                     .orElse(name));
         } catch (DateTimeException e) {
-            throw new UnfitException("must be a time zone such as UTC or Europe/Berlin, not " + quote(name));
+            throw new InvalidValueException("must be a time zone such as UTC or Europe/Berlin, not " + quote(name));
         }
     }
 
-    private static List<String> items(Given given) throws UnfitException {
-        if (given instanceof Given.Scalar scalar) {
+    private static List<String> items(RawValue given) throws InvalidValueException {
+        if (given instanceof RawValue.Scalar scalar) {
             // A comma may also be part of a password.
             return List.of(scalar.text().split(",\\s*(?=\\w+://)", -1));
         }
-        if (given instanceof Given.Items list && !list.items().isEmpty()) {
+        if (given instanceof RawValue.Items list && !list.items().isEmpty()) {
             return list.items();
         }
-        throw new UnfitException("must be one address or a list of at least one");
+        throw new InvalidValueException("must be one address or a list of at least one");
     }
 
-    private static String withoutNul(String text) throws UnfitException {
+    private static String withoutNul(String text) throws InvalidValueException {
         refuseNul(text);
         return text;
     }
 
-    static void refuseNul(String text) throws UnfitException {
+    static void refuseNul(String text) throws InvalidValueException {
         if (text.indexOf('\0') >= 0) {
-            throw new UnfitException("must not contain a NUL character");
+            throw new InvalidValueException("must not contain a NUL character");
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.github.indexercoordinator.config;
 
-import io.github.indexercoordinator.config.yaml.Given;
-import io.github.indexercoordinator.config.yaml.UnfitException;
+import io.github.indexercoordinator.config.yaml.InvalidValueException;
+import io.github.indexercoordinator.config.yaml.RawValue;
 import io.github.indexercoordinator.config.yaml.YamlValues.ScalarReading;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -26,10 +26,10 @@ record ValueType<T>(Form form, Reading<T> reading, Function<T, String> shown) {
     /** Converts a raw value to its type. */
     @FunctionalInterface
     interface Reading<T> {
-        T read(Given given) throws UnfitException;
+        T read(RawValue given) throws InvalidValueException;
     }
 
-    T read(Given given) throws UnfitException {
+    T read(RawValue given) throws InvalidValueException {
         return reading.read(given);
     }
 
@@ -47,7 +47,7 @@ record ValueType<T>(Form form, Reading<T> reading, Function<T, String> shown) {
                 given -> {
                     T value = read(given);
                     if (!holds.test(value)) {
-                        throw new UnfitException("must " + requirement + ", not " + Types.shorten(show(value)));
+                        throw new InvalidValueException("must " + requirement + ", not " + Types.shorten(show(value)));
                     }
                     return value;
                 },

@@ -76,11 +76,11 @@ final class Variables {
 
     private static String describe(Set<String> unread, Set<String> known) {
         return unread.stream()
-                .map(name -> name + proposal(name, known))
+                .map(name -> name + suggestion(name, known))
                 .collect(Collectors.joining(", ", "environment variables that set no key: ", ""));
     }
 
-    private static String proposal(String name, Set<String> known) {
+    private static String suggestion(String name, Set<String> known) {
         if (known.contains(name)) {
             return "";
         }

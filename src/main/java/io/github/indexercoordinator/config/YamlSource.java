@@ -2,9 +2,9 @@ package io.github.indexercoordinator.config;
 
 import io.github.indexercoordinator.config.command.CommandSpelling;
 import io.github.indexercoordinator.config.command.Shell;
-import io.github.indexercoordinator.config.yaml.Given;
+import io.github.indexercoordinator.config.yaml.InvalidValueException;
 import io.github.indexercoordinator.config.yaml.Place;
-import io.github.indexercoordinator.config.yaml.UnfitException;
+import io.github.indexercoordinator.config.yaml.RawValue;
 import io.github.indexercoordinator.config.yaml.YamlParser;
 import io.github.indexercoordinator.config.yaml.YamlValues;
 import java.util.HashMap;
@@ -45,7 +45,7 @@ final class YamlSource {
         fileLines = text.lines().toList();
         try {
             section(YamlParser.parse(text, document.file()), "", "");
-        } catch (UnfitException e) {
+        } catch (InvalidValueException e) {
             faults.add(document.file(), "", e);
         }
     }
@@ -88,7 +88,7 @@ final class YamlSource {
             for (NodeTuple entry : values(path).merged(mapping)) {
                 entry(entry, schemaPath, path, lines);
             }
-        } catch (UnfitException e) {
+        } catch (InvalidValueException e) {
             faults.add(place(node.getStartMark()), path, e);
         }
     }
@@ -166,7 +166,7 @@ final class YamlSource {
         } else if (path.matches("mysql\\.user(name)?")) {
             faults.add(place, path, "unknown key; put the user in mysql.uri, as in mysql://" + JdbcUrl.GENERAL_FORM);
         } else {
-            faults.add(place, path, "unknown key; " + proposal(name, section, faults.asWritten(path)));
+            faults.add(place, path, "unknown key; " + suggestion(name, section, faults.asWritten(path)));
         }
     }
 
@@ -180,21 +180,21 @@ final class YamlSource {
             return;
         }
         try {
-            Given given = form == ValueType.Form.JSON_TREE
+            RawValue given = form == ValueType.Form.JSON_TREE
                     ? values(path).tree(node)
                     : values(path).of(place, node);
             boolean resolved = checkReferences(key, path, place);
             // Commands and their variables are free text, so they are still valid with an unresolved reference.
-            if (resolved || given instanceof Given.Entries || form == ValueType.Form.JSON_LIST) {
+            if (resolved || given instanceof RawValue.Entries || form == ValueType.Form.JSON_LIST) {
                 document.values().put(path, given);
             }
-        } catch (UnfitException e) {
+        } catch (InvalidValueException e) {
             faults.add(place, path, e);
         }
         if (fromCode) {
             return; // The remaining checks are about YAML syntax.
         }
-        if (form == ValueType.Form.JSON_LIST && document.values().get(path) instanceof Given.Scalar line) {
+        if (form == ValueType.Form.JSON_LIST && document.values().get(path) instanceof RawValue.Scalar line) {
             faults.checkOnceShellIsKnown(line, shell -> checkSpelling(node, shell, path, place));
         } else if (form == ValueType.Form.JSON_LIST) {
             checkSpelling(node, Shell.SH, path, place);
@@ -241,7 +241,7 @@ final class YamlSource {
         return unset.isEmpty();
     }
 
-    private static String proposal(String name, String section, String path) {
+    private static String suggestion(String name, String section, String path) {
         if (name.endsWith(":…")) {
             return "add a space after the colon";
         }

@@ -16,15 +16,15 @@ public record EventId(long epochMillis, long sequence) implements Comparable<Eve
     /** The position before the first event. */
     static final EventId NONE = new EventId(0, 0);
 
-    private static final Pattern WRITTEN = Pattern.compile("([0-9]{1,18})-([0-9]{1,18})");
+    private static final Pattern ID_PATTERN = Pattern.compile("([0-9]{1,18})-([0-9]{1,18})");
     private static final Comparator<EventId> ORDER =
             Comparator.comparingLong(EventId::epochMillis).thenComparingLong(EventId::sequence);
 
     /** Parses an id, or returns empty if the text is not an id. */
     public static Optional<EventId> parse(String text) {
-        Matcher written = WRITTEN.matcher(text);
-        return written.matches()
-                ? Optional.of(new EventId(Long.parseLong(written.group(1)), Long.parseLong(written.group(2))))
+        Matcher matcher = ID_PATTERN.matcher(text);
+        return matcher.matches()
+                ? Optional.of(new EventId(Long.parseLong(matcher.group(1)), Long.parseLong(matcher.group(2))))
                 : Optional.empty();
     }
 

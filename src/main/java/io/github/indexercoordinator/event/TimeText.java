@@ -42,9 +42,11 @@ public final class TimeText {
             return seconds + " s";
         }
         if (seconds < 3600) {
-            return two(seconds, 60, "min", 1, "s");
+            return inTwoUnits(seconds, 60, "min", 1, "s");
         }
-        return seconds < 172_800 ? two(seconds, 3600, "h", 60, "min") : two(seconds, 86_400, "d", 3600, "h");
+        return seconds < 172_800
+                ? inTwoUnits(seconds, 3600, "h", 60, "min")
+                : inTwoUnits(seconds, 86_400, "d", 3600, "h");
     }
 
     /** Like {@link #of}, but uses milliseconds below one second: {@code 40 ms}. */
@@ -52,7 +54,7 @@ public final class TimeText {
         return time.compareTo(Duration.ofSeconds(1)) < 0 ? Math.max(0, time.toMillis()) + " ms" : of(time);
     }
 
-    private static String two(long seconds, long large, String name, long small, String smallName) {
+    private static String inTwoUnits(long seconds, long large, String name, long small, String smallName) {
         long rest = seconds % large / small;
         // From ten of the larger unit upward, the smaller unit is omitted.
         boolean exact = rest == 0 || seconds / large >= 10;

@@ -21,9 +21,9 @@ final class ControlLines {
      * How long before the end of the lease the guard sends KILL at the latest. KILL takes time on a busy host, and all
      * processes must have exited when the lease ends.
      */
-    static final Duration LEAD = Duration.ofMillis(200);
+    static final Duration KILL_LEAD_TIME = Duration.ofMillis(200);
 
-    private static final int MOST_SIGNALS = 100;
+    private static final int MAX_QUEUED_SIGNALS = 100;
     private static final Logger log = LoggerFactory.getLogger(ControlLines.class);
 
     private final OutputStream guard;
@@ -50,7 +50,7 @@ final class ControlLines {
     }
 
     synchronized void signal(String name) {
-        if (signals.size() < MOST_SIGNALS) {
+        if (signals.size() < MAX_QUEUED_SIGNALS) {
             signals.add("signal " + name + "\n");
             write();
         }
@@ -97,7 +97,7 @@ final class ControlLines {
      */
     static String until(GuardTerm term, boolean stopped) {
         return "until " + (stopped ? 0 : centis(term.stopAt())) + " "
-                + centis(term.killBy().minus(LEAD));
+                + centis(term.killBy().minus(KILL_LEAD_TIME));
     }
 
     private static long centis(Duration moment) {

@@ -20,23 +20,23 @@ import org.slf4j.LoggerFactory;
  * They are in a directory that only this user can enter. The guard deletes them as soon as it has opened them.
  */
 final class FifoChannel implements AutoCloseable {
-    private static final long PATIENCE_S = 10;
+    private static final long MKFIFO_TIMEOUT_SECONDS = 10;
     private static final Logger log = LoggerFactory.getLogger(FifoChannel.class);
 
     private final Path directory;
     // Each FIFO is held open for both reading and writing, so that neither this open nor a later one blocks.
     private final List<RandomAccessFile> holders;
     private final OutputStream control;
-    private final InputStream words;
+    private final InputStream status;
 
     private FifoChannel(Path directory) throws IOException {
         this.directory = directory;
         String controlPath = directory.resolve("control").toString();
-        String wordPath = directory.resolve("word").toString();
-        makeFifos(controlPath, wordPath);
-        this.holders = List.of(new RandomAccessFile(controlPath, "rw"), new RandomAccessFile(wordPath, "rw"));
+        String statusPath = directory.resolve("word").toString();
+        makeFifos(controlPath, statusPath);
+        this.holders = List.of(new RandomAccessFile(controlPath, "rw"), new RandomAccessFile(statusPath, "rw"));
         this.control = new FileOutputStream(controlPath);
-        this.words = new FileInputStream(wordPath);
+        this.status = new FileInputStream(statusPath);
     }
 
     /**
@@ -92,8 +92,8 @@ final class FifoChannel implements AutoCloseable {
     }
 
     /** The stream of status lines from the guard. After {@link #close}, it ends when the guard exits. */
-    InputStream words() {
-        return words;
+    InputStream status() {
+        return status;
     }
 
     /**
@@ -115,7 +115,7 @@ final class FifoChannel implements AutoCloseable {
     /** Closes a channel that no guard has used. */
     void discard() {
         try (control;
-                words) {
+                status) {
             close();
         } catch (IOException e) {
             log.debug("cannot close a FIFO: {}", e.getMessage());
@@ -125,7 +125,7 @@ final class FifoChannel implements AutoCloseable {
     private static void makeFifos(String... paths) throws IOException {
         try {
             Process mkfifo = new ProcessBuilder(GuardTools.locate("mkfifo"), "-m", "600", paths[0], paths[1]).start();
-            if (!mkfifo.waitFor(PATIENCE_S, TimeUnit.SECONDS) || mkfifo.exitValue() != 0) {
+            if (!mkfifo.waitFor(MKFIFO_TIMEOUT_SECONDS, TimeUnit.SECONDS) || mkfifo.exitValue() != 0) {
                 throw new IOException("mkfifo cannot create " + String.join(", ", paths)
                         + "; set TMPDIR to a local directory with free space");
             }

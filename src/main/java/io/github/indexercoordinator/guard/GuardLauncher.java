@@ -177,7 +177,7 @@ public final class GuardLauncher implements CommandLauncher {
                 cgroup.ifPresent(RunCgroups::remove);
                 throw stopped;
             }
-            begin(run, guard, fifos == null ? guard.getInputStream() : fifos.words(), output);
+            begin(run, guard, fifos == null ? guard.getInputStream() : fifos.status(), output);
             return run;
         } catch (IOException e) {
             cgroup.ifPresent(RunCgroups::remove);

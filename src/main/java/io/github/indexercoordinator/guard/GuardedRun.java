@@ -36,13 +36,13 @@ final class GuardedRun implements GuardedProcess {
     static final Duration START_LIMIT = Duration.ofSeconds(30);
 
     /** How long to wait for the guard or for output before taking the next step. */
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(1);
 
     /**
      * How long after {@code killGrace} the guard may take to report the end, if the lease lasts that long. This is
      * generous, because many guards may be searching for processes at the same time.
      */
-    private static final Duration STOP_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
     /** Limits the wait for output that keeps arriving after the command's processes have exited. */
     private static final int MAX_OUTPUT_WAITS = 30;
@@ -55,7 +55,7 @@ final class GuardedRun implements GuardedProcess {
     private final BootClock clock;
     private final Executor threads;
     private final ControlLines control;
-    private final CompletableFuture<String> firstWord = new CompletableFuture<>();
+    private final CompletableFuture<String> firstStatus = new CompletableFuture<>();
     private final CompletableFuture<Void> outputRead = new CompletableFuture<>();
     private final AtomicBoolean lineDelivered = new AtomicBoolean();
     /** Set by the first thread that takes charge of ending the run, so that only one does. */
@@ -103,14 +103,14 @@ final class GuardedRun implements GuardedProcess {
             copy = started;
             var unused = started.start(threads).thenRun(() -> outputRead.complete(null));
         }
-        look();
-        threads.execute(() -> listen(words));
+        sendDeadlines();
+        threads.execute(() -> readStatus(words));
         if (command.streams() == GuardedCommand.Streams.CAPTURED) {
             threads.execute(() -> readOutput(output));
         } else if (copy == null) {
             outputRead.complete(null);
         }
-        watch();
+        killIfOverdue();
         awaitStart();
     }
 
@@ -157,8 +157,8 @@ final class GuardedRun implements GuardedProcess {
             stopped = true;
             term = new GuardTerm(clock.now(), term.killBy());
             control.stop(term);
-            watch();
-            after(PATIENCE, this::insist);
+            killIfOverdue();
+            after(RESPONSE_TIMEOUT, this::repeatStop);
         }
     }
 
@@ -183,37 +183,37 @@ final class GuardedRun implements GuardedProcess {
     }
 
     /** Reads the guard's status lines until the guard exits. The header of {@code guard.sh} defines them. */
-    private void listen(InputStream stream) {
+    private void readStatus(InputStream stream) {
         try (BufferedReader words = new BufferedReader(new InputStreamReader(stream, StandardCharsets.US_ASCII))) {
             for (String line = words.readLine(); line != null; line = words.readLine()) {
-                hear(line.split(" "));
+                onStatus(line.split(" "));
             }
         } catch (IOException | NumberFormatException e) {
             log.warn("cannot read the guard's status", e);
         } finally {
-            guardGone(); // Also after an Error, or the run would never end.
+            endWithoutGuard(); // Also after an Error, or the run would never end.
         }
     }
 
-    private void hear(String[] words) {
+    private void onStatus(String[] words) {
         if (words[0].equals("started")) {
             processes.addSession(Long.parseLong(words[1])); // The command's process id is also its session id.
-            firstWord.complete("started");
+            firstStatus.complete("started");
         } else if (words[0].equals("refused")) {
             concluding.set(true);
             ended.tryFail(refusal()); // awaitStart may have just timed out, and then does not report it.
-            firstWord.complete("refused");
+            firstStatus.complete("refused");
         } else if (words[0].equals("lingering")) {
             aboutToKillChildren.tryComplete();
         } else if (words[0].equals("exited")) {
             reportedExit = Ending.read(words);
         } else if (words[0].equals("empty")) {
-            empty(Ending.read(words));
+            onProcessesExited(Ending.read(words));
         }
     }
 
     /** Handles the guard's report that all of the run's processes have exited. */
-    private void empty(Ending ending) {
+    private void onProcessesExited(Ending ending) {
         if (concluding.compareAndSet(false, true)) {
             endAfterOutput(ending);
         }
@@ -251,12 +251,12 @@ final class GuardedRun implements GuardedProcess {
      * Kills the guard and the run's remaining processes, and ends the run, unless the guard has already sent its final
      * status.
      */
-    private void guardGone() {
+    private void endWithoutGuard() {
         if (concluding.compareAndSet(false, true)) {
             try {
                 Optional<Ending> completed = resultIfComplete();
                 processes
-                        .end(guard, command.runId(), killBy())
+                        .killAndWait(guard, command.runId(), killBy())
                         .map(killed -> completed.orElse(killed))
                         .onSuccess(this::endAfterOutput)
                         .onFailure(ended::tryFail);
@@ -264,7 +264,7 @@ final class GuardedRun implements GuardedProcess {
                 ended.tryFail(new UnprovenEndException("cannot search for the run's processes: " + unexpected));
             }
         }
-        firstWord.complete("gone");
+        firstStatus.complete("gone");
     }
 
     /**
@@ -286,7 +286,7 @@ final class GuardedRun implements GuardedProcess {
             log.error("cannot read the output of run {}, so it is stopped", command.runId(), unexpected);
         } finally {
             outputRead.complete(null);
-            look();
+            sendDeadlines();
         }
     }
 
@@ -317,41 +317,41 @@ final class GuardedRun implements GuardedProcess {
     }
 
     /** Repeats the stop request until the run ends, because a shell can lose a line if its read times out partway. */
-    private void insist() {
+    private void repeatStop() {
         if (!concluding.get()) {
-            look();
-            after(PATIENCE, this::insist);
+            sendDeadlines();
+            after(RESPONSE_TIMEOUT, this::repeatStop);
         }
     }
 
     /** Sends the current deadlines. Any line also makes the guard check at once whether the command has exited. */
-    private synchronized void look() {
+    private synchronized void sendDeadlines() {
         control.until(term);
     }
 
     private void awaitStart() throws CommandStartException {
         Duration limit =
-                Collections.min(List.of(START_LIMIT, stopAt().minus(clock.now()).plus(PATIENCE)));
-        String word = "";
+                Collections.min(List.of(START_LIMIT, stopAt().minus(clock.now()).plus(RESPONSE_TIMEOUT)));
+        String status = "";
         try {
-            word = firstWord.get(Math.max(0, limit.toMillis()), TimeUnit.MILLISECONDS);
+            status = firstStatus.get(Math.max(0, limit.toMillis()), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            guardGone();
+            endWithoutGuard();
         } catch (ExecutionException | TimeoutException e) {
-            guardGone();
+            endWithoutGuard();
         }
-        if (word.equals("refused")) {
+        if (status.equals("refused")) {
             throw refusal();
         }
-        if (word.isEmpty() && limit.equals(START_LIMIT) && ended.future().succeeded()) {
+        if (status.isEmpty() && limit.equals(START_LIMIT) && ended.future().succeeded()) {
             // The shell reads its working directory when it starts.
             throw new CommandStartException("the guard did not start within " + limit.toSeconds() + " s; check the load"
                     + command.directory()
                             .map(directory -> ", and the mount of " + directory)
                             .orElse(""));
         }
-        if (!word.equals("started") && ended.future().succeeded()) {
+        if (!status.equals("started") && ended.future().succeeded()) {
             throw CommandStartException.mishap("the guard of run " + command.runId() + " did not start its command");
         }
     }
@@ -371,12 +371,12 @@ final class GuardedRun implements GuardedProcess {
 
     /** The time by which the guard must have sent its final status. The node then kills the processes itself. */
     private synchronized Duration giveUpAt() {
-        Duration stopping = term.stopAt().plus(command.killGrace()).plus(STOP_PATIENCE);
-        Duration killing = term.killBy().minus(ControlLines.LEAD.dividedBy(2));
+        Duration stopping = term.stopAt().plus(command.killGrace()).plus(STOP_TIMEOUT);
+        Duration killing = term.killBy().minus(ControlLines.KILL_LEAD_TIME.dividedBy(2));
         return stopping.compareTo(killing) < 0 ? stopping : killing;
     }
 
-    private void watch() {
+    private void killIfOverdue() {
         if (concluding.get()) {
             return;
         }
@@ -384,9 +384,9 @@ final class GuardedRun implements GuardedProcess {
         if (left.isNegative() || left.isZero()) {
             killedByNode = true;
             processes.kill();
-            after(PATIENCE, this::guardGone);
+            after(RESPONSE_TIMEOUT, this::endWithoutGuard);
         } else {
-            after(left, this::watch);
+            after(left, this::killIfOverdue);
         }
     }
 
@@ -417,7 +417,7 @@ final class GuardedRun implements GuardedProcess {
         for (int waits = 0; waits < MAX_OUTPUT_WAITS; waits++) {
             lineDelivered.set(false);
             try {
-                outputRead.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+                outputRead.get(RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
                 return;
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();

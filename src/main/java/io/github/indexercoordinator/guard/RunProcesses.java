@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * hangs. Its methods block, so call them only on a dedicated thread.
  */
 final class RunProcesses {
-    private static final Duration AT_LEAST = Duration.ofSeconds(2);
+    private static final Duration MIN_KILL_TIME = Duration.ofSeconds(2);
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final int SEARCHES = 3;
     /** The exit code of a process that was killed with SIGKILL. */
@@ -54,8 +54,8 @@ final class RunProcesses {
      *
      * @return a future that has failed with an {@link UnprovenEndException} if a process may be left
      */
-    Future<GuardedProcess.Ending> end(Process guard, String runId, Duration killBy) {
-        Duration least = clock.now().plus(AT_LEAST);
+    Future<GuardedProcess.Ending> killAndWait(Process guard, String runId, Duration killBy) {
+        Duration least = clock.now().plus(MIN_KILL_TIME);
         Duration limit = least.compareTo(killBy) > 0 ? least : killBy;
         // Process.destroyForcibly would close the streams before they are read.
         guard.toHandle().destroyForcibly();
@@ -93,7 +93,7 @@ final class RunProcesses {
      */
     boolean areGone() {
         for (int i = 0; i < SEARCHES; i++) {
-            if (!nobodyNow()) {
+            if (!noneFound()) {
                 return false;
             }
             LockSupport.parkNanos(PAUSE_NANOS);
@@ -101,7 +101,7 @@ final class RunProcesses {
         return true;
     }
 
-    private synchronized boolean nobodyNow() {
+    private synchronized boolean noneFound() {
         try {
             return alive(sessions).isEmpty();
         } catch (IOException e) {

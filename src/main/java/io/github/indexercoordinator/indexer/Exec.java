@@ -63,7 +63,7 @@ public final class Exec {
     /**
      * A request for locks.
      *
-     * @param patience how long to wait for the locks
+     * @param waitTimeout how long to wait for the locks
      * @param outageTimeout how long to keep waiting while the lock stores are down
      * @param resumes whether to continue a run that an earlier process started. The token supplier must then return
      *     that run's owner token first.
@@ -71,16 +71,16 @@ public final class Exec {
      */
     public record Order(
             LockTarget target,
-            Duration patience,
+            Duration waitTimeout,
             Duration outageTimeout,
             RunInfo info,
             boolean resumes,
             Optional<Slot> slot) {
         /** How long a call waits for the lock stores. A trigger waits equally long. */
-        private static final Duration SLOT_STORE_PATIENCE = Duration.ofSeconds(2);
+        private static final Duration SLOT_STORE_TIMEOUT = Duration.ofSeconds(2);
 
-        public Order(LockTarget target, Duration patience, Duration outageTimeout, RunInfo info, boolean resumes) {
-            this(target, patience, outageTimeout, info, resumes, Optional.empty());
+        public Order(LockTarget target, Duration waitTimeout, Duration outageTimeout, RunInfo info, boolean resumes) {
+            this(target, waitTimeout, outageTimeout, info, resumes, Optional.empty());
         }
 
         /**
@@ -94,8 +94,8 @@ public final class Exec {
                             requireNonNull(configuration.indexers().get(job))));
             return new Order(
                     LockTarget.of(configuration, List.of(job)),
-                    SLOT_STORE_PATIENCE,
-                    SLOT_STORE_PATIENCE,
+                    SLOT_STORE_TIMEOUT,
+                    SLOT_STORE_TIMEOUT,
                     RunInfo.exec(configuration.node()),
                     /* resumes= */ false,
                     Optional.of(slot));
@@ -115,7 +115,7 @@ public final class Exec {
         GuardedProcess start(LastRun run, GuardTerm first) throws CommandStartException;
 
         /** Reports the run's {@code lock-won} or {@code released} event, whether or not a lock store publishes it. */
-        default void happened(CoordinatorEvent event) {}
+        default void onRunEvent(CoordinatorEvent event) {}
 
         /** Reports the current holders after each refused attempt, if the wait continues. */
         default void waiting(List<Holder> holders) {}
@@ -323,7 +323,7 @@ public final class Exec {
                 work.markRunning();
             }
             work.startRenewing();
-            workload.happened(events.begun(run, work.stores()));
+            workload.onRunEvent(events.started(run, work.stores()));
         }
 
         Future<Result> runWork() {
@@ -449,7 +449,7 @@ public final class Exec {
                                 workload.eventNotPublished();
                             }
                         });
-                workload.happened(event);
+                workload.onRunEvent(event);
                 if (ranSlot) {
                     workload.slotRunEnded(outcome.succeeded());
                 }

@@ -85,7 +85,7 @@ final class ExecAcquisition {
     /** Starts the wait. Completes with the grant, or with an empty result whose reason {@link #refusal} returns. */
     Future<Optional<Grant>> start() {
         lastResponse = host.clock().now();
-        deadline = lastResponse.plus(order.patience());
+        deadline = lastResponse.plus(order.waitTimeout());
         race();
         return grant.future();
     }
@@ -193,19 +193,20 @@ final class ExecAcquisition {
                 .or(outcome::holder);
     }
 
-    private Future<Boolean> isNextInLine(Holder holder, Duration patience) {
+    private Future<Boolean> isNextInLine(Holder holder, Duration remainingWait) {
         Duration now = host.clock().now();
         if (now.compareTo(refreshReservationAt) < 0) {
             return Future.succeededFuture(true);
         }
-        return waiter.reserve(order.target().ledgersOf(holder.name()), patience).map(reserved -> {
-            if (reserved) {
-                refreshReservationAt = now.plus(LockWaiter.RESERVATION_TTL.dividedBy(2));
-            } else {
-                fastPoll = MIN_FAST_POLL;
-            }
-            return reserved;
-        });
+        return waiter.reserve(order.target().ledgersOf(holder.name()), remainingWait)
+                .map(reserved -> {
+                    if (reserved) {
+                        refreshReservationAt = now.plus(LockWaiter.RESERVATION_TTL.dividedBy(2));
+                    } else {
+                        fastPoll = MIN_FAST_POLL;
+                    }
+                    return reserved;
+                });
     }
 
     private Duration nextFastPoll() {

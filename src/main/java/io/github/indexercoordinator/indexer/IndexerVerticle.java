@@ -32,7 +32,7 @@ public final class IndexerVerticle extends VerticleBase {
     private static final Logger LOG = LoggerFactory.getLogger(IndexerVerticle.class);
     private static final String STOP_NOW = "indexer.stop-now";
     private static final String EXITING = "indexer.exiting";
-    private static final String MISSED = "indexer.missed";
+    private static final String RECONNECTED = "indexer.missed";
     private static final String EXPIRED = "indexer.lock-expired";
     private static final String STORE_DOWN = "indexer.store-down";
     private static final String CHANGED = "indexer.ledgers-changed";
@@ -69,7 +69,7 @@ public final class IndexerVerticle extends VerticleBase {
      * Reports to the jobs of this JVM that the node has connected to this store. They may have missed events before.
      */
     public static void reconnected(EventBus eventBus, String store) {
-        publishLocally(eventBus, MISSED, store);
+        publishLocally(eventBus, RECONNECTED, store);
     }
 
     /** Reports to the jobs of this JVM that this store is unreachable. */
@@ -95,15 +95,15 @@ public final class IndexerVerticle extends VerticleBase {
     /**
      * Delivers an event to a job of this JVM. The event may come from any node, and concerns one of the job's locks.
      */
-    public static void heard(EventBus eventBus, String indexer, JsonObject event) {
-        publishLocally(eventBus, heardAddress(indexer), event);
+    public static void deliverEvent(EventBus eventBus, String indexer, JsonObject event) {
+        publishLocally(eventBus, eventAddress(indexer), event);
     }
 
     private static void publishLocally(EventBus eventBus, String address, Object body) {
         eventBus.publish(address, body, new DeliveryOptions().setLocalOnly(true));
     }
 
-    private static String heardAddress(String indexer) {
+    private static String eventAddress(String indexer) {
         return "indexer." + indexer + ".heard";
     }
 
@@ -117,27 +117,27 @@ public final class IndexerVerticle extends VerticleBase {
 
     @Override
     public Future<?> start() {
-        JobWorker made = new JobWorker(
+        JobWorker created = new JobWorker(
                 settings, resources, new VertxTimers(vertx), task -> context.runOnContext(hop -> task.run()));
-        worker = made;
+        worker = created;
         // Vert.x would log an exception from a timer or a callback, but would lose it if the logging backend failed
         // too.
-        context.exceptionHandler(made::report);
+        context.exceptionHandler(created::report);
         EventBus bus = vertx.eventBus();
-        bus.<JsonObject>localConsumer(TriggerRouter.address(settings.id()), message -> triggered(made, message));
-        bus.localConsumer(statusAddress(settings.id()), question -> question.reply(made.status()));
-        bus.<JsonObject>localConsumer(heardAddress(settings.id()), event -> made.onEvent(event.body()));
-        bus.<String>localConsumer(STORE_DOWN, store -> made.onStoreDown(store.body()));
-        bus.<String>localConsumer(MISSED, store -> made.onReconnected(store.body()));
+        bus.<JsonObject>localConsumer(TriggerRouter.address(settings.id()), message -> onTrigger(created, message));
+        bus.localConsumer(statusAddress(settings.id()), request -> request.reply(created.status()));
+        bus.<JsonObject>localConsumer(eventAddress(settings.id()), event -> created.onEvent(event.body()));
+        bus.<String>localConsumer(STORE_DOWN, store -> created.onStoreDown(store.body()));
+        bus.<String>localConsumer(RECONNECTED, store -> created.onReconnected(store.body()));
         bus.<JsonObject>localConsumer(
                 EXPIRED,
-                run -> made.onLockExpired(
+                run -> created.onLockExpired(
                         run.body().getString("job"), run.body().getString("owner")));
-        bus.localConsumer(CHANGED, notice -> made.onLedgerChanged());
-        bus.localConsumer(CHANGED + "." + settings.id(), notice -> made.onLedgerChanged());
-        bus.localConsumer(STOP_NOW, now -> made.interrupt());
-        bus.localConsumer(EXITING, notice -> made.abandonStatements());
-        made.start();
+        bus.localConsumer(CHANGED, notice -> created.onLedgerChanged());
+        bus.localConsumer(CHANGED + "." + settings.id(), notice -> created.onLedgerChanged());
+        bus.localConsumer(STOP_NOW, now -> created.interrupt());
+        bus.localConsumer(EXITING, notice -> created.abandonStatements());
+        created.start();
         return Future.succeededFuture();
     }
 
@@ -174,7 +174,7 @@ public final class IndexerVerticle extends VerticleBase {
         return known.future();
     }
 
-    private static void triggered(JobWorker worker, Message<JsonObject> message) {
+    private static void onTrigger(JobWorker worker, Message<JsonObject> message) {
         worker.trigger(Trigger.fromJson(message.body()), decision -> {
             if (message.replyAddress() != null) {
                 message.reply(decision);

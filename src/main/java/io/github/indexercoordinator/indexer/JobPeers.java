@@ -22,7 +22,7 @@ import java.util.function.Supplier;
  * @param requiredStore the name of the otherwise optional lock store, if any, in which a job's runs must hold a lease
  */
 public record JobPeers(
-        RunSlots slots,
+        RunPermits permits,
         Function<String, List<String>> dependentsOf,
         Supplier<Future<List<NodeProfile>>> liveNodes,
         Function<IndexerSettings, Future<Boolean>> youngerNodeMayRun,
@@ -32,7 +32,7 @@ public record JobPeers(
     /** No limit on concurrent runs, no dependents, and no knowledge of other nodes. */
     public static JobPeers none() {
         return new JobPeers(
-                new RunSlots(() -> 0),
+                new RunPermits(() -> 0),
                 job -> List.of(),
                 () -> Future.failedFuture("the nodes are unknown"),
                 job -> Future.succeededFuture(false),
@@ -48,10 +48,10 @@ public record JobPeers(
             Function<IndexerSettings, Future<Boolean>> youngerNodeMayRun,
             Supplier<List<NodeProfile>> recentNodes,
             Supplier<List<NodeProfile>> nodesWithAllStores) {
-        RunSlots slots = new RunSlots(() -> live.current().maxRuns());
-        live.onChange(next -> slots.assignFreeSlots());
+        RunPermits permits = new RunPermits(() -> live.current().maxRuns());
+        live.onChange(next -> permits.assignFreePermits());
         return new JobPeers(
-                slots,
+                permits,
                 upstream -> dependents(live.current(), upstream),
                 liveNodes,
                 youngerNodeMayRun,

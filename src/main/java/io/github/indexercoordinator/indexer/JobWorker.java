@@ -98,7 +98,7 @@ public final class JobWorker {
     private final RunResources resources;
     private final Timers timers;
     private final Executor context;
-    private final RunSlots slots;
+    private final RunPermits permits;
     private final Duration createdAt;
     private final LedgerMemory memory = new LedgerMemory();
     private final UnreachableRuns unreachableRuns = new UnreachableRuns();
@@ -124,7 +124,7 @@ public final class JobWorker {
         this.resources = resources;
         this.timers = timers;
         this.context = context;
-        slots = resources.peers().slots();
+        permits = resources.peers().permits();
         createdAt = resources.clock().now();
         replies = new TriggerReplies(resources, this::events, this::coveredBy);
         triggers = new PendingTriggers(resources, replies);
@@ -227,7 +227,7 @@ public final class JobWorker {
         polls.schedule(policy -> policy.afterUndecidedRace(PollTimer.RETRY_AFTER_ERROR));
         if (!racing()) {
             if (run == null) {
-                slots.release(id);
+                permits.release(id);
             }
             skipUndecided();
             stopIfIdle();
@@ -255,7 +255,7 @@ public final class JobWorker {
             return;
         }
         RaceOutcome outcome = race.result();
-        releaseUnusedSlot(outcome);
+        releaseUnusedPermit(outcome);
         if (outcome instanceof RaceOutcome.Granted granted) {
             startRun(granted);
         } else if (outcome instanceof RaceOutcome.Refused refused) {
@@ -400,7 +400,7 @@ public final class JobWorker {
     private void announce(RaceOutcome.Granted granted, Run started) {
         Grant grant = granted.grant();
         setup.starvation().onGranted(storeTime());
-        CoordinatorEvent lockWon = events().begun(
+        CoordinatorEvent lockWon = events().started(
                         grant.run(), resources.stores().names(grant.leaseEnds().keySet()));
         resources.publisher().publish(lockWon, grant.lockWonPublished());
         triggers.answerGranted(granted.answer(), lockWon, started.holder());
@@ -412,7 +412,7 @@ public final class JobWorker {
     private void onRunReleased() {
         run = null;
         memory.reconnects().locksFreed();
-        slots.release(id);
+        permits.release(id);
         retireIfIdle();
         if (draining()) {
             drained.tryComplete();
@@ -510,18 +510,18 @@ public final class JobWorker {
 
     // Permits for maxRuns, which PlacementRule acquires during a race
 
-    private void releaseUnusedSlot(RaceOutcome outcome) {
-        boolean awaitsSlot = outcome instanceof RaceOutcome.Refused
+    private void releaseUnusedPermit(RaceOutcome outcome) {
+        boolean awaitsPermit = outcome instanceof RaceOutcome.Refused
                 && setup.rule().obstacle().equals(Optional.of(QueueReason.MAX_RUNS));
-        if (run == null && !awaitsSlot && !(outcome instanceof RaceOutcome.Granted)) {
-            slots.release(id);
+        if (run == null && !awaitsPermit && !(outcome instanceof RaceOutcome.Granted)) {
+            permits.release(id);
         }
     }
 
-    private void onSlotAssigned() {
+    private void onPermitAssigned() {
         race();
         if (!racing() && run == null) {
-            slots.release(id);
+            permits.release(id);
         }
     }
 
@@ -592,7 +592,7 @@ public final class JobWorker {
                 new HandoffWait(
                         () -> resources.peers().youngerNodeMayRun().apply(job), () -> context.execute(this::race)),
                 this::draining,
-                () -> slots.acquire(id, () -> context.execute(this::onSlotAssigned)));
+                () -> permits.acquire(id, () -> context.execute(this::onPermitAssigned)));
         Race race = new Race(
                 terms,
                 resources.stores(),
@@ -622,7 +622,7 @@ public final class JobWorker {
 
     private void retireIfIdle() {
         if (retirement != null && !racing() && run == null && triggers.isEmpty()) {
-            slots.leave(id);
+            permits.leave(id);
             if (retirement.tryComplete() && memory.ledger().hasPendingRun()) {
                 LogLine.at(LOG, Level.WARN)
                         .addKeyValue("indexer", id)
@@ -652,7 +652,7 @@ public final class JobWorker {
             triggers.skipWaitingSlot(any -> true);
             triggers.skipAll(SkipReason.DRAINING);
             if (run == null) {
-                slots.leave(id);
+                permits.leave(id);
                 Race race = setup.race();
                 Future<Void> freed = race.mayHoldPartialLocks() ? race.giveUp() : Future.succeededFuture();
                 freed.onComplete(tried -> stopped.tryComplete());

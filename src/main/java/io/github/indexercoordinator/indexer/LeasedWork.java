@@ -49,11 +49,11 @@ final class LeasedWork implements Lease.Listener {
      * How long the scan of a process's database connections may delay a signal. If the scan takes longer, the signal is
      * sent anyway, and the locks are left to expire.
      */
-    private static final Duration SCAN_PATIENCE = Duration.ofSeconds(2);
+    private static final Duration SCAN_TIMEOUT = Duration.ofSeconds(2);
     /** The shorter limit that applies after the lease is lost, when stopping the process is more urgent. */
-    private static final Duration SCAN_PATIENCE_WITHOUT_LEASE = Duration.ofMillis(500);
+    private static final Duration SCAN_TIMEOUT_WITHOUT_LEASE = Duration.ofMillis(500);
 
-    private static final Duration ROLLBACK_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration ROLLBACK_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration ROLLBACK_POLL_INTERVAL = Duration.ofMillis(200);
 
     private final LockTerms lockTerms;
@@ -65,7 +65,7 @@ final class LeasedWork implements Lease.Listener {
     private final RunConnections connections;
     private @Nullable GuardedProcess process;
     private @Nullable StatementWait statementWait;
-    private Duration scanPatienceBeforeStop = SCAN_PATIENCE;
+    private Duration scanTimeoutBeforeStop = SCAN_TIMEOUT;
     private Duration recordedAt;
     private boolean mayBeRunning;
     private boolean released;
@@ -165,7 +165,7 @@ final class LeasedWork implements Lease.Listener {
             GuardedProcess started = starter.start(GuardTerm.of(lease.validUntil(), killGrace));
             process = started;
             host.onContext(started.aboutToKillChildren())
-                    .onComplete(warning -> interrupt(SCAN_PATIENCE, GuardedProcess::killChildren));
+                    .onComplete(warning -> interrupt(SCAN_TIMEOUT, GuardedProcess::killChildren));
             return started.ended();
         } catch (CommandStartException notStarted) {
             return Future.failedFuture(notStarted);
@@ -180,7 +180,8 @@ final class LeasedWork implements Lease.Listener {
 
     private void exited(Ending ending) {
         killedChildren |= ending.killedChildren();
-        mayHaveLeftStatements |= !ending.byItself() || ending.killedChildren() || ending.exitCode() > RunResult.SIGNALS;
+        mayHaveLeftStatements |=
+                !ending.byItself() || ending.killedChildren() || ending.exitCode() > RunResult.SIGNAL_EXIT_BASE;
         if (usesDatabaseSocket && ending.killedChildren()) {
             connections.markCutOffOverSocket();
         }
@@ -221,7 +222,7 @@ final class LeasedWork implements Lease.Listener {
             return Future.succeededFuture(true);
         }
         return endStatements(
-                new OrphanedSessions(host, connections), host.clock().now().plus(ROLLBACK_PATIENCE));
+                new OrphanedSessions(host, connections), host.clock().now().plus(ROLLBACK_TIMEOUT));
     }
 
     private Future<Boolean> endStatements(OrphanedSessions sessions, Duration deadline) {
@@ -239,7 +240,7 @@ final class LeasedWork implements Lease.Listener {
     void stop() {
         if (!stopping) {
             stopping = true;
-            interrupt(scanPatienceBeforeStop, GuardedProcess::stop);
+            interrupt(scanTimeoutBeforeStop, GuardedProcess::stop);
         }
     }
 
@@ -255,15 +256,15 @@ final class LeasedWork implements Lease.Listener {
 
     /** Sends a signal, such as {@code INT}, to the running process, if there is one. */
     void signal(String name) {
-        interrupt(SCAN_PATIENCE, target -> target.signal(name));
+        interrupt(SCAN_TIMEOUT, target -> target.signal(name));
     }
 
-    private void interrupt(Duration patience, Consumer<GuardedProcess> action) {
+    private void interrupt(Duration scanTimeout, Consumer<GuardedProcess> action) {
         GuardedProcess target = process;
         if (target != null) {
             mayHaveLeftStatements = true;
             Future.succeededFuture()
-                    .compose(now -> host.onContext(connections.recordBeforeInterrupt(target, patience)))
+                    .compose(now -> host.onContext(connections.recordBeforeInterrupt(target, scanTimeout)))
                     .andThen(recorded -> action.accept(target))
                     .onFailure(cause -> {
                         describe(LogLine.at(LOG, Level.ERROR))
@@ -453,7 +454,7 @@ final class LeasedWork implements Lease.Listener {
 
     private void stopAfter(Lease.Loss how) {
         if (how != Lease.Loss.REVOKED) {
-            scanPatienceBeforeStop = SCAN_PATIENCE_WITHOUT_LEASE;
+            scanTimeoutBeforeStop = SCAN_TIMEOUT_WITHOUT_LEASE;
         }
         try {
             if (!lossReported) {

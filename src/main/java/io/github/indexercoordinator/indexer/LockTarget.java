@@ -41,7 +41,7 @@ public record LockTarget(
         Map<String, List<String>> groupMembers,
         List<Integer> successCodes,
         List<String> dependents) {
-    private static final Pattern APPLICATION_NAME = Pattern.compile("[!-~]{1," + Limits.LOCK_NAME_CHARACTERS + "}");
+    private static final Pattern SOCKET_LOCK_NAME = Pattern.compile("[!-~]{1," + Limits.LOCK_NAME_CHARACTERS + "}");
 
     /** The durations of a lease. They are validated together, so do not mix the values of different jobs. */
     public record LeaseTerms(Duration ttl, Duration heartbeat, Duration killGrace) {
@@ -65,11 +65,11 @@ public record LockTarget(
         Set<String> locks = new LinkedHashSet<>(IndexerSettings.lockNames(
                 jobs.stream().filter(job -> names.contains(job.id())).toList()));
         names.stream().filter(groups::containsKey).forEach(locks::add);
-        List<String> applicationLocks = names.stream()
+        List<String> namedSocketLocks = names.stream()
                 .filter(name -> !locks.contains(name))
-                .map(LockTarget::applicationLock)
+                .map(LockTarget::namedSocketLock)
                 .toList();
-        locks.addAll(applicationLocks);
+        locks.addAll(namedSocketLocks);
         groups.keySet().retainAll(locks);
 
         List<IndexerSettings> affected = jobs.stream()
@@ -77,7 +77,7 @@ public record LockTarget(
                 .toList();
         List<LeaseTerms> terms =
                 new ArrayList<>(affected.stream().map(LeaseTerms::of).toList());
-        if (!applicationLocks.isEmpty()) {
+        if (!namedSocketLocks.isEmpty()) {
             var defaults = configuration.lock();
             terms.add(new LeaseTerms(defaults.ttl(), defaults.heartbeat(), defaults.killGrace()));
         }
@@ -130,8 +130,8 @@ public record LockTarget(
         return members;
     }
 
-    private static String applicationLock(String name) {
-        if (!APPLICATION_NAME.matcher(name).matches()) {
+    private static String namedSocketLock(String name) {
+        if (!SOCKET_LOCK_NAME.matcher(name).matches()) {
             throw new IllegalArgumentException(
                     "a lock name must have 1 to " + Limits.LOCK_NAME_CHARACTERS + " printable ASCII characters");
         }

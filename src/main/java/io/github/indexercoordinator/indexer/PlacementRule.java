@@ -33,7 +33,7 @@ final class PlacementRule implements Race.Rule {
     private final MissingStoreRule missingStore;
     private final HandoffWait handoff;
     private final BooleanSupplier draining;
-    private final BooleanSupplier acquireSlot;
+    private final BooleanSupplier acquirePermit;
     private Optional<QueueReason> obstacle = Optional.empty();
     private Duration delay = Duration.ZERO;
 
@@ -43,7 +43,7 @@ final class PlacementRule implements Race.Rule {
             Optional<String> requiredStore,
             HandoffWait handoff,
             BooleanSupplier draining,
-            BooleanSupplier acquireSlot) {
+            BooleanSupplier acquirePermit) {
         this.terms = new Decision.Terms(
                 resources.node(),
                 job.whenBusy() == WhenBusy.QUEUE,
@@ -60,7 +60,7 @@ final class PlacementRule implements Race.Rule {
                 () -> hasFallback && hasOtherEligible(peers.nodesWithAllStores().get()));
         this.handoff = handoff;
         this.draining = draining;
-        this.acquireSlot = acquireSlot;
+        this.acquirePermit = acquirePermit;
     }
 
     @Override
@@ -108,7 +108,7 @@ final class PlacementRule implements Race.Rule {
         // The difference can be negative, because the arrival time is rounded up.
         Duration waited = Collections.max(List.of(Duration.ZERO, now.minus(slot.receivedAt())));
         boolean failedHere = HeadStart.hasJustFailedOn(terms.node(), ledger);
-        return peers.slots().acquireUnlessDelayed(job.id(), runs -> {
+        return peers.permits().acquireUnlessDelayed(job.id(), runs -> {
             Duration headStart = failedHere
                     ? HeadStart.AFTER_FAILURE
                     : HeadStart.whenBusy(runs, terms.node(), job.id(), slot.id().orElse(""));
@@ -136,7 +136,7 @@ final class PlacementRule implements Race.Rule {
         if (missingStore.holdsBack(ledger, locks)) {
             return Optional.of(QueueReason.STORE);
         }
-        return acquireSlot.getAsBoolean() ? Optional.empty() : Optional.of(QueueReason.MAX_RUNS);
+        return acquirePermit.getAsBoolean() ? Optional.empty() : Optional.of(QueueReason.MAX_RUNS);
     }
 
     /** Why the last decision queued a run whose locks were free; empty if it did not. */

@@ -54,7 +54,7 @@ public record Revoker(LiveConfiguration live, LockOperations locks, EventJson js
                     run.ownerToken(),
                     run.remainingTtl(),
                     now || run.node().isEmpty());
-            LockEvent told = new LockEvent(
+            LockEvent storeEvent = new LockEvent(
                     run.ownerToken(),
                     event.indexerId(),
                     event.name(),
@@ -64,7 +64,7 @@ public record Revoker(LiveConfiguration live, LockOperations locks, EventJson js
                             held.stream().map(Holder::name), live.current().groupLocks(run.name()).stream())
                     .distinct()
                     .toList();
-            return locks.revoke(new Revoke(names, run.ownerToken(), now, by, told))
+            return locks.revoke(new Revoke(names, run.ownerToken(), now, by, storeEvent))
                     .map(revocation -> new Answer(event, revocation));
         });
     }
@@ -78,10 +78,10 @@ public record Revoker(LiveConfiguration live, LockOperations locks, EventJson js
         List<String> names = new ArrayList<>(
                 IndexerSettings.lockNames(List.copyOf(live.jobs().values())));
         names.add(Deployment.LOCK);
-        List<Future<LockStatus>> looks = names.stream().map(locks::status).toList();
-        return Future.all(looks).map(all -> {
-            Stream<Holder> seen = looks.stream()
-                    .flatMap(look -> look.result().holders().values().stream())
+        List<Future<LockStatus>> reads = names.stream().map(locks::status).toList();
+        return Future.all(reads).map(all -> {
+            Stream<Holder> seen = reads.stream()
+                    .flatMap(read -> read.result().holders().values().stream())
                     .flatMap(Optional::stream)
                     .filter(other -> other.ownerToken().equals(holder.ownerToken()));
             return Stream.concat(Stream.of(holder), seen)

@@ -54,13 +54,13 @@ final class Run implements Lease.Listener {
     private static final String OUTPUT_CUT =
             "the output was not read to its end, because a process outside the run kept it open or the node was overloaded";
 
-    private static final Duration CLEANUP_PATIENCE = Duration.ofSeconds(3);
+    private static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(3);
 
     /**
      * How long to wait, after the guard has died, to see whether the node is stopping too. A TERM that is sent to every
      * process of a service can reach the guard before it reaches the node.
      */
-    private static final Duration NODE_STOP_PATIENCE = Duration.ofSeconds(1);
+    private static final Duration NODE_STOP_WAIT = Duration.ofSeconds(1);
 
     private final RunStart start;
     private final String id;
@@ -365,7 +365,7 @@ final class Run implements Lease.Listener {
         ownExitCode = Optional.of(ending.exitCode()).filter(code -> ending.byItself());
         worked = age();
         result = Optional.of(RunResult.of(ending.exitCode()));
-        if (awaitsReport && ending.exitCode() <= RunResult.SIGNALS) {
+        if (awaitsReport && ending.exitCode() <= RunResult.SIGNAL_EXIT_BASE) {
             work.markCutOff(); // A wrapper script has hidden how the process ended.
         }
         if (ending.killedChildren()) {
@@ -470,8 +470,8 @@ final class Run implements Lease.Listener {
         if (!countsAsCrash) {
             return Future.succeededFuture();
         }
-        Duration patience = nodeIsStopping.getAsBoolean() ? Duration.ZERO : withinLease(NODE_STOP_PATIENCE);
-        return waitFor(patience).andThen(waited -> countsAsCrash = !nodeIsStopping.getAsBoolean());
+        Duration waitLimit = nodeIsStopping.getAsBoolean() ? Duration.ZERO : withinLease(NODE_STOP_WAIT);
+        return waitFor(waitLimit).andThen(waited -> countsAsCrash = !nodeIsStopping.getAsBoolean());
     }
 
     /** Handles every failure: a command that cannot start, an unconfirmed exit, and an exception in any step. */
@@ -548,7 +548,7 @@ final class Run implements Lease.Listener {
     }
 
     private Future<Void> cleanUp() {
-        completeInTime(cleanup, plan.cleanUp(this::mayCleanUp), List.of(), CLEANUP_PATIENCE);
+        completeInTime(cleanup, plan.cleanUp(this::mayCleanUp), List.of(), CLEANUP_TIMEOUT);
         return cleanup.future().compose(repaired -> {
             if (!repaired.isEmpty()) {
                 result = result.map(stopped -> stopped.withRepaired(repaired));
@@ -579,18 +579,18 @@ final class Run implements Lease.Listener {
     }
 
     /** Shortens a wait, so that it leaves time to release the locks before the lease expires. */
-    private Duration withinLease(Duration patience) {
-        Duration maxWait = Collections.min(List.of(patience, work.remaining().dividedBy(2)));
+    private Duration withinLease(Duration waitLimit) {
+        Duration maxWait = Collections.min(List.of(waitLimit, work.remaining().dividedBy(2)));
         return maxWait.isNegative() ? Duration.ZERO : maxWait;
     }
 
-    private <T> void completeInTime(Promise<T> answer, Future<T> asked, T fallback, Duration patience) {
-        if (asked.succeeded()) {
-            answer.tryComplete(asked.result());
+    private <T> void completeInTime(Promise<T> answer, Future<T> request, T fallback, Duration waitLimit) {
+        if (request.succeeded()) {
+            answer.tryComplete(request.result());
             return;
         }
-        Timers.Timer limit = timers.after(withinLease(patience), () -> answer.tryComplete(fallback));
-        host.onContext(asked).onComplete(reply -> {
+        Timers.Timer limit = timers.after(withinLease(waitLimit), () -> answer.tryComplete(fallback));
+        host.onContext(request).onComplete(reply -> {
             limit.cancel();
             answer.tryComplete(reply.succeeded() ? reply.result() : fallback);
         });

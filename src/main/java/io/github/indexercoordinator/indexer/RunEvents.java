@@ -45,7 +45,7 @@ public final class RunEvents implements LockTerms.EventFactory {
      *
      * @param stores the names of the lock stores that hold the lock
      */
-    public CoordinatorEvent begun(LastRun run, List<String> stores) {
+    public CoordinatorEvent started(LastRun run, List<String> stores) {
         return run.startEvent(now(), ttl, locks, stores);
     }
 
@@ -123,7 +123,7 @@ public final class RunEvents implements LockTerms.EventFactory {
 
     @Override
     public LockEvent lockWon(LastRun run, List<String> stores) {
-        return announcement(run, begun(run, stores), false);
+        return announcement(run, started(run, stores), false);
     }
 
     @Override
@@ -145,9 +145,9 @@ public final class RunEvents implements LockTerms.EventFactory {
         return announcement(run, event, false);
     }
 
-    private LockEvent announcement(LastRun run, CoordinatorEvent event, boolean mends) {
+    private LockEvent announcement(LastRun run, CoordinatorEvent event, boolean onlyAfterLockWon) {
         return new LockEvent(
-                run.ownerToken(), indexer, event.name(), json.write(event).encode(), mends);
+                run.ownerToken(), indexer, event.name(), json.write(event).encode(), onlyAfterLockWon);
     }
 
     private static String label(Enum<?> value) {

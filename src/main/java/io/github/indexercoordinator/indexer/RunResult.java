@@ -22,9 +22,9 @@ public record RunResult(
         Optional<String> error,
         boolean deferred) {
     /** An exit code above this value means that a signal killed the process. */
-    static final int SIGNALS = 128;
+    static final int SIGNAL_EXIT_BASE = 128;
 
-    private static final int MOST_SIGNALS = 31;
+    private static final int MAX_SIGNAL = 31;
     private static final int KILL = 9;
 
     public RunResult {
@@ -50,11 +50,11 @@ public record RunResult(
 
     /** Describes the signal that killed the command. Empty for other exit codes, such as PHP's 255. */
     public Optional<String> signal() {
-        int signal = exitCode - SIGNALS;
+        int signal = exitCode - SIGNAL_EXIT_BASE;
         if (signal == KILL) {
             return Optional.of("killed by signal 9, possibly out of memory");
         }
-        return signal > 0 && signal <= MOST_SIGNALS ? Optional.of("killed by signal " + signal) : Optional.empty();
+        return signal > 0 && signal <= MAX_SIGNAL ? Optional.of("killed by signal " + signal) : Optional.empty();
     }
 
     /**

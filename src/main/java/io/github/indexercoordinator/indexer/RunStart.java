@@ -5,10 +5,10 @@ import io.github.indexercoordinator.lock.LastRun;
 /**
  * Describes a run that is about to start.
  *
- * @param before the job's previous run
+ * @param previousRun the job's previous run
  * @param onlyInvalid whether the run rebuilds the invalid Magento indexes of its group, instead of the job's own
  */
-public record RunStart(String indexer, LastRun run, LastRun before, boolean onlyInvalid) {
+public record RunStart(String indexer, LastRun run, LastRun previousRun, boolean onlyInvalid) {
     /** Returns the run's id, such as {@code 0123456789abcdef}. */
     public String id() {
         return run.id();

@@ -98,7 +98,7 @@ final class Attempt {
             race.memory().stopPredicting();
         }
         LockObservation locks = new LockObservation(
-                obstacles.indexerTaken() || ownRunActive.getAsBoolean(),
+                obstacles.jobTaken() || ownRunActive.getAsBoolean(),
                 obstacles.unrecorded(reading.ledger()) && !ownRunActive.getAsBoolean(),
                 obstacles.groupTaken(),
                 reading.clock(),
@@ -236,7 +236,7 @@ final class Attempt {
      * unless the job waits for external locks.
      */
     private Answer decide(Reading reading, LockObservation locks) {
-        if (race.terms().waitsForExternalLocks() || !reading.obstacles().foreign()) {
+        if (race.terms().waitsForExternalLocks() || !reading.obstacles().heldExternally()) {
             return race.rule().decide(reading.ledger(), triggers, locks, claim.token());
         }
         Answer poll = race.rule().decide(reading.ledger(), List.of(), locks, claim.token());
@@ -289,7 +289,7 @@ final class Attempt {
     private boolean renewsOwnLocks(Reading reading) {
         return stores.quorum() == 1
                 && claim.inUse()
-                && stores.enough(reading.obstacles().ours());
+                && stores.enough(reading.obstacles().storesWithOwnLocks());
     }
 
     private Future<Optional<RaceOutcome>> write(Answer answer, Reading reading) {
@@ -340,13 +340,13 @@ final class Attempt {
         race.memory().reconnects().decided(readAt);
         if (triggers.isEmpty()) {
             Obstacles obstacles = reading.obstacles();
-            boolean held = obstacles.indexerTaken() && !obstacles.unrecorded(reading.ledger());
+            boolean held = obstacles.jobTaken() && !obstacles.unrecorded(reading.ledger());
             LedgerRepair.start(race, round.copies(), answer.ledger(), held);
         }
         long pauseLeftMicros = answer.ledger().pause().untilMicros() - reading.clock();
         Duration left = answer.kind() == Kind.PAUSED
                 ? Duration.ofMillis(pauseLeftMicros / 1000 + 1)
-                : reading.obstacles().left();
+                : reading.obstacles().timeUntilExpiry();
         return done(new RaceOutcome.Refused(answer, reading.obstacles().holders(), left));
     }
 

@@ -25,7 +25,7 @@ final class CoveredTriggers {
             holders.keySet().retainAll(waiting);
         }
         for (int i = 0; i < answer.perTrigger().size(); i++) {
-            if (answer.perTrigger().get(i) == Kind.COVERED && obstacles.indexerTaken()) {
+            if (answer.perTrigger().get(i) == Kind.COVERED && obstacles.jobTaken()) {
                 holders.putIfAbsent(triggers.get(i), obstacles.holders().get(0));
             }
         }

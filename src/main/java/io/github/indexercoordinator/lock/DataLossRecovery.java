@@ -24,7 +24,7 @@ final class DataLossRecovery {
      * How long the ledger of a named socket lock is expected to exist after it was last seen. This is shorter than the
      * time for which stores keep such a ledger, and longer than most heartbeat intervals.
      */
-    private static final Duration APPLICATION_LEDGER_LIFETIME = Duration.ofSeconds(15);
+    private static final Duration SOCKET_LOCK_LEDGER_LIFETIME = Duration.ofSeconds(15);
 
     private final LockTerms terms;
     private final LockStores stores;
@@ -48,7 +48,7 @@ final class DataLossRecovery {
     /** If the stores have lost the last run, returns the time that its holder still has to restore its lock. */
     Optional<Duration> waitForHolder(Reading reading, Duration now) {
         boolean intact =
-                stores.remember(reading.copies().values(), reading.ledger().fence());
+                stores.haveKeptData(reading.copies().values(), reading.ledger().fence());
         if (intact || lostInRestart(reading, now) || (lostSince == null && mayHaveExpired(now))) {
             reset();
             return Optional.empty();
@@ -82,7 +82,7 @@ final class DataLossRecovery {
      */
     private boolean mayHaveExpired(Duration now) {
         return LockKeys.isChosen(terms.names().get(0))
-                && now.minus(memory.confirmed()).compareTo(APPLICATION_LEDGER_LIFETIME) > 0;
+                && now.minus(memory.confirmed()).compareTo(SOCKET_LOCK_LEDGER_LIFETIME) > 0;
     }
 
     /**

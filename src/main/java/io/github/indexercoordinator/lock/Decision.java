@@ -109,18 +109,18 @@ public final class Decision {
         Ledger ledger = demand.withDroppedSlots();
         long need = demand.neededFence();
         Ledger marked = running ? SkippedIds.mark(ledger, demand.ids(), clock) : ledger;
-        Ledger informed = TriggerIds.add(acceptFollowUps(marked, triggers), demand.ids(), clock);
-        Kind kind = kind(informed, need, running, locks, token);
+        Ledger withIds = TriggerIds.add(acceptFollowUps(marked, triggers), demand.ids(), clock);
+        Kind kind = kind(withIds, need, running, locks, token);
         Ledger next =
                 switch (kind) {
                     case SETTLED -> ledger;
                     case PAUSED -> demand.hasNewRequest() ? DroppedTrigger.record(ledger, clock) : ledger;
-                    case COVERED, WAITS -> informed.requested(need, demand.requestToQueue());
+                    case COVERED, WAITS -> withIds.requested(need, demand.requestToQueue());
                     case GIVEN_UP -> ledger.givenUp(clock / 1000);
                     case GRANTED ->
                         Interruptions.count(
                                 ledger,
-                                informed.started(run(informed, demand.requestToRun(), need, clock, terms, token)));
+                                withIds.started(run(withIds, demand.requestToRun(), need, clock, terms, token)));
                 };
         boolean idle = kind == Kind.SETTLED || kind == Kind.PAUSED;
         boolean mustBeStored = !idle || !next.equals(stored);

@@ -224,9 +224,9 @@ public final class Lease {
         Copy base = baseForWrite(part);
         Ledger next = base.ledger().merge(mergedLedger);
         Write write = Write.acquire(lockTerms.names(), base, next, tokenIn(part), lockTerms.ttl(), Optional.empty());
-        Runnable answered = listener.renewing(part.store.name());
+        Runnable onReply = listener.renewing(part.store.name());
         send(part, write).onComplete(answer -> {
-            answered.run();
+            onReply.run();
             part.awaitingReply = false;
             part.lastWriteFailed = answer.failed();
             if (!isStopped()) {

@@ -19,7 +19,7 @@ final class LedgerRepair {
      */
     static void start(Race.Context race, Map<LockStore, Copy> copies, Ledger known, boolean held) {
         // If too few stores still have the last run, DataLossRecovery decides when it is written back.
-        if (copies.size() < 2 || !race.stores().remember(copies.values(), known.fence())) {
+        if (copies.size() < 2 || !race.stores().haveKeptData(copies.values(), known.fence())) {
             return;
         }
         // A run in progress is restored by its own heartbeats. Copied without its lock, it would look like a dead run.

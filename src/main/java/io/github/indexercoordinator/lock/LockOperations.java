@@ -142,12 +142,12 @@ public record LockOperations(LockStores stores) {
     }
 
     /**
-     * The {@linkplain LockStore#applicationLocks named socket locks} that are held, at most
+     * The {@linkplain LockStore#namedSocketLocks named socket locks} that are held, at most
      * {@link Limits#DOOR_LOCKS_SHOWN}. Never fails.
      */
-    public Future<List<LockStatus>> applicationLocks() {
+    public Future<List<LockStatus>> namedSocketLocks() {
         List<Future<List<String>>> known = stores.members().stream()
-                .map(member -> member.store().applicationLocks())
+                .map(member -> member.store().namedSocketLocks())
                 .toList();
         return Future.join(known)
                 .transform(all -> {

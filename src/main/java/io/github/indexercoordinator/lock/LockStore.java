@@ -27,10 +27,10 @@ public interface LockStore {
     Duration FOREVER = Duration.ofSeconds(Long.MAX_VALUE);
 
     /**
-     * The minimum time for which a store keeps the ledger of a {@linkplain #applicationLocks named socket lock} after
+     * The minimum time for which a store keeps the ledger of a {@linkplain #namedSocketLocks named socket lock} after
      * its release. It is longer than any command timeout, so that a repeated write still finds its own result.
      */
-    Duration APPLICATION_LEDGER_RETENTION = Duration.ofSeconds(20);
+    Duration SOCKET_LOCK_LEDGER_RETENTION = Duration.ofSeconds(20);
 
     /** The store's name in events and metrics, such as {@code redis}. */
     String name();
@@ -81,15 +81,15 @@ public interface LockStore {
      * its own choice, such as {@code app_lock:report}, so the configuration cannot list them. The result may include
      * locks that are no longer held.
      */
-    default Future<List<String>> applicationLocks() {
+    default Future<List<String>> namedSocketLocks() {
         return Future.succeededFuture(List.of());
     }
 
     /**
-     * Deletes the data of named socket locks that have been free for {@link #APPLICATION_LEDGER_RETENTION}. A node with
+     * Deletes the data of named socket locks that have been free for {@link #SOCKET_LOCK_LEDGER_RETENTION}. A node with
      * a local socket calls this periodically. Only MySQL needs it, because its rows do not expire.
      */
-    default Future<Void> deleteExpiredApplicationLocks() {
+    default Future<Void> deleteExpiredSocketLocks() {
         return Future.succeededFuture();
     }
 

@@ -93,7 +93,7 @@ public record LockStores(List<Member> members, int quorum) {
      *
      * @param fence the largest known fencing token
      */
-    boolean remember(Collection<Copy> copies, long fence) {
+    boolean haveKeptData(Collection<Copy> copies, long fence) {
         return copies.stream()
                         .map(copy -> copy.ledger().fence())
                         .filter(known -> known == fence || (quorum > 1 && known > 0))
@@ -105,7 +105,7 @@ public record LockStores(List<Member> members, int quorum) {
      * Whether a store's grant counts toward a lease. With Redlock, it does not count for one TTL after that server has
      * lost its data.
      */
-    boolean votes(LockStore store, Duration ttl) {
+    boolean countsTowardLease(LockStore store, Duration ttl) {
         return quorum == 1 || knowsAllLeases(store, ttl);
     }
 

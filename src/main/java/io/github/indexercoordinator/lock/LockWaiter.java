@@ -73,11 +73,11 @@ public final class LockWaiter {
     /**
      * Reserves the next turn in these ledgers, unless an older waiter has done so. Never fails.
      *
-     * @param patience how much longer this request will wait
+     * @param remainingWait how much longer this request will wait
      * @return whether this request is next in line
      */
-    public Future<Boolean> reserve(List<String> ledgers, Duration patience) {
-        Duration lifetime = Collections.min(List.of(patience, RESERVATION_TTL));
+    public Future<Boolean> reserve(List<String> ledgers, Duration remainingWait) {
+        Duration lifetime = Collections.min(List.of(remainingWait, RESERVATION_TTL));
         List<Future<Boolean>> attempts = new ArrayList<>();
         for (String name : ledgers) {
             for (LockStore store : stores.inWriteOrder()) {

@@ -15,15 +15,19 @@ import java.util.stream.Stream;
  * The locks that keep a run from starting, in any store.
  *
  * @param holders the other owners, starting with those of the job's own lock
- * @param indexerTaken whether another owner has the job's own lock
+ * @param jobTaken whether another owner has the job's own lock
  * @param groupTaken whether another owner has any of the other locks
  * @param heldBack whether another owner has a lock that the run only {@linkplain LockTerms#yieldsTo yields to}
- * @param ours the stores in which an earlier attempt has left a lock with the caller's token
+ * @param storesWithOwnLocks the stores in which an earlier attempt has left a lock with the caller's token
  */
 record Obstacles(
-        List<Holder> holders, boolean indexerTaken, boolean groupTaken, boolean heldBack, Set<LockStore> ours) {
+        List<Holder> holders,
+        boolean jobTaken,
+        boolean groupTaken,
+        boolean heldBack,
+        Set<LockStore> storesWithOwnLocks) {
     /** How soon a lock without an expiry is read again. */
-    private static final Duration ENDLESS = Duration.ofSeconds(2);
+    private static final Duration POLL_INTERVAL_WITHOUT_TTL = Duration.ofSeconds(2);
 
     /**
      * @param views each store's view of the {@linkplain LockTerms#observed observed} locks. The reply to a write
@@ -64,21 +68,21 @@ record Obstacles(
     }
 
     /** Whether an external program has the job's own lock. */
-    boolean foreign() {
-        return indexerTaken
+    boolean heldExternally() {
+        return jobTaken
                 && holders.stream()
                         .anyMatch(holder -> holder.name().equals(holders.get(0).name()) && holder.external());
     }
 
     /** Whether the job's own lock is taken, and neither a store's ledger nor the merged one records its holder. */
     boolean unrecorded(Ledger merged) {
-        return indexerTaken && Holder.noneIsRecorded(holders, merged);
+        return jobTaken && Holder.noneIsRecorded(holders, merged);
     }
 
     /** The time until all of these locks have expired, unless they are renewed. */
-    Duration left() {
+    Duration timeUntilExpiry() {
         return holders.stream()
-                .map(holder -> holder.remainingTtl().orElse(ENDLESS))
+                .map(holder -> holder.remainingTtl().orElse(POLL_INTERVAL_WITHOUT_TTL))
                 .max(Comparator.naturalOrder())
                 .orElse(Duration.ZERO);
     }

@@ -94,9 +94,9 @@ public record SlotCall(
         }
         Optional<LateSlot> late = storesUpFor.map(waited -> LateSlot.at(calledAt, locks));
         long want = want(ledger, locks, late);
-        Ledger informed = canStart ? remember(ledger, want, locks.clockMicros()) : ledger;
+        Ledger withSlotId = canStart ? remember(ledger, want, locks.clockMicros()) : ledger;
         if (want / 1000 <= RunStats.of(ledger).startedAtMillis() || isOwnRunActive(ledger, locks)) {
-            return refusal(Kind.COVERED, ledger, informed);
+            return refusal(Kind.COVERED, ledger, withSlotId);
         }
         if (SlotRun.lostRunFence(ledger) >= want) {
             return refusal(Kind.COVERED, ledger, ledger);
@@ -116,7 +116,7 @@ public record SlotCall(
         // The waiting call is also stored with a grant, because the grant may be retracted after the other callers have
         // exited.
         Ledger waiting = WaitingCalls.record(
-                informed,
+                withSlotId,
                 Instant.EPOCH.plus(want, ChronoUnit.MICROS),
                 Instant.EPOCH.plus(locks.clockMicros(), ChronoUnit.MICROS));
         if (!canStart || paused || locks.jobTaken() || locks.groupTaken()) {

@@ -49,7 +49,7 @@ final class WriteRound {
     /** The stores that have applied this write, or had its content already. */
     private final Set<LockStore> upToDate = new HashSet<>();
     /** The stores that have published the write's event. */
-    private final Set<LockStore> announced = new HashSet<>();
+    private final Set<LockStore> publishedIn = new HashSet<>();
 
     private @Nullable View conflict;
 
@@ -93,7 +93,7 @@ final class WriteRound {
         }
         boolean outdated = !answerIsSafe() && !copy.ledger().equals(answer.ledger());
         boolean repairable = copy.corrupt() && !answer.ledger().equals(Ledger.NONE);
-        boolean mayHoldOurLocks = reading.obstacles().ours().contains(store)
+        boolean mayHoldOurLocks = reading.obstacles().storesWithOwnLocks().contains(store)
                 || claim.unconfirmed().isPresent();
         return answer.granted() || outdated || repairable || mayHoldOurLocks;
     }
@@ -163,13 +163,13 @@ final class WriteRound {
         applied.add(store);
         upToDate.add(store);
         copies.put(store, copyIn(store).after(write, answer.ledger()));
-        if (stores.votes(store, terms.ttl())) {
+        if (stores.countsTowardLease(store, terms.ttl())) {
             // The lease counts from the time of sending, because the store may have set the lock long before its reply
             // was processed.
             leaseEnds.put(store, sent.plus(terms.lease()));
         }
         if (write.event().isPresent()) {
-            announced.add(store);
+            publishedIn.add(store);
         }
     }
 
@@ -205,6 +205,6 @@ final class WriteRound {
                 reading.ledger().last(),
                 Map.copyOf(leaseEnds),
                 Map.copyOf(copies),
-                stores.allPublished(announced));
+                stores.allPublished(publishedIn));
     }
 }

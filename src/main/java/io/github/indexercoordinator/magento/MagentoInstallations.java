@@ -95,7 +95,8 @@ public final class MagentoInstallations implements Installations {
     public static MagentoInstallations ofProcess() {
         Map<String, String> environment = System.getenv();
         Path home = Path.of(System.getProperty("user.home"));
-        return new MagentoInstallations(environment, "php", StateFolder.usual(environment, home), ThisUser.isRoot());
+        return new MagentoInstallations(
+                environment, "php", StateFolder.defaultPath(environment, home), ThisUser.isRoot());
     }
 
     @Override
@@ -110,7 +111,7 @@ public final class MagentoInstallations implements Installations {
         return withinLimit(root, () -> {
             PhpFiles files = phpFiles();
             try {
-                PhpArray written = files.plain(file);
+                PhpArray written = files.readLiterals(file);
                 return envPhp(checked(file, files.evaluateStrictly(file)), new ArrayList<>())
                         .reading(written);
             } catch (IOException e) {
@@ -124,7 +125,7 @@ public final class MagentoInstallations implements Installations {
     }
 
     private EnvPhp envPhp(PhpArray settings, List<String> warnings) {
-        return new EnvPhp(settings, asRoot ? magentos(environment) : environment, warnings);
+        return new EnvPhp(settings, asRoot ? magentoVariablesOf(environment) : environment, warnings);
     }
 
     private static <T> T withinLimit(Path root, FileAccess.Work<T, InstallationException> work)
@@ -168,7 +169,7 @@ public final class MagentoInstallations implements Installations {
     /** Whether the database settings can differ between users, because they come from variables or other files. */
     private static boolean isComputed(Path file, PhpFiles files) {
         try {
-            return EnvPhp.computesDatabase(files.plain(file));
+            return EnvPhp.computesDatabase(files.readLiterals(file));
         } catch (IOException unreadable) {
             return true;
         }
@@ -178,7 +179,7 @@ public final class MagentoInstallations implements Installations {
      * Returns only the {@code MAGENTO_} variables. A user who can write {@code env.php} could otherwise have any of
      * root's variables sent to a database server of their choice.
      */
-    private static Map<String, String> magentos(Map<String, String> environment) {
+    private static Map<String, String> magentoVariablesOf(Map<String, String> environment) {
         Map<String, String> magentos = new HashMap<>(environment);
         magentos.keySet().removeIf(name -> !name.startsWith("MAGENTO_"));
         return magentos;
@@ -192,14 +193,14 @@ public final class MagentoInstallations implements Installations {
             throw new InstallationException(file + " cannot be read by this user; " + ACCESS_ADVICE);
         }
         try {
-            return checked(file, files.worked(file));
+            return checked(file, files.evaluateLeniently(file));
         } catch (IOException e) {
             throw new InstallationException(String.valueOf(e.getMessage()));
         }
     }
 
     private static PhpArray checked(Path file, PhpArray settings) throws InstallationException {
-        if (!settings.whole()) {
+        if (!settings.isComplete()) {
             throw new InstallationException(
                     file + " does not return a readable array. If it is complete and needs PHP to evaluate it,"
                             + " put php on the PATH and run as the owner of Magento's files");
@@ -215,7 +216,9 @@ public final class MagentoInstallations implements Installations {
         try {
             IndexerGraph declared = DeclaredIndexers.of(root, files, warnings);
             return new Indexers(
-                    discover ? found(root, declared, warnings) : Map.of(), reindexes(declared), declared.views());
+                    discover ? discoverIndexers(root, declared, warnings) : Map.of(),
+                    reindexes(declared),
+                    declared.views());
         } catch (IOException e) {
             String fault = e instanceof AccessDeniedException denied
                     ? denied.getFile() + " cannot be read by this user"
@@ -229,7 +232,7 @@ public final class MagentoInstallations implements Installations {
         }
     }
 
-    private Map<String, Optional<String>> found(Path root, IndexerGraph graph, List<String> warnings)
+    private Map<String, Optional<String>> discoverIndexers(Path root, IndexerGraph graph, List<String> warnings)
             throws IOException {
         BoundedProcess process = new BoundedProcess(environment, Limits.MAGENTO_TIME);
         return new IndexerSearch(process, stateFolder, asRoot, insists, mentioned, warnings)

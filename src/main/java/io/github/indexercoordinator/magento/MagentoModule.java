@@ -206,7 +206,7 @@ public final class MagentoModule {
                 shown.retainAll(loaded.indexers().keySet());
                 for (String job : loaded.indexers().keySet()) {
                     if (shown.add(job)) {
-                        metrics.showBacklog(
+                        metrics.registerBacklog(
                                 job,
                                 () -> watch.of(job)
                                         .map(backlog -> (double) backlog.changes())

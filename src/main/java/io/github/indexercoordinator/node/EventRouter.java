@@ -114,7 +114,8 @@ final class EventRouter implements EventPublisher {
             // next heartbeat.
             all.add((event, publishedByStore) -> {
                 if (event instanceof CoordinatorEvent.LockRevoked) {
-                    IndexerVerticle.heard(vertx.eventBus(), event.indexer().orElseThrow(), json.write(event));
+                    IndexerVerticle.deliverEvent(
+                            vertx.eventBus(), event.indexer().orElseThrow(), json.write(event));
                 }
             });
         }
@@ -178,7 +179,7 @@ final class EventRouter implements EventPublisher {
             subscribers.metrics().successes().observe(event);
             subscribers.followUps().onEvent(event);
             if (event instanceof CoordinatorEvent.Queued || event instanceof CoordinatorEvent.LockRevoked) {
-                IndexerVerticle.heard(vertx.eventBus(), event.indexer().orElseThrow(), message);
+                IndexerVerticle.deliverEvent(vertx.eventBus(), event.indexer().orElseThrow(), message);
             }
         });
 
@@ -187,7 +188,7 @@ final class EventRouter implements EventPublisher {
             boolean deployment = RunKind.of(RunKind.sourceIn(message)) == RunKind.DEPLOYMENT;
             Set<String> concerned = new HashSet<>(deployment ? live.jobs().keySet() : Set.of());
             locks.forEach(lock -> concerned.addAll(jobsByLock.getOrDefault(String.valueOf(lock), List.of())));
-            concerned.forEach(job -> IndexerVerticle.heard(vertx.eventBus(), job, message));
+            concerned.forEach(job -> IndexerVerticle.deliverEvent(vertx.eventBus(), job, message));
         }
     }
 

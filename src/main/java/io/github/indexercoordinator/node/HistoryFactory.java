@@ -26,7 +26,7 @@ import java.util.function.Supplier;
 /** Assembles a {@link FleetHistory} from the Redis streams, the jobs' ledgers and the other nodes' output. */
 public record HistoryFactory(Vertx vertx, Configuration configuration, StoreConnections stores) {
     /** How long to wait for a node's output. It allows for a node that has to read a slow disk. */
-    private static final Duration RELAY_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration RELAY_TIMEOUT = Duration.ofSeconds(5);
 
     /** Returns the history from all sources. A query that names no job reads the ledgers of {@code jobs}. */
     public FleetHistory fleet(Supplier<Collection<String>> jobs, FleetHistory.Local local) {
@@ -36,24 +36,24 @@ public record HistoryFactory(Vertx vertx, Configuration configuration, StoreConn
     /** @param beforeRead must succeed before each request for events to a Redis server */
     FleetHistory fleet(
             Supplier<Collection<String>> jobs, FleetHistory.Local local, Function<RedisLink, Future<?>> beforeRead) {
-        return fleet(jobs, local, RELAY_PATIENCE, beforeRead);
+        return fleet(jobs, local, RELAY_TIMEOUT, beforeRead);
     }
 
     /**
      * Returns a history that reads only from Redis, and waits at most the given time for a node's output. Empty without
      * Redis.
      */
-    public Optional<FleetHistory> inRedis(Duration patience) {
+    public Optional<FleetHistory> inRedis(Duration relayTimeout) {
         return stores.redis()
                 .any()
                 .map(configured ->
-                        fleet(List::of, FleetHistory.Local.NONE, patience, link -> Future.succeededFuture()));
+                        fleet(List::of, FleetHistory.Local.NONE, relayTimeout, link -> Future.succeededFuture()));
     }
 
     private FleetHistory fleet(
             Supplier<Collection<String>> jobs,
             FleetHistory.Local local,
-            Duration patience,
+            Duration relayTimeout,
             Function<RedisLink, Future<?>> beforeRead) {
         RedisConnections redis = stores.redis();
         List<History> servers = redis.all().stream()
@@ -63,7 +63,7 @@ public record HistoryFactory(Vertx vertx, Configuration configuration, StoreConn
                         configuration.history()))
                 .toList();
         Optional<History> relay =
-                redis.any().map(configured -> new OutputRelay(vertx, redis.all(), redis.eventNames(), patience));
+                redis.any().map(configured -> new OutputRelay(vertx, redis.all(), redis.eventNames(), relayTimeout));
         LedgerHistory ledgers = StoreConnections.hasSharedStore(configuration)
                 ? new LedgerHistory(names -> readLocks(names, Set.copyOf(jobs.get())), jobs)
                 : LedgerHistory.NONE;

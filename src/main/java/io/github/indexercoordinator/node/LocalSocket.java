@@ -20,7 +20,7 @@ final class LocalSocket {
     private final LiveConfiguration live;
     private final DoorSettings settings;
     private final HostResources host;
-    private final Vertx vertx = NodeVertx.ofDoor();
+    private final Vertx vertx = NodeVertx.ofLocalSocket();
     private final Servers servers;
 
     /** @param nodeServers used only without a lock store, because the locks are then in the node's memory */

@@ -147,7 +147,7 @@ final class Node implements StoreHealth.Listener {
                 history.fleet(),
                 live.redactor());
         for (LockStores.Member store : stores.locks().members()) {
-            metrics.showStore(store.name(), () -> !stores.health().isDown(store.name()));
+            metrics.registerStore(store.name(), () -> !stores.health().isDown(store.name()));
         }
         magento.showBacklogs(metrics, live);
         metrics.setDisabled(live.jobs().values());
@@ -241,7 +241,7 @@ final class Node implements StoreHealth.Listener {
         if (!readiness.isReadyOrSubscribing()) {
             return NodeState.UNREADY;
         }
-        return peers.slots().hasRoom() ? NodeState.READY : NodeState.FULL;
+        return peers.permits().hasRoom() ? NodeState.READY : NodeState.FULL;
     }
 
     /**
@@ -287,7 +287,7 @@ final class Node implements StoreHealth.Listener {
     void readPastSuccesses() {
         LastSuccesses successes = metrics.successes();
         history.fleet()
-                .findLastSuccesses(successes.unknown(), event -> successes.heard(event.json()))
+                .findLastSuccesses(successes.unknown(), event -> successes.onEvent(event.json()))
                 .onFailure(
                         cause -> LOG.debug("could not read the times of the last successes: {}", cause.getMessage()));
     }

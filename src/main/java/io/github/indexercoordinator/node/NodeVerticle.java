@@ -50,7 +50,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeVerticle extends VerticleBase {
     private static final Logger LOG = LoggerFactory.getLogger(NodeVerticle.class);
-    private static final int MOST_INDEXER_THREADS = 8;
+    private static final int MAX_JOB_THREADS = 8;
 
     /** Held from reading the active configuration until its replacement is applied, so that no change is lost. */
     final Object reloadLock = new Object();
@@ -319,7 +319,7 @@ public final class NodeVerticle extends VerticleBase {
         return new DeploymentOptions()
                 .setThreadingModel(ThreadingModel.WORKER)
                 .setWorkerPoolName("indexer-coordinator-jobs")
-                .setWorkerPoolSize(MOST_INDEXER_THREADS);
+                .setWorkerPoolSize(MAX_JOB_THREADS);
     }
 
     private Future<?> deployAll(

@@ -23,7 +23,7 @@ public final class NodeVertx {
     public static Vertx start(PrometheusMeterRegistry registry) {
         // By default, Netty runs queued tasks for up to a second before it handles timers and I/O.
         System.setProperty("io.netty.eventLoop.maxTaskProcessingQuantumMs", "100");
-        return NodeRegistry.counting(options(), registry);
+        return NodeRegistry.vertxWithMetrics(options(), registry);
     }
 
     /** Starts the instance of an embedded node. Its workers also run the callbacks of Java jobs. */
@@ -32,7 +32,7 @@ public final class NodeVertx {
     }
 
     /** Starts a separate instance for the local socket, with one event loop and one worker thread. */
-    static Vertx ofDoor() {
+    static Vertx ofLocalSocket() {
         VertxOptions one = options().setEventLoopPoolSize(1).setWorkerPoolSize(1);
         // Vert.x logs a warning if an instance is created on a Vert.x thread.
         return CompletableFuture.supplyAsync(() -> Vertx.vertx(one), task -> DaemonThreads.start("socket-setup", task))

@@ -17,7 +17,7 @@ import java.util.Optional;
  */
 public final class Servers {
     /** A status page must not wait long for a node that is down. */
-    private static final Duration STATUS_PATIENCE = Duration.ofSeconds(2);
+    private static final Duration STATUS_RELAY_TIMEOUT = Duration.ofSeconds(2);
 
     private final StoreConnections stores;
     private final HistoryFactory histories;
@@ -49,7 +49,7 @@ public final class Servers {
 
     /** The fleet's events. Empty without Redis. */
     public Optional<FleetHistory> history() {
-        return histories.inRedis(STATUS_PATIENCE);
+        return histories.inRedis(STATUS_RELAY_TIMEOUT);
     }
 
     /** The history from the stores and these other sources. */

@@ -49,7 +49,7 @@ public record StatusDetailsReader(Configuration configuration, Servers servers) 
     @Override
     public Future<List<LockStatus>> programs() {
         return configuration.door().isPresent()
-                ? servers.stores().operations().applicationLocks()
+                ? servers.stores().operations().namedSocketLocks()
                 : Future.succeededFuture(List.of());
     }
 

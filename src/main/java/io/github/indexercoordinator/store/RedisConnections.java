@@ -253,7 +253,7 @@ public final class RedisConnections {
     /** How long the primary must be down before a failover. Empty without Sentinel, or if no sentinel responds. */
     public Future<Optional<Duration>> failoverDelay() {
         return !servers.isEmpty() && addresses.anyRedis("cli") instanceof SentinelGroup group
-                ? group.patience(vertx).map(Optional::of).otherwise(Optional.empty())
+                ? group.failoverDelay(vertx).map(Optional::of).otherwise(Optional.empty())
                 : Future.succeededFuture(Optional.empty());
     }
 }

@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
  * takes a few microseconds. Thread-safe.
  */
 public final class SystemBootClock implements BootClock {
-    private static final int LONGEST = 64;
+    private static final int MAX_FILE_BYTES = 64;
     private static final long STEP_MS = 10;
 
     private final LongSupplier millis;
@@ -45,7 +45,7 @@ public final class SystemBootClock implements BootClock {
     }
 
     private static long read(RandomAccessFile file) {
-        byte[] text = new byte[LONGEST];
+        byte[] text = new byte[MAX_FILE_BYTES];
         synchronized (file) {
             try {
                 file.seek(0);

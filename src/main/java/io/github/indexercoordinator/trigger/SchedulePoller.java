@@ -4,7 +4,7 @@ import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.config.Timetable;
 import io.github.indexercoordinator.event.LogLine;
-import io.github.indexercoordinator.trigger.SlotWatch.Sight;
+import io.github.indexercoordinator.trigger.SlotWatch.Observation;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -43,7 +43,7 @@ public final class SchedulePoller {
     public void poll(Instant now) {
         updateWatches();
         lastPoll = now;
-        watches.forEach((job, watch) -> watch.look(now).ifPresent(sight -> act(job, sight)));
+        watches.forEach((job, watch) -> watch.poll(now).ifPresent(observation -> act(job, observation)));
     }
 
     /** A new or changed schedule is watched from the previous poll, so no slot falls between two configurations. */
@@ -59,12 +59,12 @@ public final class SchedulePoller {
         watches = current;
     }
 
-    private void act(ScheduledJob job, Sight sight) {
-        if (sight instanceof Sight.Come come) {
-            String id = TriggerSlot.ofScheduled(come.slot(), job.schedule());
-            Duration grace = job.schedule().graceAfter(come.slot());
-            triggers.accept(Trigger.ofSlot(job.id(), id, new ScheduledSlot(come.slot(), grace, /* isCall= */ false)));
-        } else if (sight instanceof Sight.Missed missed) {
+    private void act(ScheduledJob job, Observation observation) {
+        if (observation instanceof Observation.Due due) {
+            String id = TriggerSlot.ofScheduled(due.slot(), job.schedule());
+            Duration grace = job.schedule().graceAfter(due.slot());
+            triggers.accept(Trigger.ofSlot(job.id(), id, new ScheduledSlot(due.slot(), grace, /* isCall= */ false)));
+        } else if (observation instanceof Observation.Missed missed) {
             LogLine.at(LOG, Level.WARN)
                     .addKeyValue("indexer", job.id())
                     .addKeyValue("slot", TriggerSlot.ofScheduled(missed.first(), job.schedule()))

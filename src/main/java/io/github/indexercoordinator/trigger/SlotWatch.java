@@ -14,45 +14,46 @@ final class SlotWatch {
      * A slot that is detected this late counts as missed, because the operator would not expect a run long after its
      * scheduled time.
      */
-    static final Duration LATEST = Duration.ofMinutes(1);
+    static final Duration MAX_LATENESS = Duration.ofMinutes(1);
 
     private final Timetable schedule;
     private Instant due;
-    private Instant seen;
+    private Instant lastPoll;
 
     /** Watches for slots after {@code from}. A slot at exactly that time is not reported. */
     SlotWatch(Timetable schedule, Instant from) {
         this.schedule = schedule;
         due = schedule.next(from);
-        seen = from;
+        lastPoll = from;
     }
 
     /** The result of a poll that found at least one slot. */
-    sealed interface Sight {
+    sealed interface Observation {
         /** A slot is due. If several became due since the last poll, this is the newest. */
-        record Come(Instant slot) implements Sight {}
+        record Due(Instant slot) implements Observation {}
 
         /** All slots from {@code first} on were detected too late to run. */
-        record Missed(Instant first) implements Sight {}
+        record Missed(Instant first) implements Observation {}
     }
 
     /** Checks the schedule at the given time. Empty if no slot has become due since the previous call. */
-    Optional<Sight> look(Instant now) {
+    Optional<Observation> poll(Instant now) {
         Instant slot = due;
-        boolean setBack = now.isBefore(seen);
-        seen = now;
+        boolean setBack = now.isBefore(lastPoll);
+        lastPoll = now;
         if (setBack || !now.isBefore(due)) {
             due = schedule.next(now);
         }
         if (now.isBefore(slot)) {
             return Optional.empty();
         }
-        return Optional.of(lastBefore(now).<Sight>map(Sight.Come::new).orElseGet(() -> new Sight.Missed(slot)));
+        return Optional.of(
+                lastBefore(now).<Observation>map(Observation.Due::new).orElseGet(() -> new Observation.Missed(slot)));
     }
 
     private Optional<Instant> lastBefore(Instant now) {
         Instant last = null;
-        for (Instant slot = schedule.next(now.minus(LATEST)); !slot.isAfter(now); slot = schedule.next(slot)) {
+        for (Instant slot = schedule.next(now.minus(MAX_LATENESS)); !slot.isAfter(now); slot = schedule.next(slot)) {
             last = slot;
         }
         return Optional.ofNullable(last);

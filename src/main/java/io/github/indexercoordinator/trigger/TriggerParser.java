@@ -39,7 +39,7 @@ public final class TriggerParser {
 
     // Limits the work for one message. 64 KiB can hold 32,000 unknown names, and each rejected name is compared with
     // every job name to find a suggestion.
-    private static final int MOST_REJECTIONS = 8;
+    private static final int MAX_REJECTIONS = 8;
 
     private final KnownJobs known;
     private final InstantSource clock;
@@ -174,7 +174,7 @@ public final class TriggerParser {
     private List<TriggerRejection> rejections(Set<String> names, Optional<String> id) {
         return names.stream()
                 .filter(name -> !known.contains(name))
-                .limit(MOST_REJECTIONS)
+                .limit(MAX_REJECTIONS)
                 .map(name -> new TriggerRejection(
                         Cause.UNKNOWN_INDEXER, Optional.empty(), id, () -> known.unknownJobError(name)))
                 .toList();

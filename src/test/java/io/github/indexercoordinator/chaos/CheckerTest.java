@@ -8,11 +8,11 @@ import org.junit.jupiter.api.Test;
 
 /** The checker must detect each violation that it claims to rule out. */
 final class CheckerTest {
-    private static RunSeen run(Job job, long start, long last, String state) {
-        return new RunSeen(job, "run" + start, start, "t-1", 1, "web2:1", start, last, 0, state);
+    private static RecordedRun run(Job job, long start, long last, String state) {
+        return new RecordedRun(job, "run" + start, start, "t-1", 1, "web2:1", start, last, 0, state);
     }
 
-    private static Checker checker(RunSeen... runs) {
+    private static Checker checker(RecordedRun... runs) {
         return new Checker(List.of(runs), List.of());
     }
 
@@ -56,7 +56,7 @@ final class CheckerTest {
 
     @Test
     void checkerDetectsLostRetriesAndDependentRuns() {
-        RunSeen success = run(Job.IMPORT, 1, 5, "end");
+        RecordedRun success = run(Job.IMPORT, 1, 5, "end");
 
         assertThat(checker(run(Job.IMPORT, 1, 5, "fail")).missingFollowUp()).isPresent();
         assertThat(checker(success, run(Job.REPORT, 4, 9, "end")).missingFollowUp())

@@ -68,7 +68,7 @@ final class DisruptionCheckerTest {
 
     @Test
     void retriesAndTakeoversDoNotCountAsRepeatedRuns() {
-        List<RunSeen> runs =
+        List<RecordedRun> runs =
                 List.of(run(Job.IMPORT, 100, "fail"), run(Job.IMPORT, 110, "beat"), run(Job.IMPORT, 120, "end"));
 
         assertThat(new DisruptionChecker(runs, List.of(), faults(Stores.FALLBACK, "")).repeats())
@@ -86,9 +86,9 @@ final class DisruptionCheckerTest {
         assertThat(faults.hasException(70 * SECOND, 102 * SECOND)).isFalse();
     }
 
-    private static RunSeen run(Job job, long second, String state) {
+    private static RecordedRun run(Job job, long second, String state) {
         long start = second * SECOND;
-        return new RunSeen(job, "run" + second, start, "t-1", 1, "web1:1", start, start + 2 * SECOND, 0, state);
+        return new RecordedRun(job, "run" + second, start, "t-1", 1, "web1:1", start, start + 2 * SECOND, 0, state);
     }
 
     private static String lost(String cause) {

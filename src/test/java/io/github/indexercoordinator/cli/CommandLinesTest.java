@@ -41,7 +41,7 @@ final class CommandLinesTest {
                 "release --help"
             })
     void helpGoesToStandardOutput(String arguments) {
-        Spoken spoken = runWith(nothingConfigured(), arguments);
+        CommandResult spoken = runWith(nothingConfigured(), arguments);
         assertAll(
                 () -> assertEquals(ExitCode.DONE.value(), spoken.exitCode()),
                 () -> assertTrue(spoken.out().startsWith("Usage: indexer-coordinator"), spoken.out()),
@@ -50,7 +50,7 @@ final class CommandLinesTest {
 
     @Test
     void versionOptionPrintsTheBuildVersion() {
-        Spoken spoken = runWith(nothingConfigured(), "--version");
+        CommandResult spoken = runWith(nothingConfigured(), "--version");
         assertTrue(spoken.out().matches("indexer-coordinator \\d+\\.\\d+\\.\\d+\\S*\\R"), spoken.out());
     }
 
@@ -63,7 +63,7 @@ final class CommandLinesTest {
 
     @Test
     void eachConfigurationErrorIsPrintedOnItsOwnLine() {
-        Spoken spoken = runWith(nothingConfigured(), "run");
+        CommandResult spoken = runWith(nothingConfigured(), "run");
         assertEquals(
                 List.of("first fault", "second\\u001bfault"),
                 spoken.err().lines().toList());
@@ -72,7 +72,7 @@ final class CommandLinesTest {
     @ParameterizedTest
     @ValueSource(strings = {"rnu", "run --confg=x", "run surplus"})
     void usageErrorExitsWith64AndAHint(String arguments) {
-        Spoken spoken = runWith(nothingConfigured(), arguments);
+        CommandResult spoken = runWith(nothingConfigured(), arguments);
         assertEquals(ExitCode.USAGE.value(), spoken.exitCode());
         assertEquals(2, spoken.err().lines().count(), spoken.err());
     }
@@ -86,7 +86,7 @@ final class CommandLinesTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "-c some.yaml", "config"})
     void missingCommandPrintsTheHelp(String arguments) {
-        Spoken spoken = runWith(nothingConfigured(), arguments);
+        CommandResult spoken = runWith(nothingConfigured(), arguments);
 
         assertThat(spoken.exitCode()).isEqualTo(ExitCode.USAGE.value());
         assertThat(spoken.err())
@@ -98,7 +98,7 @@ final class CommandLinesTest {
     void helpStartsWithRunAndHasOneSentenceForEachCommand() {
         CommandLine all = CommandLines.create(nothingConfigured(), configuration -> 0, UNUSED_HOST);
 
-        assertThat(Spoken.by(all, "--help").out())
+        assertThat(CommandResult.by(all, "--help").out())
                 .containsSubsequence("\n  run ", "\n  status ", "Examples:\n  indexer-coordinator run ");
         assertThat(all.getSubcommands().values())
                 .filteredOn(command -> !command.getCommandName().equals("help"))
@@ -110,7 +110,7 @@ final class CommandLinesTest {
     @Test
     void helpListsEveryCommandInAGroup() {
         CommandLine all = CommandLines.create(nothingConfigured(), configuration -> 0, UNUSED_HOST);
-        String help = Spoken.by(all, "--help").out();
+        String help = CommandResult.by(all, "--help").out();
 
         assertThat(help).containsSubsequence("See what is happening:", "  status ", "Set up a server:", "Examples:");
         assertThat(all.getSubcommands().keySet())
@@ -143,7 +143,7 @@ final class CommandLinesTest {
         "start feed, trigger feed"
     })
     void runAndStopOfAJobSuggestTheRightCommand(String arguments, String suggestion) {
-        Spoken spoken = runWith(nothingConfigured(), arguments);
+        CommandResult spoken = runWith(nothingConfigured(), arguments);
 
         assertThat(spoken.exitCode()).isEqualTo(ExitCode.USAGE.value());
         assertThat(spoken.err()).contains("indexer-coordinator " + suggestion);
@@ -156,7 +156,7 @@ final class CommandLinesTest {
 
     @Test
     void unexpectedFailureIsOneLineWithAHint() {
-        Spoken spoken = runWith(broken(), "run");
+        CommandResult spoken = runWith(broken(), "run");
         assertEquals(ExitCode.INTERNAL.value(), spoken.exitCode());
         assertEquals(1, spoken.err().lines().count(), spoken.err());
         assertTrue(spoken.err().contains("-v"), spoken.err());
@@ -180,7 +180,7 @@ final class CommandLinesTest {
         };
     }
 
-    private static Spoken runWith(ConfigurationSource source, String arguments) {
-        return Spoken.by(CommandLines.create(source, configuration -> 0, UNUSED_HOST), arguments);
+    private static CommandResult runWith(ConfigurationSource source, String arguments) {
+        return CommandResult.by(CommandLines.create(source, configuration -> 0, UNUSED_HOST), arguments);
     }
 }

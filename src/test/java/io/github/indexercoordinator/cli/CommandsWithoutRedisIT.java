@@ -57,14 +57,14 @@ final class CommandsWithoutRedisIT {
         Path go = Files.createFile(directory.resolve("go"));
         assertThat(web1.type("trigger -q price --wait --id=local").err()).contains("error in local");
         Files.delete(go);
-        try (OperationsSite.Typing watch = web1.begin("watch")) {
+        try (OperationsSite.RunningCommand watch = web1.begin("watch")) {
             eventually("the first poll", () -> watch.out().contains("incomplete"));
             assertThat(web1.type("trigger price --id=remote " + onWeb2).exitCode())
                     .isZero();
-            Spoken runs = web1.type("runs price");
+            CommandResult runs = web1.type("runs price");
             assertThat(runs.out()).containsPattern("web2 .* running\n.*web1 .* failed: error in local");
             assertThat(runs.err()).contains("incomplete");
-            Spoken logs = web1.type("logs price");
+            CommandResult logs = web1.type("logs price");
             assertThat(logs.out()).isEmpty();
             assertThat(logs.err()).contains("it is on web2");
             assertThat(logs.exitCode()).isEqualTo(ExitCode.UNAVAILABLE.value());
@@ -75,7 +75,7 @@ final class CommandsWithoutRedisIT {
         }
         assertThat(web1.type("logs price " + onWeb2).out()).isEqualTo("error in remote\n");
         for (String id : List.of("local", "remote")) {
-            Spoken again = web1.type("trigger -q price --wait --id=" + id);
+            CommandResult again = web1.type("trigger -q price --wait --id=" + id);
             assertThat(again.exitCode()).as(again.err()).isEqualTo(1);
             assertThat(again.err()).contains("error in " + id);
         }

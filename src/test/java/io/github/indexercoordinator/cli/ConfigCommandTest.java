@@ -19,7 +19,8 @@ class ConfigCommandTest {
 
     @Test
     void checkPrintsUpcomingTimesAndWarnings() throws Exception {
-        Spoken result = run("config check", "indexers: { a: { schedule: '0 3 */2 * 1', scheduleZone: Asia/Tokyo } }");
+        CommandResult result =
+                run("config check", "indexers: { a: { schedule: '0 3 */2 * 1', scheduleZone: Asia/Tokyo } }");
         assertThat(result.exitCode()).isZero();
         assertThat(result.out().lines())
                 .filteredOn(line -> line.endsWith("03:00 +09:00"))
@@ -29,7 +30,7 @@ class ConfigCommandTest {
 
     @Test
     void checkWarnsOnlyIfRedisHasNoAddress() throws Exception {
-        Spoken result = run("config check", "redis: { required: true }");
+        CommandResult result = run("config check", "redis: { required: true }");
 
         assertThat(result.exitCode()).isZero();
         assertThat(result.err()).contains("127.0.0.1:6379", "all servers must share one Redis");
@@ -48,7 +49,7 @@ class ConfigCommandTest {
 
     @Test
     void showMasksSecrets() throws Exception {
-        Spoken result = run("config show", """
+        CommandResult result = run("config show", """
                 redis: { uris: "redis://u:hunter1@h", password: hunter2, sentinel: { password: hunter3 } }
                 mysql: { uri: "mysql://u:hunter4@h/d" }
                 http: { token: hunter5 }
@@ -88,7 +89,7 @@ class ConfigCommandTest {
         Path crontab =
                 Files.writeString(folder.resolve("tab"), "\uFEFF@daily bin/feed\r\n@sometimes dump -phunter2\r\n");
 
-        Spoken result = run("config import " + crontab, "not valid");
+        CommandResult result = run("config import " + crontab, "not valid");
 
         assertThat(result.exitCode()).isEqualTo(65);
         assertThat(result.out()).contains("    command: bin/feed\n");
@@ -98,11 +99,11 @@ class ConfigCommandTest {
         assertThat(run("import " + crontab, "").err()).contains("config import FILE");
     }
 
-    private Spoken run(String arguments, String yaml) throws IOException {
+    private CommandResult run(String arguments, String yaml) throws IOException {
         Path file = Files.writeString(folder.resolve("c.yaml"), yaml);
         ConfigurationLoader loader =
                 new ConfigurationLoader(Map.of("X", "hunterE"), folder, List.of(file), () -> "web1");
         CliEnvironment host = new CliEnvironment(() -> Duration.ZERO, Map.of(), ScriptedLauncher::new);
-        return Spoken.by(CommandLines.create(loader, configuration -> 0, host), arguments);
+        return CommandResult.by(CommandLines.create(loader, configuration -> 0, host), arguments);
     }
 }

@@ -26,7 +26,7 @@ final class ContentionIT extends OneRedis {
 
     @Test
     void contentionShowsWhichNodeWasSkippedAndWhichHeldTheLock() throws Exception {
-        aRunAndOneWhoWaited(Duration.ofHours(1));
+        appendRunAndSkip(Duration.ofHours(1));
 
         String text = done("contention price");
         assertTrue(text.startsWith("price: attempts: 2, won immediately: 1, skipped: 1 (50 %)\n"), text);
@@ -39,7 +39,7 @@ final class ContentionIT extends OneRedis {
 
     @Test
     void atOptionShowsOnlyTheEventsAroundThatTime() throws Exception {
-        aRunAndOneWhoWaited(Duration.ofHours(1));
+        appendRunAndSkip(Duration.ofHours(1));
         String at = Instant.now().minus(Duration.ofHours(1)).toString();
         assertTrue(done("contention price --at " + at).contains(" web2: price skipped, held by web1, 59 s"), at);
         assertTrue(done("contention price --at 2026-01-01T00:00:00Z").startsWith("No events"));
@@ -48,7 +48,7 @@ final class ContentionIT extends OneRedis {
     @Test
     void skipCountersIncludeSkipsThatTheHistoryNoLongerHas() throws Exception {
         String hour = Instant.now().toString().substring(0, "2026-11-30T16".length());
-        site.probe.tell("hset", "indexer:history:skips:" + hour + "Z", "[\"price\",\"web2\",\"held\",\"web1\"]", 12);
+        site.probe.command("hset", "indexer:history:skips:" + hour + "Z", "[\"price\",\"web2\",\"held\",\"web1\"]", 12);
 
         assertEquals(12, json("contention --json price").getInteger("skipped"));
         assertTrue(
@@ -59,9 +59,9 @@ final class ContentionIT extends OneRedis {
     @Test
     void unreadableCountersAreAnError() throws Exception {
         String hour = Instant.now().toString().substring(0, "2026-11-30T16".length());
-        site.probe.tell("set", "indexer:history:skips:" + hour + "Z", "not a hash");
+        site.probe.command("set", "indexer:history:skips:" + hour + "Z", "not a hash");
 
-        Spoken spoken = site.type("contention");
+        CommandResult spoken = site.type("contention");
 
         assertEquals(ExitCode.UNAVAILABLE.value(), spoken.exitCode(), spoken.err());
         assertTrue(spoken.err().contains("cannot read the skip counters"), spoken.err());
@@ -70,7 +70,7 @@ final class ContentionIT extends OneRedis {
     @Test
     void contentionFailsWithoutRedisAndWithoutANode() {
         site.redis.close();
-        Spoken spoken = site.type("contention");
+        CommandResult spoken = site.type("contention");
         assertEquals(ExitCode.UNAVAILABLE.value(), spoken.exitCode(), spoken.err());
         assertTrue(spoken.err().contains("Redis is unavailable"), spoken.err());
         assertTrue(spoken.err().contains("no node at http://127.0.0.1:"), spoken.err());
@@ -82,7 +82,7 @@ final class ContentionIT extends OneRedis {
         assertEquals(ExitCode.USAGE.value(), site.type("contention --since 32d").exitCode());
     }
 
-    private void aRunAndOneWhoWaited(Duration ago) throws Exception {
+    private void appendRunAndSkip(Duration ago) throws Exception {
         Instant at = Instant.now().minus(ago);
         append("indexer:history", event("lock-won", at).put("reason", "trigger").put("runId", "0123456789abcdef"));
         append(
@@ -112,7 +112,7 @@ final class ContentionIT extends OneRedis {
 
     private void append(String stream, JsonObject event) throws Exception {
         long at = Instant.parse(event.getString("at")).toEpochMilli();
-        site.probe.tell("xadd", stream, String.valueOf(at), "event", event.encode());
+        site.probe.command("xadd", stream, String.valueOf(at), "event", event.encode());
     }
 
     private JsonObject json(String arguments) {
@@ -120,7 +120,7 @@ final class ContentionIT extends OneRedis {
     }
 
     private String done(String arguments) {
-        Spoken spoken = site.type(arguments);
+        CommandResult spoken = site.type(arguments);
         assertEquals(ExitCode.DONE.value(), spoken.exitCode(), spoken.err());
         return spoken.out().replace("\r", "");
     }

@@ -18,7 +18,7 @@ final class DoctorIT extends TwoStores {
 
     @Test
     void doctorPassesOnAHealthySetup() throws Exception {
-        Spoken spoken = spoken(SHOP, "doctor");
+        CommandResult spoken = runWith(SHOP, "doctor");
         assertEquals(0, spoken.exitCode(), spoken.out() + spoken.err());
         assertTrue(spoken.out().contains("and grants leases"), spoken.out());
         assertTrue(spoken.out().contains("No node is running"), spoken.out());
@@ -29,7 +29,7 @@ final class DoctorIT extends TwoStores {
     @Test
     void doctorReportsAStoreThatIsDownAndStillChecksTheOther() throws Exception {
         site.redis.kill();
-        Spoken spoken = site.type("doctor");
+        CommandResult spoken = site.type("doctor");
         assertEquals(69, spoken.exitCode(), spoken.out());
         assertTrue(spoken.out().matches("(?s).*\\nerror +redis .*"), spoken.out());
         assertTrue(spoken.out().contains("and grants leases"), spoken.out());
@@ -37,7 +37,7 @@ final class DoctorIT extends TwoStores {
 
     @Test
     void doctorJsonReportsAMissingProgramAsAProblem() throws Exception {
-        Spoken spoken = spoken("defaults: { command: [bin/magento], directory: / }", "doctor --json");
+        CommandResult spoken = runWith("defaults: { command: [bin/magento], directory: / }", "doctor --json");
         assertEquals(78, spoken.exitCode(), spoken.out());
         assertTrue(
                 new JsonObject(spoken.out())
@@ -52,9 +52,9 @@ final class DoctorIT extends TwoStores {
     @CsvSource({"/bin/true, 69", "/missing, 78"})
     void deadPeerExitsWith69UnlessTheSetupIsAlsoWrong(String command, int exitCode) throws Exception {
         try (OperationsSite shop = with("defaults: { command: [" + command + "], directory: / }")) {
-            shop.probe.tell("hset", "indexer:history:nodes", "web2", System.currentTimeMillis() - 200_000);
+            shop.probe.command("hset", "indexer:history:nodes", "web2", System.currentTimeMillis() - 200_000);
 
-            Spoken doctor = shop.type("doctor --json");
+            CommandResult doctor = shop.type("doctor --json");
 
             assertThat(doctor.out()).contains("\"grade\":\"problem\",\"subject\":\"nodes\",\"what\":\"web2 is gone");
             assertThat(doctor.exitCode()).isEqualTo(exitCode);
@@ -63,7 +63,7 @@ final class DoctorIT extends TwoStores {
 
     @Test
     void doctorDoesNotPrintTheRedisPassword() throws Exception {
-        Spoken spoken = spoken(SHOP + "\nredis: { uris: [redis://127.0.0.1:1], password: hunter2 }", "doctor");
+        CommandResult spoken = runWith(SHOP + "\nredis: { uris: [redis://127.0.0.1:1], password: hunter2 }", "doctor");
         assertEquals(69, spoken.exitCode(), spoken.out());
         assertFalse((spoken.out() + spoken.err()).contains("hunter2"), spoken.out());
     }
@@ -74,14 +74,14 @@ final class DoctorIT extends TwoStores {
                 + site.configuration().names() + "/looks%s";
         try (RespConnection same = new RespConnection(site.redis.port());
                 RespConnection other = new RespConnection(site.redis.port())) {
-            same.ask("CLIENT", "SETNAME", node.formatted("web2", ""));
-            other.ask("CLIENT", "SETNAME", node.formatted("web3", "/0815cafe"));
-            Spoken doctor = site.type("doctor");
+            same.command("CLIENT", "SETNAME", node.formatted("web2", ""));
+            other.command("CLIENT", "SETNAME", node.formatted("web3", "/0815cafe"));
+            CommandResult doctor = site.type("doctor");
             assertEquals(78, doctor.exitCode(), doctor.out());
             assertTrue(
                     doctor.out().matches("(?s).*warning +nodes +web2 \\([^)]*\\) is more than one minor.*"),
                     doctor.out());
-            for (Spoken spoken : List.of(doctor, site.type("status"))) {
+            for (CommandResult spoken : List.of(doctor, site.type("status"))) {
                 assertThat(spoken.out())
                         .containsIgnoringWhitespaces(
                                 "web3 (127.0.0.1) uses the same namespace but a different MySQL database",
@@ -90,7 +90,7 @@ final class DoctorIT extends TwoStores {
         }
     }
 
-    private Spoken spoken(String more, String command) throws Exception {
+    private CommandResult runWith(String more, String command) throws Exception {
         try (OperationsSite shop = with(more)) {
             return shop.type(command);
         }

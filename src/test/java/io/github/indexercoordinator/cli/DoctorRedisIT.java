@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.indexercoordinator.testing.DisguisedRedis;
-import io.github.indexercoordinator.testing.DocumentedRights;
+import io.github.indexercoordinator.testing.DocumentedRedisAcl;
 import io.github.indexercoordinator.testing.Eventually;
 import io.github.indexercoordinator.testing.Ports;
 import io.github.indexercoordinator.testing.RedisProcess;
@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class DoctorRedisIT extends OneRedis {
     @Test
     void documentedAclPermitsTheSearchForMagentosKeys() throws Exception {
-        site.redis.ask(DocumentedRights.read());
+        site.redis.command(DocumentedRedisAcl.read());
         String settings = "redis: { uris: [%s], username: coordinator, password: pw }".formatted(site.redis.uri());
         try (OperationsSite restricted = new OperationsSite(directory, "price: {}", settings)) {
             assertThat(restricted.type("doctor").out()).contains("is a primary").doesNotContain("whether Magento");
@@ -48,18 +48,18 @@ final class DoctorRedisIT extends OneRedis {
 
     @Test
     void redisUserWithoutEvalPermissionIsAProblem() throws Exception {
-        site.probe.tell("acl", "setuser", "default", "-eval");
+        site.probe.command("acl", "setuser", "default", "-eval");
         problem("no permissions to run the 'eval' command", "docs/reference/redis.md");
     }
 
     @Test
     void failedRedisSaveIsReportedAsADiskProblem() throws Exception {
-        site.probe.tell("config", "set", "dir", "/proc");
-        site.probe.tell("config", "set", "save", "3600 1");
-        site.probe.tell("bgsave");
+        site.probe.command("config", "set", "dir", "/proc");
+        site.probe.command("config", "set", "save", "3600 1");
+        site.probe.command("bgsave");
         Eventually.eventually(
-                "not saved", () -> site.probe.tell("info", "persistence").contains("rdb_last_bgsave_status:err"));
-        Spoken spoken = site.type("doctor");
+                "not saved", () -> site.probe.command("info", "persistence").contains("rdb_last_bgsave_status:err"));
+        CommandResult spoken = site.type("doctor");
         assertEquals(69, spoken.exitCode(), spoken.out());
         assertTrue(spoken.out().contains("-> free space on its disk"), spoken.out());
     }
@@ -74,7 +74,7 @@ final class DoctorRedisIT extends OneRedis {
 
     @Test
     void doctorWarnsOfEvictionAndMissingPersistence() throws Exception {
-        site.probe.tell("config", "set", "maxmemory-policy", "allkeys-lru");
+        site.probe.command("config", "set", "maxmemory-policy", "allkeys-lru");
         String out = site.type("doctor").out();
         assertTrue(out.contains("-> set maxmemory-policy noeviction"), out);
         assertTrue(out.contains("-> set appendonly yes"), out);
@@ -101,7 +101,7 @@ final class DoctorRedisIT extends OneRedis {
 
     @Test
     void deniedConfigCommandGetsAdviceForOwnAndManagedServers() throws Exception {
-        site.probe.tell("acl", "setuser", "default", "-config");
+        site.probe.command("acl", "setuser", "default", "-config");
 
         assertThat(site.type("doctor").out()).contains("administrator", "managed service");
     }
@@ -114,18 +114,18 @@ final class DoctorRedisIT extends OneRedis {
 
     @Test
     void doctorWarnsOfAMagento249CacheInTheLockDatabase() throws Exception {
-        site.probe.tell("sadd", "cache:id_tags:69d_global__config", "config");
+        site.probe.command("sadd", "cache:id_tags:69d_global__config", "config");
         String out = site.type("doctor").out();
         assertTrue(out.contains("this database also holds a Magento cache"), out);
     }
 
     @Test
     void magentoCacheIsFoundAmongManyKeysWithoutTheExistsCommand() throws Exception {
-        site.probe.tell("debug", "populate", 20_000);
-        site.probe.tell("sadd", "zc:tags", "config");
-        site.probe.tell("acl", "setuser", "default", "-exists");
+        site.probe.command("debug", "populate", 20_000);
+        site.probe.command("sadd", "zc:tags", "config");
+        site.probe.command("acl", "setuser", "default", "-exists");
         assertThat(site.type("doctor").out()).contains("also holds a Magento cache");
-        site.probe.tell("acl", "setuser", "default", "-scan");
+        site.probe.command("acl", "setuser", "default", "-scan");
         assertThat(site.type("doctor").out()).contains("could not check whether Magento");
     }
 
@@ -159,20 +159,20 @@ final class DoctorRedisIT extends OneRedis {
 
     @Test
     void refusedSubscriptionIsAProblem() throws Exception {
-        site.probe.tell("acl", "setuser", "default", "-psubscribe");
+        site.probe.command("acl", "setuser", "default", "-psubscribe");
         problem("PSUBSCRIBE failed", "docs/reference/redis.md");
     }
 
     @Test
     void serverThatRejectsWritesIsDown() throws Exception {
-        site.probe.tell("config", "set", "min-replicas-to-write", "1");
-        Spoken spoken = site.type("doctor");
+        site.probe.command("config", "set", "min-replicas-to-write", "1");
+        CommandResult spoken = site.type("doctor");
         assertThat(spoken.exitCode()).isEqualTo(69);
         assertThat(spoken.out()).contains("NOREPLICAS");
     }
 
     private void problem(String what, String advice) {
-        Spoken spoken = site.type("doctor");
+        CommandResult spoken = site.type("doctor");
         assertEquals(78, spoken.exitCode(), spoken.out());
         assertTrue(spoken.out().matches("(?s)(.*\n)?error +redis .*"), spoken.out());
         assertTrue(spoken.out().contains(what), spoken.out());

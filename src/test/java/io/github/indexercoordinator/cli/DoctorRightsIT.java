@@ -3,7 +3,7 @@ package io.github.indexercoordinator.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.github.indexercoordinator.testing.DocumentedRights;
+import io.github.indexercoordinator.testing.DocumentedRedisAcl;
 import io.github.indexercoordinator.testing.RedisImage;
 import io.github.indexercoordinator.testing.RespConnection;
 import java.net.URI;
@@ -29,13 +29,13 @@ final class DoctorRightsIT {
                         new RespConnection(URI.create(RedisImage.uri(server)).getPort());
                 OperationsSite site =
                         new OperationsSite(directory, "price: {}", SETTINGS.formatted(RedisImage.uri(server)))) {
-            assertEquals("OK", admin.ask(DocumentedRights.read()));
-            Spoken enough = site.type("doctor");
+            assertEquals("OK", admin.command(DocumentedRedisAcl.read()));
+            CommandResult enough = site.type("doctor");
             assertEquals(0, enough.exitCode(), enough.out());
             assertTrue(enough.out().contains("the user has all required permissions"), enough.out());
 
-            assertEquals("OK", admin.ask("ACL", "SETUSER", "coordinator", "-pttl"));
-            Spoken missing = site.type("doctor");
+            assertEquals("OK", admin.command("ACL", "SETUSER", "coordinator", "-pttl"));
+            CommandResult missing = site.type("doctor");
             assertEquals(78, missing.exitCode(), missing.out());
             assertTrue(missing.out().contains("the user may not PTTL indexer_lock:doctor"), missing.out());
         }

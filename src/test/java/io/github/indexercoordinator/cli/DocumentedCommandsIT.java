@@ -52,10 +52,10 @@ final class DocumentedCommandsIT {
             Path programs = programs(site);
             List<String> failed = new ArrayList<>();
             for (String command : commands) {
-                Path said = site.folder().resolve("said.txt");
-                int code = type(command, site, programs, said);
+                Path outputFile = site.folder().resolve("said.txt");
+                int code = type(command, site, programs, outputFile);
                 if (code != 0) {
-                    failed.add(command + "\n" + code + ": " + Files.readString(said));
+                    failed.add(command + "\n" + code + ": " + Files.readString(outputFile));
                 }
             }
             assertTrue(failed.isEmpty(), () -> String.join("\n", failed));
@@ -99,11 +99,11 @@ final class DocumentedCommandsIT {
         assertTrue(file.toFile().setExecutable(true));
     }
 
-    private static int type(String command, Site site, Path programs, Path said) throws Exception {
+    private static int type(String command, Site site, Path programs, Path outputFile) throws Exception {
         ProcessBuilder shell = new ProcessBuilder("bash", "-c", command)
                 .directory(site.folder().toFile())
                 .redirectErrorStream(true)
-                .redirectOutput(said.toFile());
+                .redirectOutput(outputFile.toFile());
         shell.environment().put("PATH", programs + ":" + System.getenv("PATH"));
         shell.environment().put("JAVA_HOME", System.getProperty("java.home"));
         shell.environment()

@@ -21,13 +21,13 @@ final class ExecFallbackIT extends TwoStores {
 
     @Test
     void execAcquiresAndReleasesTheLockInBothStores() throws Exception {
-        CompletableFuture<Spoken> exec = site.typing("exec price -- work");
+        CompletableFuture<CommandResult> exec = site.typeInBackground("exec price -- work");
         Command command = site.launcher.next();
         assertTrue(inRedis("price").startsWith("web1:"));
         assertEquals(inRedis("price"), inMysql("price"));
         assertEquals(inRedis("group.catalog"), inMysql("group.catalog"));
         command.exit(3);
-        Spoken spoken = ended(exec);
+        CommandResult spoken = ended(exec);
         assertEquals(3, spoken.exitCode());
         assertEquals("", spoken.err());
         assertEquals("null", inRedis("price"));
@@ -37,7 +37,7 @@ final class ExecFallbackIT extends TwoStores {
     @Test
     void lockHeldInOnlyOneStoreBlocksExec() throws Exception {
         lockInMysql("price", WEB2);
-        Spoken spoken = site.type("exec price -- work");
+        CommandResult spoken = site.type("exec price -- work");
         assertEquals(ExitCode.HELD.value(), spoken.exitCode());
         assertTrue(spoken.err().startsWith("price is held by web2"), spoken.err());
         assertEquals("null", inRedis("price"));
@@ -47,11 +47,11 @@ final class ExecFallbackIT extends TwoStores {
     @Test
     void execWaitsUntilBothStoresAreFree() throws Exception {
         lockInMysql("price", WEB2);
-        CompletableFuture<Spoken> exec = site.typing("exec --wait price -- work");
+        CompletableFuture<CommandResult> exec = site.typeInBackground("exec --wait price -- work");
         eventually(
                 "it has tried and given back",
                 () -> site.probe.calls("evalsha") > 2 && inRedis("price").equals("null"));
-        mysql.tell("UPDATE indexer_lock SET expires_at = 0");
+        mysql.query("UPDATE indexer_lock SET expires_at = 0");
         Command command = site.launcher.next();
         assertEquals(inRedis("price"), inMysql("price"));
         command.exit(0);
@@ -61,12 +61,12 @@ final class ExecFallbackIT extends TwoStores {
     @Test
     void execLocksInMysqlWhileRedisIsDown() throws Exception {
         site.redis.kill();
-        CompletableFuture<Spoken> exec = site.typing("exec price -- work");
+        CompletableFuture<CommandResult> exec = site.typeInBackground("exec price -- work");
         Command command = site.launcher.next();
         assertTrue(inMysql("price").startsWith("web1:"));
         assertEquals(ExitCode.HELD.value(), site.type("exec price -- work").exitCode(), "two at a time without Redis");
         command.exit(0);
-        Spoken spoken = ended(exec);
+        CommandResult spoken = ended(exec);
         assertEquals(0, spoken.exitCode());
         assertTrue(spoken.err().startsWith("redis is unavailable ("), spoken.err());
         assertTrue(spoken.err().endsWith("); price, group.catalog: locked in mysql only\n"), spoken.err());
@@ -76,11 +76,11 @@ final class ExecFallbackIT extends TwoStores {
     @Test
     void execLocksInRedisWhileMysqlDoesNotRespond() throws Exception {
         mariadb.freeze();
-        CompletableFuture<Spoken> exec = site.typing("exec -q price -- work");
+        CompletableFuture<CommandResult> exec = site.typeInBackground("exec -q price -- work");
         Command command = site.launcher.next();
         assertTrue(inRedis("price").startsWith("web1:"));
         command.exit(0);
-        Spoken spoken = ended(exec);
+        CommandResult spoken = ended(exec);
         assertEquals(0, spoken.exitCode());
         assertEquals("", spoken.err());
         assertEquals("null", inRedis("price"));
@@ -89,10 +89,10 @@ final class ExecFallbackIT extends TwoStores {
     @Test
     @Tag(Leases.EXPIRY)
     void execSurvivesARedisOutageLongerThanTheTtl() throws Exception {
-        CompletableFuture<Spoken> exec = site.typing("exec price -- work");
+        CompletableFuture<CommandResult> exec = site.typeInBackground("exec price -- work");
         Command command = site.launcher.next();
         site.redis.kill();
-        goesOn(command);
+        assertLeaseOutlastsTtl(command);
         site.redis.start();
         eventually("it is held in Redis again", () -> inRedis("price").startsWith("web1:"));
         command.exit(0);
@@ -103,10 +103,10 @@ final class ExecFallbackIT extends TwoStores {
     @Test
     @Tag(Leases.EXPIRY)
     void execSurvivesAMysqlOutageLongerThanTheTtl() throws Exception {
-        CompletableFuture<Spoken> exec = site.typing("exec price -- work");
+        CompletableFuture<CommandResult> exec = site.typeInBackground("exec price -- work");
         Command command = site.launcher.next();
         mariadb.freeze();
-        goesOn(command);
+        assertLeaseOutlastsTtl(command);
         command.exit(0);
         assertEquals(0, ended(exec).exitCode());
         assertEquals("null", inRedis("price"));
@@ -115,13 +115,13 @@ final class ExecFallbackIT extends TwoStores {
     @Test
     @Tag(Leases.EXPIRY)
     void execStopsItsCommandWhenBothStoresAreDown() throws Exception {
-        CompletableFuture<Spoken> exec = site.typing("exec price -- work");
+        CompletableFuture<CommandResult> exec = site.typeInBackground("exec price -- work");
         Command command = site.launcher.next();
         site.redis.kill();
         mariadb.freeze();
         answer(command.stopped());
         command.exit(143);
-        Spoken spoken = ended(exec);
+        CommandResult spoken = ended(exec);
         assertEquals(ExitCode.LOCK_LOST.value(), spoken.exitCode());
         assertTrue(spoken.err().contains("the lease is lost (stores silent)"), spoken.err());
     }
@@ -130,7 +130,7 @@ final class ExecFallbackIT extends TwoStores {
     void execFailsWhileARequiredStoreIsDown() throws Exception {
         String uri = site.redis.uri();
         site.redis.kill();
-        Spoken spoken = typed("redis: { uris: [%s], required: true }".formatted(uri));
+        CommandResult spoken = execWith("redis: { uris: [%s], required: true }".formatted(uri));
         assertEquals(ExitCode.UNAVAILABLE.value(), spoken.exitCode());
         assertTrue(spoken.err().startsWith("a required lock store is unavailable: "), spoken.err());
         assertTrue(site.launcher.idle());
@@ -140,10 +140,10 @@ final class ExecFallbackIT extends TwoStores {
     @Test
     void execWorksWithMysqlAsTheOnlyStore() throws Exception {
         lockInMysql("price", WEB2);
-        Spoken held = typed("redis: { topology: none }");
+        CommandResult held = execWith("redis: { topology: none }");
         assertEquals(ExitCode.HELD.value(), held.exitCode(), held.err());
         done("release price --force --now");
-        Spoken spoken = typed("redis: { topology: none }");
+        CommandResult spoken = execWith("redis: { topology: none }");
         assertEquals(0, spoken.exitCode());
         assertEquals("", spoken.err());
     }
@@ -152,7 +152,7 @@ final class ExecFallbackIT extends TwoStores {
     void execRunsNothingWhileAllStoresAreDown() throws Exception {
         site.redis.kill();
         mariadb.freeze();
-        Spoken spoken = site.type("exec price -- work");
+        CommandResult spoken = site.type("exec price -- work");
         assertEquals(ExitCode.UNAVAILABLE.value(), spoken.exitCode());
         assertTrue(spoken.err().startsWith("no lock store responds: no connection to Redis"), spoken.err());
         assertTrue(spoken.err().contains("; no session with MySQL"), spoken.err());
@@ -160,15 +160,15 @@ final class ExecFallbackIT extends TwoStores {
     }
 
     /** Runs {@code exec} with additional configuration and a command that exits immediately. */
-    private Spoken typed(String more) throws Exception {
+    private CommandResult execWith(String more) throws Exception {
         try (OperationsSite other = with(more)) {
-            other.launcher.working(command -> command.exit(0));
+            other.launcher.onStart(command -> command.exit(0));
             return other.type("exec price -- work");
         }
     }
 
     /** Waits for longer than the TTL, then asserts that the lease is still renewed and the command was not stopped. */
-    private static void goesOn(Command command) throws Exception {
+    private static void assertLeaseOutlastsTtl(Command command) throws Exception {
         Duration start = Duration.ofNanos(System.nanoTime());
         eventually("renewed", () -> {
             int terms = command.terms().size();

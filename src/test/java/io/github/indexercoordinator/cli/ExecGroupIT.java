@@ -52,7 +52,7 @@ final class ExecGroupIT {
         "exec customer price stock --group=msi -- work, customer group.catalog group.msi price stock"
     })
     void execLocksTheNamedJobsAndTheirGroups(String arguments, String names) throws Exception {
-        CompletableFuture<Spoken> exec = begin(arguments);
+        CompletableFuture<CommandResult> exec = begin(arguments);
         Command command = site.launcher.next();
         assertEquals(names, held());
         command.exit(3);
@@ -62,7 +62,7 @@ final class ExecGroupIT {
 
     @Test
     void commandReceivesTheGroupLockKeyInItsEnvironment() throws Exception {
-        CompletableFuture<Spoken> exec = begin("exec --group=msi -- work");
+        CompletableFuture<CommandResult> exec = begin("exec --group=msi -- work");
         Command command = site.launcher.next();
         assertEquals(List.of("work"), command.command().command());
         assertEquals("indexer_lock:group.msi", command.command().environment().get("INDEXER_LOCK_KEY"));
@@ -78,8 +78,8 @@ final class ExecGroupIT {
         "exec price -- work, price"
     })
     void oneHeldLockBlocksExecAndNoOtherLockIsKept(String arguments, String busy) throws Exception {
-        site.probe.tell("set", "indexer_lock:" + busy, "web2:1:0123456789abcdef", "px", 60_000);
-        Spoken refused = site.type(arguments);
+        site.probe.command("set", "indexer_lock:" + busy, "web2:1:0123456789abcdef", "px", 60_000);
+        CommandResult refused = site.type(arguments);
         assertEquals(ExitCode.HELD.value(), refused.exitCode());
         assertTrue(refused.err().startsWith(busy + " is held by web2"), refused.err());
         assertEquals(busy, held());
@@ -88,19 +88,19 @@ final class ExecGroupIT {
 
     @Test
     void execWaitsUntilAGroupIsFree() throws Exception {
-        site.probe.tell("set", "indexer_lock:group.catalog", "web2:1:0123456789abcdef", "px", 600_000);
-        CompletableFuture<Spoken> exec = begin("exec --wait=10m --group=catalog -- work");
+        site.probe.command("set", "indexer_lock:group.catalog", "web2:1:0123456789abcdef", "px", 600_000);
+        CompletableFuture<CommandResult> exec = begin("exec --wait=10m --group=catalog -- work");
         eventually("it has tried", () -> site.probe.calls("evalsha") + site.probe.calls("eval") > 1);
         assertFalse(exec.isDone());
-        site.probe.tell("del", "indexer_lock:group.catalog");
+        site.probe.command("del", "indexer_lock:group.catalog");
         site.launcher.next().exit(0);
         assertEquals(ExitCode.DONE.value(), ended(exec).exitCode());
     }
 
     @Test
     void waitForAGroupTimesOut() throws Exception {
-        site.probe.tell("set", "indexer_lock:group.catalog", "web2:1:0123456789abcdef", "px", 600_000);
-        Spoken refused = site.type("exec --wait=200ms --group=catalog -- work");
+        site.probe.command("set", "indexer_lock:group.catalog", "web2:1:0123456789abcdef", "px", 600_000);
+        CommandResult refused = site.type("exec --wait=200ms --group=catalog -- work");
         assertEquals(ExitCode.ELAPSED.value(), refused.exitCode());
         assertTrue(refused.err().startsWith("group.catalog is held by web2"), refused.err());
     }
@@ -109,24 +109,24 @@ final class ExecGroupIT {
     @ValueSource(
             strings = {"exec --group=catalogue -- work", "exec --group=price -- work", "exec price --group=x -- work"})
     void unknownGroupIsRejectedAndConfiguredGroupsAreListed(String arguments) throws Exception {
-        Spoken refused = site.type(arguments);
+        CommandResult refused = site.type(arguments);
         assertEquals(ExitCode.USAGE.value(), refused.exitCode());
         assertTrue(refused.err().contains("configured groups: catalog, msi"), refused.err());
-        assertEquals("0", site.probe.tell("dbsize"));
+        assertEquals("0", site.probe.command("dbsize"));
     }
 
     @Test
     void execWithoutAJobOrGroupIsAUsageError() {
-        Spoken refused = site.type("exec -- work");
+        CommandResult refused = site.type("exec -- work");
         assertEquals(ExitCode.USAGE.value(), refused.exitCode());
         assertTrue(refused.err().contains("Nothing to lock"), refused.err());
     }
 
-    private CompletableFuture<Spoken> begin(String arguments) {
+    private CompletableFuture<CommandResult> begin(String arguments) {
         return CompletableFuture.supplyAsync(() -> site.type(arguments));
     }
 
-    private static Spoken ended(CompletableFuture<Spoken> exec) throws Exception {
+    private static CommandResult ended(CompletableFuture<CommandResult> exec) throws Exception {
         return exec.get(20, TimeUnit.SECONDS);
     }
 

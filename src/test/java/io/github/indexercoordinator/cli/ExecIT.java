@@ -88,17 +88,17 @@ final class ExecIT {
 
     @Test
     void lockOfAnExternalProgramBlocksExec() throws Exception {
-        probe.tell("set", KEY, "wrapper on web9", "px", 60_000);
+        probe.command("set", KEY, "wrapper on web9", "px", 60_000);
         CoordinatorProcess exec = exec("price", "stock", "--", "touch", "ran");
         assertEquals(ExitCode.HELD.value(), exec.exitCode());
         assertTrue(exec.err().startsWith("price is held by 'wrapper on web9'"), exec.err());
         assertFalse(Files.exists(directory.resolve("ran")));
-        assertEquals("null", probe.tell("get", "indexer_lock:stock"));
+        assertEquals("null", probe.command("get", "indexer_lock:stock"));
     }
 
     @Test
     void quietConflictExitsWithTheCustomCodeAndNoMessage() throws Exception {
-        probe.tell("set", KEY, "wrapper", "px", 60_000);
+        probe.command("set", KEY, "wrapper", "px", 60_000);
         CoordinatorProcess exec = exec("-q", "--conflict-exit-code", "9", "price", "--", "true");
         assertEquals(9, exec.exitCode());
         assertEquals("", exec.err());
@@ -106,17 +106,17 @@ final class ExecIT {
 
     @Test
     void execWaitsUntilTheLockIsFree() throws Exception {
-        probe.tell("set", KEY, "wrapper", "px", 600_000);
+        probe.command("set", KEY, "wrapper", "px", 600_000);
         CoordinatorProcess exec = exec("--wait", "price", "--", "echo", "done");
         eventually("it has tried", () -> probe.calls("evalsha") + probe.calls("eval") > 1);
-        probe.tell("del", KEY);
+        probe.command("del", KEY);
         assertEquals(0, exec.exitCode());
         assertEquals("done\n", exec.out());
     }
 
     @Test
     void waitForALockTimesOut() throws Exception {
-        probe.tell("set", KEY, "wrapper", "px", 600_000);
+        probe.command("set", KEY, "wrapper", "px", 600_000);
         assertEquals(
                 ExitCode.ELAPSED.value(),
                 exec("--wait=200ms", "price", "--", "true").exitCode());
@@ -147,27 +147,27 @@ final class ExecIT {
         awaitReady(exec);
         exec.signal(signal);
         assertEquals(code, exec.exitCode());
-        assertEquals("null", probe.tell("get", KEY));
+        assertEquals("null", probe.command("get", KEY));
     }
 
     @Test
     void sigtermInterruptsTheWaitForALock() throws Exception {
-        probe.tell("set", KEY, "wrapper", "px", 600_000);
+        probe.command("set", KEY, "wrapper", "px", 600_000);
         CoordinatorProcess exec = exec("--wait", "price", "--", "touch", "ran");
         eventually("it has tried", () -> probe.calls("evalsha") + probe.calls("eval") > 1);
         exec.signal("TERM");
         assertEquals(143, exec.exitCode());
-        assertEquals("wrapper", probe.tell("get", KEY));
+        assertEquals("wrapper", probe.command("get", KEY));
     }
 
     @Test
     void lostLockStopsTheCommand() throws Exception {
         CoordinatorProcess exec = exec("price", "--", "sh", "-c", "echo ready; exec sleep 120");
         awaitReady(exec);
-        probe.tell("set", KEY, "thief", "px", 600_000);
+        probe.command("set", KEY, "thief", "px", 600_000);
         assertEquals(ExitCode.LOCK_LOST.value(), exec.exitCode());
         assertTrue(exec.err().contains("the lease is lost (taken)"), exec.err());
-        assertEquals("thief", probe.tell("get", KEY));
+        assertEquals("thief", probe.command("get", KEY));
     }
 
     @Test
@@ -176,8 +176,8 @@ final class ExecIT {
         awaitReady(exec);
         long command = Long.parseLong(exec.out().strip().substring("ready ".length()));
         exec.close();
-        eventually("the command is gone", () -> !living(command));
-        assertTrue(probe.tell("get", KEY).startsWith("web1:"), "a lease nobody can end runs out by itself");
+        eventually("the command is gone", () -> !isAlive(command));
+        assertTrue(probe.command("get", KEY).startsWith("web1:"), "a lease nobody can end runs out by itself");
     }
 
     @Test
@@ -192,7 +192,7 @@ final class ExecIT {
     @Test
     void missingProgramExitsWith127() throws Exception {
         assertEquals(127, exec("price", "--", "/no/such/program").exitCode());
-        assertEquals("null", probe.tell("get", KEY));
+        assertEquals("null", probe.command("get", KEY));
     }
 
     private CoordinatorProcess exec(String... arguments) throws Exception {
@@ -210,7 +210,7 @@ final class ExecIT {
     }
 
     /** A zombie counts as dead, because it remains forever if no parent reaps it. */
-    private static boolean living(long pid) {
+    private static boolean isAlive(long pid) {
         try {
             return !Files.readString(Path.of("/proc/" + pid + "/stat")).contains(") Z ");
         } catch (IOException exited) {

@@ -69,7 +69,7 @@ final class FullOutputIT {
     }
 
     /** Runs a command in this JVM, as on the server of this node. */
-    private Spoken type(String node, Path state, String settings, String arguments) throws IOException {
+    private CommandResult type(String node, Path state, String settings, String arguments) throws IOException {
         String own = "node: %s%nhttp: { port: %d, token: not-a-secret }%n".formatted(node, Ports.free());
         Path file = Files.writeString(elsewhere.resolve("c.yaml"), own + settings);
         CliEnvironment host = new CliEnvironment(
@@ -77,10 +77,10 @@ final class FullOutputIT {
                 Map.of("XDG_STATE_HOME", state.toString()),
                 ScriptedLauncher::new);
         ConfigurationLoader loader = new ConfigurationLoader(Map.of(), elsewhere, List.of(), () -> node);
-        return Spoken.by(CommandLines.create(named -> loader.load(file), configuration -> 0, host), arguments);
+        return CommandResult.by(CommandLines.create(named -> loader.load(file), configuration -> 0, host), arguments);
     }
 
-    private Spoken onWeb2(String settings, String arguments) throws IOException {
+    private CommandResult onWeb2(String settings, String arguments) throws IOException {
         return type("web2", elsewhere, settings, arguments);
     }
 
@@ -93,7 +93,7 @@ final class FullOutputIT {
                 HttpResponse.BodyHandlers.ofString());
     }
 
-    private static void assertAllLines(Spoken logs) {
+    private static void assertAllLines(CommandResult logs) {
         assertThat(logs.exitCode()).as(logs.err()).isZero();
         assertThat(logs.out().equals(SIXTY_THOUSAND_LINES))
                 .as("all lines, in order")
@@ -146,7 +146,7 @@ final class FullOutputIT {
         Configuration configuration = new ConfigurationLoader(Map.of(), elsewhere, List.of(), () -> "web1")
                 .load(site.folder().resolve("web1.yaml"));
         ScriptedLauncher launcher = new ScriptedLauncher();
-        launcher.working(command -> {
+        launcher.onStart(command -> {
             command.print("other");
             command.exit(0);
         });
@@ -199,7 +199,7 @@ final class FullOutputIT {
         });
         site.node("web1").process().destroyForcibly().onExit().join();
 
-        Spoken stored = onWeb2(settings, "logs secret --full");
+        CommandResult stored = onWeb2(settings, "logs secret --full");
         assertThat(stored.exitCode()).isEqualTo(ExitCode.PARTIAL.value());
         assertThat(stored.out()).endsWith("\n20000\n");
         assertThat(stored.err()).contains("partial", "web1 did not respond");
@@ -208,7 +208,7 @@ final class FullOutputIT {
                 .doesNotContain("Still running", "earlier release");
 
         site.redis().close();
-        Spoken local = type("web1", state, settings, "logs hanging --full");
+        CommandResult local = type("web1", state, settings, "logs hanging --full");
         assertThat(local.out()).isEqualTo("started\n");
         assertThat(local.err()).contains("no end was recorded");
         assertThat(local.exitCode()).isEqualTo(ExitCode.PARTIAL.value());
@@ -237,7 +237,7 @@ final class FullOutputIT {
             assertThat(onWeb2(settings, "runs secret --failed --json" + nodeOption(site))
                             .out())
                     .hasLineCount(3);
-            Spoken unreachable = onWeb2(settings, "logs nightly --full");
+            CommandResult unreachable = onWeb2(settings, "logs nightly --full");
             assertThat(unreachable.exitCode()).isEqualTo(ExitCode.UNAVAILABLE.value());
             assertThat(unreachable.err()).contains("it is on web1");
         }

@@ -29,7 +29,7 @@ final class InvalidIncludeIT {
         try (OperationsSite site = new OperationsSite(directory, "price: { after: [feed] }", INCLUDE)) {
             for (String command : List.of(
                     "cancel price", "logs price", "runs", "pause price", "resume price", "silence price --for=1h")) {
-                Spoken spoken = site.type(command);
+                CommandResult spoken = site.type(command);
                 assertThat(spoken.exitCode()).as(command + ": " + spoken.err()).isZero();
                 assertThat(spoken.err()).as(command).containsPattern("warning: \\S*feed.yaml:");
             }
@@ -52,7 +52,7 @@ final class InvalidIncludeIT {
         Files.writeString(directory.resolve("large1.yaml"), "# padding\n".repeat(60_000));
         Files.copy(directory.resolve("large1.yaml"), directory.resolve("large2.yaml"));
         try (OperationsSite site = new OperationsSite(directory, "price: {}", "include: ['" + glob + "']")) {
-            Spoken cancel = site.type("cancel price");
+            CommandResult cancel = site.type("cancel price");
 
             assertThat(cancel.exitCode()).as(cancel.err()).isZero();
             assertThat(cancel.err()).containsPattern("warning: .*" + fault);

@@ -43,7 +43,7 @@ final class MagentoCommandTest {
 
     @Test
     void installCopiesTheWholeModuleAndUninstallRemovesIt() throws Exception {
-        Spoken installed = run("magento install " + shop);
+        CommandResult installed = run("magento install " + shop);
         assertEquals(0, installed.exitCode(), installed.err());
         assertTrue(installed.out().contains("'socket' => '/srv/door'"), installed.out());
         assertEquals(files(MODULE), files(place));
@@ -57,7 +57,7 @@ final class MagentoCommandTest {
     void installSucceedsOnABuildServerWithoutConfiguration() throws Exception {
         Files.delete(shop.resolve("app/etc/env.php"));
         assertThat(run("magento install " + shop).exitCode()).isZero();
-        Spoken installed = run("magento install " + shop, shop.resolve("missing.yaml"));
+        CommandResult installed = run("magento install " + shop, shop.resolve("missing.yaml"));
         assertThat(installed.exitCode()).isZero();
         assertThat(installed.out()).contains("set door.socket");
     }
@@ -76,7 +76,7 @@ final class MagentoCommandTest {
     void onlyTheOwnerOfTheShopFilesMayInstall() throws Exception {
         assumeTrue(ThisUser.isRoot(), "only root can give files away");
         Files.setAttribute(shop.resolve("bin/magento"), "unix:uid", 1);
-        Spoken refused = run("magento install " + shop);
+        CommandResult refused = run("magento install " + shop);
         assertEquals(ExitCode.USAGE.value(), refused.exitCode());
         assertTrue(
                 refused.err().contains("Run: sudo -u daemon indexer-coordinator magento install " + shop),
@@ -87,7 +87,7 @@ final class MagentoCommandTest {
 
     @Test
     void installRejectsADirectoryWithoutMagento() throws Exception {
-        Spoken refused = run("magento install " + shop.resolve("app"));
+        CommandResult refused = run("magento install " + shop.resolve("app"));
         assertEquals(ExitCode.USAGE.value(), refused.exitCode());
         assertTrue(refused.err().startsWith(shop.resolve("app/bin/magento") + " does not exist"), refused.err());
     }
@@ -101,16 +101,16 @@ final class MagentoCommandTest {
         }
     }
 
-    private Spoken run(String arguments) throws Exception {
+    private CommandResult run(String arguments) throws Exception {
         Path file = Files.writeString(
                 shop.resolve("c.yaml"),
                 "redis: { topology: none }\ndoor: { socket: /srv/door }\nindexers: { price: {} }\n");
         return run(arguments, file);
     }
 
-    private Spoken run(String arguments, Path file) throws Exception {
+    private CommandResult run(String arguments, Path file) throws Exception {
         CliEnvironment host = new CliEnvironment(() -> Duration.ZERO, Map.of(), ScriptedLauncher::new);
         ConfigurationLoader loader = new ConfigurationLoader(Map.of(), shop, List.of(), () -> "host");
-        return Spoken.by(CommandLines.create(named -> loader.load(file), configuration -> 0, host), arguments);
+        return CommandResult.by(CommandLines.create(named -> loader.load(file), configuration -> 0, host), arguments);
     }
 }

@@ -81,7 +81,7 @@ final class MovedStoreCommandsIT {
                 () -> Duration.ofNanos(System.nanoTime()),
                 Map.of("PATH", System.getenv("PATH")),
                 ScriptedLauncher::new);
-        Spoken command = Spoken.by(CommandLines.create(loader, configuration -> 0, host), arguments);
+        CommandResult command = CommandResult.by(CommandLines.create(loader, configuration -> 0, host), arguments);
         assertThat(command.exitCode()).as(command.out() + command.err()).isEqualTo(exitCode);
         return command.out();
     }

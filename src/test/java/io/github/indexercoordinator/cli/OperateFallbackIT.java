@@ -30,12 +30,12 @@ final class OperateFallbackIT extends TwoStores {
     @Test
     void pauseAndResumeWorkWithAWarningWhileRedisIsDown() throws Exception {
         site.redis.kill();
-        Spoken paused = site.type("pause customer");
+        CommandResult paused = site.type("pause customer");
         assertEquals(ExitCode.DONE.value(), paused.exitCode());
         assertEquals("customer: paused for 1 h\n", paused.out());
         assertTrue(paused.err().startsWith("redis is unavailable ("), paused.err());
         assertTrue(pausedInMysql());
-        Spoken resumed = site.type("resume customer");
+        CommandResult resumed = site.type("resume customer");
         assertEquals("customer: resumed\n", resumed.out());
         assertTrue(resumed.err().startsWith("redis is unavailable ("), resumed.err());
         assertFalse(pausedInMysql());
@@ -43,14 +43,14 @@ final class OperateFallbackIT extends TwoStores {
 
     @Test
     void releaseRevokesAnExecLockInBothStores() throws Exception {
-        CompletableFuture<Spoken> exec = site.typing("exec customer -- work");
+        CompletableFuture<CommandResult> exec = site.typeInBackground("exec customer -- work");
         Command command = site.launcher.next();
-        String said = done("release customer --force");
-        assertTrue(said.startsWith("customer is held by web1"), said);
+        String output = done("release customer --force");
+        assertTrue(output.startsWith("customer is held by web1"), output);
         assertEquals(inRedis("customer"), inMysql("customer"));
         command.stopped().toCompletionStage().toCompletableFuture().join();
         command.exit(143);
-        Spoken spoken = ended(exec);
+        CommandResult spoken = ended(exec);
         assertEquals(ExitCode.LOCK_LOST.value(), spoken.exitCode());
         assertTrue(spoken.err().contains("the lease is lost (revoked)"), spoken.err());
     }
@@ -59,7 +59,7 @@ final class OperateFallbackIT extends TwoStores {
     void releaseRevokesTheMysqlLockWhileRedisIsDown() throws Exception {
         lockInMysql("customer", WEB2);
         site.redis.kill();
-        Spoken spoken = site.type("release customer --force");
+        CommandResult spoken = site.type("release customer --force");
         assertEquals(ExitCode.DONE.value(), spoken.exitCode(), spoken.err());
         assertTrue(spoken.out().contains("revoked: web2 stops the run"), spoken.out());
         assertTrue(spoken.err().startsWith("redis is unavailable ("), spoken.err());
@@ -71,10 +71,10 @@ final class OperateFallbackIT extends TwoStores {
     @Test
     void releaseHandlesADifferentHolderInEachStore() throws Exception {
         lockInMysql("customer", WEB2);
-        site.probe.tell("set", "indexer_lock:customer", "shell:42", "PX", 60_000);
-        String said = done("release customer --force");
-        assertTrue(said.contains("deleted: customer is free"), said);
-        assertTrue(said.contains("revoked: web2"), said);
+        site.probe.command("set", "indexer_lock:customer", "shell:42", "PX", 60_000);
+        String output = done("release customer --force");
+        assertTrue(output.contains("deleted: customer is free"), output);
+        assertTrue(output.contains("revoked: web2"), output);
         assertEquals("null", inRedis("customer"));
         assertTrue(inMysql("customer").startsWith("revoked:"), inMysql("customer"));
     }
@@ -82,10 +82,10 @@ final class OperateFallbackIT extends TwoStores {
     @Test
     void releaseCannotFreeALockHeldWithGetLock() throws Exception {
         done("pause customer"); // creates the job's row
-        String database = mysql.tell("SELECT DATABASE()");
-        assertEquals("1", mysql.tell("SELECT GET_LOCK('" + database + "|indexer_lock:customer', 0)"));
+        String database = mysql.query("SELECT DATABASE()");
+        assertEquals("1", mysql.query("SELECT GET_LOCK('" + database + "|indexer_lock:customer', 0)"));
         assertTrue(unwrapped(done("status")).contains("that program closes its MySQL connection"), done("status"));
-        Spoken spoken = site.type("release customer --force");
+        CommandResult spoken = site.type("release customer --force");
         assertEquals(ExitCode.HELD.value(), spoken.exitCode(), spoken.out());
         assertTrue(
                 spoken.err().contains("only the holder can release this lock: customer is held by '(GET_LOCK of"),
@@ -95,11 +95,11 @@ final class OperateFallbackIT extends TwoStores {
     @Test
     void releaseReportsAStoreThatFailsTheWrite() throws Exception {
         lockInMysql("customer", WEB2);
-        mysql.tell("""
+        mysql.query("""
                 CREATE TRIGGER refuse BEFORE UPDATE ON indexer_lock FOR EACH ROW
                 IF NEW.owner LIKE 'revoked:%' THEN SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = 'injected'; END IF""");
 
-        Spoken spoken = site.type("release customer --force");
+        CommandResult spoken = site.type("release customer --force");
 
         assertThat(spoken.err()).contains("may not be revoked", "injected").doesNotContain("only the holder");
         assertThat(spoken.exitCode()).isEqualTo(ExitCode.UNAVAILABLE.value());
@@ -108,10 +108,10 @@ final class OperateFallbackIT extends TwoStores {
 
     @Test
     void releaseRevokesAGroupLockHeldByExec() throws Exception {
-        CompletableFuture<Spoken> exec = site.typing("exec --group=catalog -- work");
+        CompletableFuture<CommandResult> exec = site.typeInBackground("exec --group=catalog -- work");
         Command command = site.launcher.next();
-        String said = done("release --group catalog --force");
-        assertTrue(said.startsWith("group.catalog is held by web1"), said);
+        String output = done("release --group catalog --force");
+        assertTrue(output.startsWith("group.catalog is held by web1"), output);
         command.stopped().toCompletionStage().toCompletableFuture().join();
         command.exit(143);
         assertEquals(ExitCode.LOCK_LOST.value(), ended(exec).exitCode());
@@ -119,12 +119,12 @@ final class OperateFallbackIT extends TwoStores {
 
     @Test
     void releasingAGroupAlsoReleasesItsHoldersJobLock() throws Exception {
-        site.probe.tell("set", "indexer_lock:stock", WEB2, "PX", 60_000);
-        site.probe.tell("set", "indexer_lock:group.catalog", WEB2, "PX", 60_000);
-        site.probe.remember(
+        site.probe.command("set", "indexer_lock:stock", WEB2, "PX", 60_000);
+        site.probe.command("set", "indexer_lock:group.catalog", WEB2, "PX", 60_000);
+        site.probe.setLedger(
                 "stock", new JsonObject().put("fence", 1).put("run", WEB2).put("tries", 1));
-        String said = done("release --group catalog --force --now");
-        assertTrue(said.startsWith("group.catalog is held by web2"), said);
+        String output = done("release --group catalog --force --now");
+        assertTrue(output.startsWith("group.catalog is held by web2"), output);
         assertEquals("null", inRedis("stock"));
         assertEquals("null", inRedis("group.catalog"));
     }
@@ -164,7 +164,7 @@ final class OperateFallbackIT extends TwoStores {
 
     @Test
     void statusEscapesControlCharactersInAnExternalLockValue() throws Exception {
-        site.probe.tell("set", "indexer_lock:customer", "x\u001b[2J", "PX", 60_000);
+        site.probe.command("set", "indexer_lock:customer", "x\u001b[2J", "PX", 60_000);
         String text = done("status -v");
         assertTrue(text.contains("\ncustomer: held by 'x\\u001b[2J'"), text);
         assertFalse(text.contains("\u001b"), text);
@@ -188,7 +188,7 @@ final class OperateFallbackIT extends TwoStores {
     void statusWithoutAStoreOrNodeFailsWithOneLine() throws Exception {
         site.redis.kill();
         mariadb.freeze();
-        Spoken spoken = site.type("status --node http://127.0.0.1:1");
+        CommandResult spoken = site.type("status --node http://127.0.0.1:1");
         assertEquals(ExitCode.UNAVAILABLE.value(), spoken.exitCode());
         assertTrue(
                 spoken.err().matches("no lock store responds: .*; no node at http://127.0.0.1:1: cannot connect .*\n"),
@@ -203,7 +203,7 @@ final class OperateFallbackIT extends TwoStores {
 
     private boolean pausedInMysql() throws Exception {
         return paused(
-                new JsonObject(mysql.tell("SELECT ledger FROM indexer_lock WHERE name = 'indexer_lock:customer'")));
+                new JsonObject(mysql.query("SELECT ledger FROM indexer_lock WHERE name = 'indexer_lock:customer'")));
     }
 
     private static boolean paused(JsonObject ledger) {

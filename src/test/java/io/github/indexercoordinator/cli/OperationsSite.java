@@ -66,27 +66,27 @@ final class OperationsSite implements AutoCloseable {
     }
 
     /** Runs a command whose arguments are separated by spaces. */
-    Spoken type(String arguments) {
-        return Spoken.by(commandLine(), arguments);
+    CommandResult type(String arguments) {
+        return CommandResult.by(commandLine(), arguments);
     }
 
     /** Starts a command that runs until it is closed. */
-    Typing begin(String arguments) {
+    RunningCommand begin(String arguments) {
         StringWriter out = new StringWriter();
         CommandLine commandLine =
                 commandLine().setOut(new PrintWriter(out, true)).setErr(new PrintWriter(out, true));
         Thread thread = new Thread(() -> commandLine.execute(arguments.split(" ")));
         thread.start();
-        return new Typing(thread, out);
+        return new RunningCommand(thread, out);
     }
 
     /** Runs a command in the background, so that the test can act while the command waits. */
-    CompletableFuture<Spoken> typing(String arguments) {
+    CompletableFuture<CommandResult> typeInBackground(String arguments) {
         return CompletableFuture.supplyAsync(() -> type(arguments));
     }
 
     /** A running command. */
-    record Typing(Thread thread, StringWriter writer) implements AutoCloseable {
+    record RunningCommand(Thread thread, StringWriter writer) implements AutoCloseable {
         /** Returns the output so far. */
         String out() {
             return writer.toString();

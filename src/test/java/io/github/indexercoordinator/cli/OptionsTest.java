@@ -31,7 +31,7 @@ final class OptionsTest {
                 "exec -q --conflict-exit-code 3 price stock -- true"
             })
     void execParsesOnlyTheArgumentsBeforeTheDoubleDash(String arguments) throws Exception {
-        Spoken spoken = run(arguments);
+        CommandResult spoken = run(arguments);
         assertEquals(ExitCode.CONFIGURATION.value(), spoken.exitCode());
         assertTrue(spoken.err().contains("redis.topology is none"), spoken.err());
     }
@@ -58,7 +58,7 @@ final class OptionsTest {
             })
     @Tag("gate")
     void invalidArgumentsAreUsageErrors(String arguments) throws Exception {
-        Spoken spoken = run(arguments);
+        CommandResult spoken = run(arguments);
         assertEquals(ExitCode.USAGE.value(), spoken.exitCode(), spoken.err());
     }
 
@@ -75,11 +75,11 @@ final class OptionsTest {
         assertTrue(err.contains("write 5s for seconds"), err);
     }
 
-    private Spoken run(String arguments) throws Exception {
+    private CommandResult run(String arguments) throws Exception {
         Path file = Files.writeString(
                 directory.resolve("c.yaml"), "redis: { topology: none }\nindexers: { price: {}, stock: {} }\n");
         CliEnvironment host = new CliEnvironment(() -> Duration.ZERO, Map.of(), ScriptedLauncher::new);
         ConfigurationLoader loader = new ConfigurationLoader(Map.of(), directory, List.of(), () -> "host");
-        return Spoken.by(CommandLines.create(named -> loader.load(file), configuration -> 0, host), arguments);
+        return CommandResult.by(CommandLines.create(named -> loader.load(file), configuration -> 0, host), arguments);
     }
 }

@@ -55,10 +55,10 @@ final class PauseIT extends OneRedis {
 
     @Test
     void pauseNamesTheNodeThatStillHoldsTheLock() throws Exception {
-        site.probe.tell("set", "indexer_lock:stock", "web2:1:0123456789abcdef", "PX", 60_000);
+        site.probe.command("set", "indexer_lock:stock", "web2:1:0123456789abcdef", "PX", 60_000);
         assertEquals("stock: paused for 1 h; web2 keeps the lock\n", done("pause stock"));
 
-        site.probe.remember(
+        site.probe.setLedger(
                 "stock",
                 JsonObject.of(
                         "fence",
@@ -78,19 +78,19 @@ final class PauseIT extends OneRedis {
                 site.redis.uri(),
                 "web2",
                 ScriptedNode.event("skipped").put("reason", "paused"));
-        String said = done("trigger price stock");
-        assertEquals(2, web2.heard().getJsonArray("indexer").size());
-        assertTrue(said.contains("\nprice is paused by "), said);
+        String output = done("trigger price stock");
+        assertEquals(2, web2.received().getJsonArray("indexer").size());
+        assertTrue(output.contains("\nprice is paused by "), output);
         // The remaining time of the pause decreases while the command starts.
-        assertTrue(said.matches("(?s).*@web1 for (30|29) min: deploy; this trigger starts nothing\n.*"), said);
-        assertTrue(said.contains("\n  -> indexer-coordinator resume price\n"), said);
+        assertTrue(output.matches("(?s).*@web1 for (30|29) min: deploy; this trigger starts nothing\n.*"), output);
+        assertTrue(output.contains("\n  -> indexer-coordinator resume price\n"), output);
         assertEquals("", done("trigger -q price"));
     }
 
     @Test
     void execWorksUnderAPause() throws Exception {
         assertEquals("price: paused for 1 h\n", done("pause price"));
-        CompletableFuture<Spoken> exec = CompletableFuture.supplyAsync(() -> site.type("exec price -- true"));
+        CompletableFuture<CommandResult> exec = CompletableFuture.supplyAsync(() -> site.type("exec price -- true"));
         site.launcher.next().exit(0);
         assertEquals(ExitCode.DONE.value(), exec.get(20, TimeUnit.SECONDS).exitCode());
     }
@@ -100,19 +100,19 @@ final class PauseIT extends OneRedis {
             strings = {"pause", "pause price --all", "pause price --for 8d", "pause price --for 0s", "pause nobody"})
     void invalidPauseArgumentsExitWith64(String arguments) throws Exception {
         assertEquals(ExitCode.USAGE.value(), site.type(arguments).exitCode());
-        assertEquals("0", site.probe.tell("dbsize"));
+        assertEquals("0", site.probe.command("dbsize"));
     }
 
     @Test
     void pauseFailsWhileTheStoreIsDown() throws Exception {
         site.redis.kill();
-        Spoken spoken = site.type("pause price");
+        CommandResult spoken = site.type("pause price");
         assertEquals(ExitCode.UNAVAILABLE.value(), spoken.exitCode());
         assertTrue(spoken.err().startsWith("no lock store responds: "), spoken.err());
     }
 
     private String done(String arguments) throws Exception {
-        Spoken spoken = site.type(arguments);
+        CommandResult spoken = site.type(arguments);
         assertEquals(ExitCode.DONE.value(), spoken.exitCode(), spoken.err());
         return spoken.out().replace("\r", "");
     }

@@ -23,19 +23,19 @@ final class ReadOnlyMysqlIT {
                         "redis: { topology: none }\nmysql: { uri: '" + server.uri("shop") + "' }");
                 MysqlProbe admin = new MysqlProbe(site.vertx, server.uri("shop"))) {
             assertThat(site.type("doctor").out()).contains("grants leases");
-            admin.tell("SET GLOBAL " + variable + " = 1");
+            admin.query("SET GLOBAL " + variable + " = 1");
 
-            Spoken doctor = site.type("doctor");
+            CommandResult doctor = site.type("doctor");
             assertThat(doctor.exitCode()).isEqualTo(78);
             assertThat(doctor.out())
                     .contains("has read_only set", "point mysql.uri at the primary")
                     .doesNotContain("grants leases");
             for (String command : new String[] {"exec price -- true", "pause price"}) {
-                Spoken refused = site.type(command);
+                CommandResult refused = site.type(command);
                 assertThat(refused.exitCode()).as(command).isEqualTo(69);
                 assertThat(refused.err()).as(command).contains("has read_only set");
             }
-            assertThat(admin.tell("SELECT COUNT(*) FROM indexer_lock")).isEqualTo("0");
+            assertThat(admin.query("SELECT COUNT(*) FROM indexer_lock")).isEqualTo("0");
         }
     }
 }

@@ -20,13 +20,13 @@ final class ReleaseIT extends OneRedis {
 
     @Test
     void releaseShowsTheHolderAndRevokesTheLockForItsRemainingTtl() throws Exception {
-        site.probe.tell("set", KEY, WEB2, "PX", 60_000);
-        String said = done("release price --force");
-        assertTrue(said.startsWith("price is held by web2; its lease expires in "), said);
-        assertTrue(said.contains("revoked: web2 stops the run without a retry"), said);
-        String token = site.probe.tell("get", KEY);
+        site.probe.command("set", KEY, WEB2, "PX", 60_000);
+        String output = done("release price --force");
+        assertTrue(output.startsWith("price is held by web2; its lease expires in "), output);
+        assertTrue(output.contains("revoked: web2 stops the run without a retry"), output);
+        String token = site.probe.command("get", KEY);
         assertEquals("revoked:" + WEB2, token);
-        long left = Long.parseLong(site.probe.tell("pttl", KEY));
+        long left = Long.parseLong(site.probe.command("pttl", KEY));
         assertTrue(left > 30_000 && left <= 60_000, () -> left + " ms");
         JsonObject status = new JsonObject(done("status price --json"))
                 .getJsonArray("indexers")
@@ -36,9 +36,9 @@ final class ReleaseIT extends OneRedis {
 
     @Test
     void historyRecordsWhoRevokedALock() throws Exception {
-        site.probe.tell("set", KEY, WEB2, "PX", 60_000);
+        site.probe.command("set", KEY, WEB2, "PX", 60_000);
         done("release price --force");
-        String history = site.probe.tell("xrange", "indexer:history", "-", "+");
+        String history = site.probe.command("xrange", "indexer:history", "-", "+");
         assertTrue(history.contains("\"event\":\"lock-revoked\""), history);
         assertTrue(history.contains("\"by\":\"" + ThisUser.nameOrUid() + "@web1\""), history);
         assertTrue(history.contains("\"holderOwner\":\"" + WEB2 + "\""), history);
@@ -46,45 +46,45 @@ final class ReleaseIT extends OneRedis {
 
     @Test
     void alreadyRevokedLockIsDeletedOnlyWithNow() throws Exception {
-        site.probe.tell("set", KEY, "revoked:" + WEB2, "PX", 60_000);
-        String said = done("release price --force");
-        assertTrue(said.startsWith("price was revoked; it is free in "), said);
-        assertEquals("1", site.probe.tell("exists", KEY));
+        site.probe.command("set", KEY, "revoked:" + WEB2, "PX", 60_000);
+        String output = done("release price --force");
+        assertTrue(output.startsWith("price was revoked; it is free in "), output);
+        assertEquals("1", site.probe.command("exists", KEY));
         done("release price --force --now");
-        assertEquals("0", site.probe.tell("exists", KEY));
+        assertEquals("0", site.probe.command("exists", KEY));
     }
 
     @Test
     void releaseNowWarnsOfOverlapAndDeletesTheLock() throws Exception {
-        site.probe.tell("set", KEY, WEB2, "PX", 60_000);
-        String said = done("release price --force --now");
-        assertTrue(said.contains("two runs may overlap"), said);
-        assertTrue(said.endsWith("deleted: price is free\n"), said);
-        assertEquals("0", site.probe.tell("exists", KEY));
+        site.probe.command("set", KEY, WEB2, "PX", 60_000);
+        String output = done("release price --force --now");
+        assertTrue(output.contains("two runs may overlap"), output);
+        assertTrue(output.endsWith("deleted: price is free\n"), output);
+        assertEquals("0", site.probe.command("exists", KEY));
     }
 
     @Test
     void releaseDeletesAnExternalLockWithoutTtlOrOfAnyType() throws Exception {
-        site.probe.tell("set", KEY, "shell:42:9981");
+        site.probe.command("set", KEY, "shell:42:9981");
         assertTrue(done("release price --force").contains("(an external program)"));
-        assertEquals("0", site.probe.tell("exists", KEY));
-        site.probe.tell("hset", KEY, "a", "b");
+        assertEquals("0", site.probe.command("exists", KEY));
+        site.probe.command("hset", KEY, "a", "b");
         done("release price --force");
-        assertEquals("0", site.probe.tell("exists", KEY));
+        assertEquals("0", site.probe.command("exists", KEY));
     }
 
     @Test
     @Tag("slow")
     void releaseStopsTheCommandOfExec() throws Exception {
-        CompletableFuture<Spoken> exec = CompletableFuture.supplyAsync(() -> site.type("exec price -- true"));
+        CompletableFuture<CommandResult> exec = CompletableFuture.supplyAsync(() -> site.type("exec price -- true"));
         var command = site.launcher.next();
         done("release price --force");
         command.stopped().toCompletionStage().toCompletableFuture().get(30, TimeUnit.SECONDS);
         command.exit(143);
-        Spoken spoken = exec.get(20, TimeUnit.SECONDS);
+        CommandResult spoken = exec.get(20, TimeUnit.SECONDS);
         assertEquals(ExitCode.LOCK_LOST.value(), spoken.exitCode());
         assertTrue(spoken.err().contains("the lease is lost (revoked)"), spoken.err());
-        assertEquals("null", site.probe.tell("get", KEY), "the lock is free once the processes have exited");
+        assertEquals("null", site.probe.command("get", KEY), "the lock is free once the processes have exited");
     }
 
     @Test
@@ -94,17 +94,17 @@ final class ReleaseIT extends OneRedis {
 
     @Test
     void releaseWithoutForceOnlyNamesTheHolder() throws Exception {
-        site.probe.tell("set", KEY, WEB2, "PX", 60_000);
-        Spoken spoken = site.type("release price");
+        site.probe.command("set", KEY, WEB2, "PX", 60_000);
+        CommandResult spoken = site.type("release price");
         assertEquals(ExitCode.USAGE.value(), spoken.exitCode());
         assertTrue(spoken.err().startsWith("price is held by web2; "), spoken.err());
         assertTrue(spoken.err().contains("add --force"), spoken.err());
-        assertEquals(WEB2, site.probe.tell("get", KEY));
+        assertEquals(WEB2, site.probe.command("get", KEY));
     }
 
     @CanIgnoreReturnValue
     private String done(String arguments) throws Exception {
-        Spoken spoken = site.type(arguments);
+        CommandResult spoken = site.type(arguments);
         assertEquals(ExitCode.DONE.value(), spoken.exitCode(), spoken.err());
         return spoken.out().replace("\r", "");
     }

@@ -78,7 +78,7 @@ final class RunsIT extends OneRedis {
         hideUptime();
         run("aaaa", Instant.now().minus(Duration.ofDays(2)), "succeeded", "");
         assertThat(site.type("runs price").err()).isEmpty();
-        site.probe.tell(
+        site.probe.command(
                 "eval",
                 "for i = 1, 51001 do redis.call('xadd', 'indexer:history', '*', 'event', '{}') end return 1",
                 "0");
@@ -89,7 +89,7 @@ final class RunsIT extends OneRedis {
     void afterDataLossRunsAndLogsPointToOtherDisks() throws Exception {
         hideUptime();
         run("aaaa", Instant.now().minus(Duration.ofDays(2)), "succeeded", "");
-        site.probe.tell("flushall");
+        site.probe.command("flushall");
 
         for (String command : List.of("runs", "runs --failed", "logs price", "logs price --full")) {
             assertThat(site.type(command).err())
@@ -103,7 +103,7 @@ final class RunsIT extends OneRedis {
         output("aaaa", "the first\n");
         run("aaaa", Instant.now().minus(Duration.ofHours(1)), "failed", "");
 
-        Spoken logs = site.type("logs price");
+        CommandResult logs = site.type("logs price");
 
         assertThat(logs.out()).isEqualTo("the first\n");
         assertThat(logs.err()).contains("may be a newer run", "other nodes' disks");
@@ -125,9 +125,9 @@ final class RunsIT extends OneRedis {
                 "failed",
                 "endedAt",
                 start.toEpochMilli() + 1);
-        site.probe.remember("price", JsonObject.of("format", 2, "fence", 1, "run", "aaaa", "last", last));
+        site.probe.setLedger("price", JsonObject.of("format", 2, "fence", 1, "run", "aaaa", "last", last));
 
-        Spoken logs = site.type("logs price");
+        CommandResult logs = site.type("logs price");
 
         assertThat(logs.out()).isEqualTo("the first\n");
         assertThat(logs.err()).doesNotContain("newer");
@@ -135,7 +135,7 @@ final class RunsIT extends OneRedis {
 
     @Test
     void logsOfAnUnknownRunPointsToTheRetentionSettings() {
-        Spoken logs = site.type("logs price --run=0h3kq9c1m2t7v5ab");
+        CommandResult logs = site.type("logs price --run=0h3kq9c1m2t7v5ab");
 
         assertThat(logs.exitCode()).isEqualTo(ExitCode.USAGE.value());
         assertThat(logs.err()).contains("output.keep", "output.maxSize");
@@ -160,7 +160,7 @@ final class RunsIT extends OneRedis {
 
     /** Entries that are older than the server otherwise look as if they came from a snapshot. */
     private void hideUptime() throws Exception {
-        site.redis.ask("ACL", "SETUSER", "default", "-info");
+        site.redis.command("ACL", "SETUSER", "default", "-info");
     }
 
     private void lost(String id, String cause, Instant at) throws Exception {
@@ -201,7 +201,7 @@ final class RunsIT extends OneRedis {
                 event("lock-won", Instant.now()).put("runId", "aaaa").put("source", "exec"));
 
         for (String command : List.of("logs price", "logs price --run aaaa", "logs price --full --run aaaa")) {
-            Spoken logs = site.type(command);
+            CommandResult logs = site.type(command);
             assertThat(logs.exitCode()).isEqualTo(ExitCode.UNAVAILABLE.value());
             assertThat(logs.err()).contains("cron's mail on web1", "--capture").doesNotContain("No run");
         }
@@ -216,7 +216,7 @@ final class RunsIT extends OneRedis {
                 "indexer:history",
                 event("lock-won", Instant.now()).put("runId", "bbbb").put("source", "exec"));
 
-        Spoken logs = site.type("logs price");
+        CommandResult logs = site.type("logs price");
 
         assertThat(logs.exitCode()).isZero();
         assertThat(logs.out()).isEqualTo("the first\n");
@@ -226,7 +226,7 @@ final class RunsIT extends OneRedis {
 
     @Test
     void anEmptyRunIdIsAUsageError() throws Exception {
-        Spoken logs = site.type("logs price --full --run=");
+        CommandResult logs = site.type("logs price --full --run=");
 
         assertThat(logs.exitCode()).isEqualTo(ExitCode.USAGE.value());
         assertThat(logs.err()).contains("--run needs a run's id");
@@ -248,7 +248,7 @@ final class RunsIT extends OneRedis {
     void runsAndLogsFailWithoutRedisAndWithoutANode() {
         site.redis.close();
         assertEquals(ExitCode.UNAVAILABLE.value(), site.type("logs price").exitCode());
-        Spoken runs = site.type("runs");
+        CommandResult runs = site.type("runs");
         assertEquals(ExitCode.UNAVAILABLE.value(), runs.exitCode());
         assertTrue(runs.err().contains("no node at http://127.0.0.1:"), runs.err());
     }
@@ -269,7 +269,7 @@ final class RunsIT extends OneRedis {
                 .put("runId", id)
                 .put("outcome", "failed")
                 .encode();
-        site.probe.tell("xadd", "indexer:history:outputs:price", "*", "event", released, "output", text);
+        site.probe.command("xadd", "indexer:history:outputs:price", "*", "event", released, "output", text);
     }
 
     private static JsonObject event(String name, Instant at) {
@@ -282,11 +282,11 @@ final class RunsIT extends OneRedis {
 
     private void append(String stream, JsonObject event) throws Exception {
         long at = Instant.parse(event.getString("at")).toEpochMilli();
-        site.probe.tell("xadd", stream, String.valueOf(at), "event", event.encode());
+        site.probe.command("xadd", stream, String.valueOf(at), "event", event.encode());
     }
 
     private String done(String arguments) {
-        Spoken spoken = site.type(arguments);
+        CommandResult spoken = site.type(arguments);
         assertEquals(ExitCode.DONE.value(), spoken.exitCode(), spoken.err());
         return spoken.out().replace("\r", "");
     }
@@ -294,7 +294,7 @@ final class RunsIT extends OneRedis {
     @Test
     void logsOfARunOnADeadNodeReportsThatTheNodeIsGone() throws Exception {
         append("indexer:history", event("lock-won", Instant.now()).put("runId", "aaaa"));
-        site.probe.tell("set", site.configuration().lockKey("price"), "web1:7:aaaa", "px", "600000");
+        site.probe.command("set", site.configuration().lockKey("price"), "web1:7:aaaa", "px", "600000");
         try (CommandLoop loop = new CommandLoop()) {
             Servers servers = Servers.ofCommand(loop.vertx(), site.configuration(), SystemBootClock.ofThisHost());
             var unused = loop.await(() -> servers.stores()
@@ -304,7 +304,7 @@ final class RunsIT extends OneRedis {
         }
 
         for (String command : List.of("logs price", "logs price --full")) {
-            Spoken logs = site.type(command);
+            CommandResult logs = site.type(command);
             assertThat(logs.exitCode()).isEqualTo(ExitCode.UNAVAILABLE.value());
             assertThat(logs.err()).contains("web1 is gone").doesNotContain("Still running", "earlier release");
         }

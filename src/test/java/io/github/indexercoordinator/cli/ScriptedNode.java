@@ -28,7 +28,7 @@ final class ScriptedNode {
     private final String name;
     private final List<JsonObject> answers;
     private final RedisLink link;
-    private final BlockingQueue<JsonObject> heard = new LinkedBlockingQueue<>();
+    private final BlockingQueue<JsonObject> received = new LinkedBlockingQueue<>();
 
     /** Returns once the subscription is confirmed. */
     ScriptedNode(Vertx vertx, String uri, String name, JsonObject... answers) throws Exception {
@@ -42,14 +42,14 @@ final class ScriptedNode {
                         vertx,
                         options,
                         new Random(1),
-                        List.of(new Channel("indexer:trigger", false, LARGEST, new Ear()))),
+                        List.of(new Channel("indexer:trigger", false, LARGEST, new TriggerListener()))),
                 RedisSubscription::close);
         Eventually.eventually("the node listens", triggers::isConfirmed);
     }
 
     /** Waits for the next received trigger. */
-    JsonObject heard() throws InterruptedException {
-        JsonObject trigger = heard.poll(20, TimeUnit.SECONDS);
+    JsonObject received() throws InterruptedException {
+        JsonObject trigger = received.poll(20, TimeUnit.SECONDS);
         if (trigger == null) {
             throw new AssertionError("no trigger was heard");
         }
@@ -62,7 +62,7 @@ final class ScriptedNode {
     }
 
     private void answer(JsonObject trigger) {
-        heard.add(trigger);
+        received.add(trigger);
         for (Object indexer : trigger.getJsonArray("indexer")) {
             answers.forEach(answer -> publish(
                     answer.copy().put("indexer", indexer).put("node", name).put("triggerId", trigger.getString("id"))));
@@ -72,10 +72,10 @@ final class ScriptedNode {
     private void publish(JsonObject event) {
         String channel = "indexer:events:" + event.getString("event") + ":" + event.getString("indexer");
         link.send(Request.cmd(Command.PUBLISH).arg(channel).arg(event.encode()))
-                .onFailure(cause -> heard.add(new JsonObject().put("failed", cause.getMessage())));
+                .onFailure(cause -> received.add(new JsonObject().put("failed", cause.getMessage())));
     }
 
-    private final class Ear implements RedisSubscription.Listener {
+    private final class TriggerListener implements RedisSubscription.Listener {
         @Override
         public void confirmed() {}
 

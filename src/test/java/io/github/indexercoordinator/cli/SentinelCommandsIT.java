@@ -55,12 +55,12 @@ final class SentinelCommandsIT {
         try (OperationsSite site = new OperationsSite(folder, "price: {}", settings(RedisGroup.NAME))) {
             assertEquals(0, site.type("pause price").exitCode());
             assertTrue(redis.first()
-                    .ask("HGET", "{indexer_lock:price}:ledger", "ledger")
+                    .command("HGET", "{indexer_lock:price}:ledger", "ledger")
                     .contains("pause"));
-            Spoken status = site.type("status");
+            CommandResult status = site.type("status");
             assertEquals(0, status.exitCode(), status.err());
             assertTrue(status.out().contains("paused"), status.out());
-            Spoken doctor = site.type("doctor");
+            CommandResult doctor = site.type("doctor");
             assertTrue(doctor.out().contains("a primary"), doctor.out());
             assertTrue(
                     doctor.out().contains("runs of price survive 44 s without Redis; a failover takes about 6 s"),
@@ -73,7 +73,7 @@ final class SentinelCommandsIT {
     @ValueSource(strings = {"status", "trigger price", "trigger price --wait", "exec price -- true", "doctor", "watch"})
     void unknownSentinelMasterIsAConfigurationError(String command) throws Exception {
         try (OperationsSite site = new OperationsSite(folder, "price: {}", settings("shopp"))) {
-            Spoken spoken = site.type(command);
+            CommandResult spoken = site.type(command);
             assertEquals(78, spoken.exitCode(), spoken.err());
             assertTrue(spoken.err().contains("does not monitor a master with this name"), spoken.err());
         }
@@ -81,7 +81,7 @@ final class SentinelCommandsIT {
 
     @Test
     void nodeExitsOnAnUnknownSentinelMaster() throws Exception {
-        nodeEnds(settings("shopp"), "does not monitor a master with this name");
+        assertNodeExits(settings("shopp"), "does not monitor a master with this name");
     }
 
     @ParameterizedTest
@@ -109,14 +109,14 @@ final class SentinelCommandsIT {
 
     private void refused(String settings, String why) throws Exception {
         try (OperationsSite site = new OperationsSite(folder, "price: {}", settings)) {
-            Spoken doctor = site.type("doctor");
+            CommandResult doctor = site.type("doctor");
             assertEquals(78, doctor.exitCode(), doctor.err());
             assertTrue(doctor.err().contains(why), doctor.err());
         }
-        nodeEnds(settings, why);
+        assertNodeExits(settings, why);
     }
 
-    private void nodeEnds(String settings, String why) throws Exception {
+    private void assertNodeExits(String settings, String why) throws Exception {
         Path file =
                 Files.writeString(folder.resolve("node.yaml"), settings + "\nhttp: { port: 0, token: not-a-secret }\n");
         try (CoordinatorProcess node = CoordinatorProcess.start(folder, "-c", file.toString(), "run")) {

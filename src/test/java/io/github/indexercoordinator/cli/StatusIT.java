@@ -49,7 +49,7 @@ final class StatusIT extends OneRedis {
 
     @Test
     void statusShowsTheHolderAndRemainingLeaseOfARun() throws Exception {
-        begun(Duration.ofSeconds(30));
+        storeStartedRun(Duration.ofSeconds(30));
         lock("price", OWNER);
         JsonObject price = status("price");
         assertEquals("running", price.getString("state"));
@@ -64,7 +64,7 @@ final class StatusIT extends OneRedis {
     @Test
     void anUnreadableHeartbeatIsShownUntilItsNodeIsForgotten() throws Exception {
         connect("web3", site.configurationHash());
-        site.probe.tell("hset", "indexer:history:records:node", "web9", "garbage");
+        site.probe.command("hset", "indexer:history:records:node", "web9", "garbage");
 
         assertThat(done("status"))
                 .contains("web9 has an unreadable heartbeat", "[unreadable-state]")
@@ -83,7 +83,7 @@ final class StatusIT extends OneRedis {
     @Test
     void externalLockWithoutExpiryIsReportedWithTheReleaseCommand() throws Exception {
         connect("web3", site.configurationHash());
-        site.probe.tell("set", "indexer_lock:price", "legacy-reindex.sh");
+        site.probe.command("set", "indexer_lock:price", "legacy-reindex.sh");
         String text = done("status");
         assertTrue(text.startsWith("""
                         price is blocked by an external lock with no expiry, held by 'legacy-reindex.sh' [blocked]
@@ -95,14 +95,14 @@ final class StatusIT extends OneRedis {
 
     @Test
     void unfinishedRunWithoutALockIsShownAsWaiting() throws Exception {
-        begun(Duration.ofMinutes(5));
+        storeStartedRun(Duration.ofMinutes(5));
         assertEquals("waiting", status("price").getString("state"));
         assertTrue(done("status").contains("started on web2 5 min"), done("status"));
     }
 
     @Test
     void statusShowsTheLastRun() throws Exception {
-        begun(Duration.ofMinutes(5));
+        storeStartedRun(Duration.ofMinutes(5));
         ended("succeeded", Duration.ofMinutes(3));
         assertEquals("idle", status("price").getString("state"));
         assertTrue(done("status").contains("succeeded 3 min"), done("status"));
@@ -112,13 +112,14 @@ final class StatusIT extends OneRedis {
     @Test
     void failingJobIsListedFirstWithItsError() throws Exception {
         connect("web3", site.configurationHash());
-        begun(Duration.ofMinutes(5));
+        storeStartedRun(Duration.ofMinutes(5));
         ended("failed", Duration.ofMinutes(3));
         JsonObject last = site.probe.ledger("price").getJsonObject("last");
-        remember(0, last.put("failures", 10).put("failingSince", 1).put("error", "SQLSTATE[HY000]"));
+        writeLedger(0, last.put("failures", 10).put("failingSince", 1).put("error", "SQLSTATE[HY000]"));
         JsonObject failed = JsonObject.of(
                 "runId", OwnerToken.runId(site.probe.ledger("price").getString("run")));
-        site.probe.tell("xadd", "indexer:history:outputs:price", "*", "event", failed.encode(), "output", "one\ntwo\n");
+        site.probe.command(
+                "xadd", "indexer:history:outputs:price", "*", "event", failed.encode(), "output", "one\ntwo\n");
 
         assertEquals("failing", status("price").getString("state"));
         String text = done("status");
@@ -132,9 +133,9 @@ final class StatusIT extends OneRedis {
 
     @Test
     void anEmptyFirstRedlockServerHidesNoOutput() throws Exception {
-        remember(1, run(Duration.ofSeconds(5)).put("failures", 1).put("failingRun", "fedcba9876543210"));
+        writeLedger(1, run(Duration.ofSeconds(5)).put("failures", 1).put("failingRun", "fedcba9876543210"));
         String failed = JsonObject.of("runId", "fedcba9876543210").encode();
-        site.probe.tell("xadd", "indexer:history:outputs:price", "*", "event", failed, "output", "one\ntwo\n");
+        site.probe.command("xadd", "indexer:history:outputs:price", "*", "event", failed, "output", "one\ntwo\n");
         try (RedisProcess first = new RedisProcess().start();
                 RedisProcess third = new RedisProcess().start();
                 OperationsSite redlock = site.redlockBetween(first, third)) {
@@ -146,7 +147,7 @@ final class StatusIT extends OneRedis {
     void failingNodeIsNamedWhileAnotherNodeRunsTheJob() throws Exception {
         connect("web3", site.configurationHash());
         JsonObject run = run(Duration.ofSeconds(5)).put("failures", 7).put("failingSince", 1);
-        remember(1, run.put("failingNode", "web3").put("failingRun", "fedcba9876543210"));
+        writeLedger(1, run.put("failingNode", "web3").put("failingRun", "fedcba9876543210"));
         lock("price", OWNER);
         String text = done("status");
         assertTrue(
@@ -175,14 +176,14 @@ final class StatusIT extends OneRedis {
         released("web1", "succeeded", "");
         released("web3", "failed", "The directory does not exist");
         released("web3", "failed", "The directory does not exist");
-        begun(Duration.ofMinutes(5));
+        storeStartedRun(Duration.ofMinutes(5));
         ended("failed", Duration.ofMinutes(3));
         JsonObject last = site.probe.ledger("price").getJsonObject("last");
-        remember(0, last.put("node", "web3").put("failures", 2).put("failingSince", 1));
+        writeLedger(0, last.put("node", "web3").put("failures", 2).put("failingSince", 1));
         assertTrue(done("status").matches("(?s)price failed 2 times in a row, all on web3 .*"), done("status"));
 
         released("web2", "failed", "deadlock");
-        remember(0, last.put("node", "web2").put("failures", 3));
+        writeLedger(0, last.put("node", "web2").put("failures", 3));
         assertTrue(done("status").matches("(?s)price failed 3 times in a row, last on web2 .*"), done("status"));
     }
 
@@ -190,7 +191,7 @@ final class StatusIT extends OneRedis {
     void hangingRunIsReportedWithTheCancelCommand() throws Exception {
         connect("web3", site.configurationHash());
         released("web1", "succeeded", "");
-        begun(Duration.ofMinutes(30));
+        storeStartedRun(Duration.ofMinutes(30));
         lock("price", OWNER);
         String text = done("status");
         assertTrue(text.startsWith("price has been running on web2 for more than 15 min; it usually takes 50 s"), text);
@@ -200,10 +201,10 @@ final class StatusIT extends OneRedis {
     @Test
     void firstRunIsReportedAsLongOnlyAfterHalfItsTimeout() throws Exception {
         connect("web3", site.configurationHash());
-        begun(Duration.ofHours(5));
+        storeStartedRun(Duration.ofHours(5));
         lock("price", OWNER);
         assertTrue(done("status").startsWith("No problems.\n"), done("status"));
-        begun(Duration.ofHours(7));
+        storeStartedRun(Duration.ofHours(7));
         String text = done("status");
         assertTrue(text.startsWith("price has been running on web2 for more than 6 h, half of its timeout"), text);
     }
@@ -217,8 +218,8 @@ final class StatusIT extends OneRedis {
                 .put("node", "web1")
                 .put("at", Instant.now().toString())
                 .put("reason", "unavailable");
-        site.probe.tell("xadd", "indexer:history:skips", "*", "event", skip.encode());
-        site.probe.tell(
+        site.probe.command("xadd", "indexer:history:skips", "*", "event", skip.encode());
+        site.probe.command(
                 "xadd",
                 "indexer:history:skips",
                 "*",
@@ -235,7 +236,7 @@ final class StatusIT extends OneRedis {
         assertFalse(done("status").contains(" trigger "), done("status"));
 
         JsonObject run = skip.put("event", "lock-won").put("at", Instant.now().toString());
-        site.probe.tell("xadd", "indexer:history", "*", "event", run.encode());
+        site.probe.command("xadd", "indexer:history", "*", "event", run.encode());
         assertTrue(done("status").startsWith("stock missed a run"), done("status"));
     }
 
@@ -250,7 +251,7 @@ final class StatusIT extends OneRedis {
                 .put("outcome", outcome)
                 .put("detail", detail)
                 .put("durationMs", 50_000);
-        site.probe.tell("xadd", "indexer:history", "*", "event", event.encode());
+        site.probe.command("xadd", "indexer:history", "*", "event", event.encode());
     }
 
     @Test
@@ -267,7 +268,7 @@ final class StatusIT extends OneRedis {
         connect("web3", site.configurationHash());
         assertEquals(0, site.type("pause price --for 2d --reason import").exitCode());
         assertTrue(done("status").startsWith("No problems.\n"), done("status"));
-        site.probe.remember("price", site.probe.ledger("price").put("pausedSince", millis(Duration.ofHours(25))));
+        site.probe.setLedger("price", site.probe.ledger("price").put("pausedSince", millis(Duration.ofHours(25))));
         String text = done("status");
         assertTrue(
                 text.matches(
@@ -301,13 +302,13 @@ final class StatusIT extends OneRedis {
     @Test
     void statusReportsARedisThatIsOutOfMemory() throws Exception {
         connect("web3", site.configurationHash());
-        site.probe.tell("config", "set", "maxmemory", 1);
+        site.probe.command("config", "set", "maxmemory", 1);
         try {
             assertTrue(
                     done("status").startsWith("redis is unavailable to this host, which starts no job: OOM "),
                     done("status"));
         } finally {
-            site.probe.tell("config", "set", "maxmemory", 0);
+            site.probe.command("config", "set", "maxmemory", 0);
         }
         assertTrue(done("status").startsWith("No problems.\n"), done("status"));
     }
@@ -322,9 +323,9 @@ final class StatusIT extends OneRedis {
     @Test
     void missingNodeIsReportedFirst() throws Exception {
         connect("web1", site.configurationHash());
-        site.probe.tell("hset", "indexer:history:nodes", "web1", System.currentTimeMillis());
-        site.probe.tell("hset", "indexer:history:nodes", "web2", millis(Duration.ofSeconds(200)));
-        site.probe.tell("hset", "indexer:history:nodes", "web3", millis(Duration.ofHours(25)));
+        site.probe.command("hset", "indexer:history:nodes", "web1", System.currentTimeMillis());
+        site.probe.command("hset", "indexer:history:nodes", "web2", millis(Duration.ofSeconds(200)));
+        site.probe.command("hset", "indexer:history:nodes", "web3", millis(Duration.ofHours(25)));
         String text = done("status");
         assertTrue(text.startsWith("web2 is gone"), text);
         assertFalse(text.contains("web1 is gone") || text.contains("web3"), text);
@@ -342,15 +343,15 @@ final class StatusIT extends OneRedis {
 
     @Test
     void statusListsNodesWithoutPermissionToListClients() throws Exception {
-        site.probe.tell("acl", "setuser", "default", "-client");
-        site.probe.tell("hset", "indexer:history:nodes", "web1", millis(Duration.ofSeconds(50)));
-        site.probe.tell("hset", "indexer:history:nodes", "web2", millis(Duration.ofMinutes(10)));
+        site.probe.command("acl", "setuser", "default", "-client");
+        site.probe.command("hset", "indexer:history:nodes", "web1", millis(Duration.ofSeconds(50)));
+        site.probe.command("hset", "indexer:history:nodes", "web2", millis(Duration.ofMinutes(10)));
         assertThat(done("status")).startsWith("web2 is gone").containsPattern("web1 +0.1 +unknown");
     }
 
     @Test
     void eachStoreShowsItsFenceAndPause() throws Exception {
-        begun(Duration.ofSeconds(30));
+        storeStartedRun(Duration.ofSeconds(30));
         assertThat(site.type("pause price --reason deploy").exitCode()).isZero();
         JsonObject redis = status("price").getJsonObject("stores").getJsonObject("redis");
         assertThat(redis.getLong("fence")).isEqualTo(42);
@@ -362,7 +363,7 @@ final class StatusIT extends OneRedis {
         assertThat(site.type("status --check").exitCode()).isEqualTo(2);
         connect("web1", site.configurationHash());
         assertThat(done("status --check")).isEqualTo("OK: no problems\n");
-        site.probe.tell("set", "indexer_lock:price", "script");
+        site.probe.command("set", "indexer_lock:price", "script");
         assertThat(site.type("status --check").exitCode()).isEqualTo(1);
         assertThat(site.type("status --check stock").exitCode()).isZero();
         assertThat(site.type("status --check typo").exitCode()).isEqualTo(3);
@@ -370,7 +371,7 @@ final class StatusIT extends OneRedis {
 
     @Test
     void followOptionRepeatsTheStatus() throws Exception {
-        try (OperationsSite.Typing typing = site.begin("status --follow --json price")) {
+        try (OperationsSite.RunningCommand typing = site.begin("status --follow --json price")) {
             Eventually.eventually("a second look", () -> typing.out().lines().count() > 1);
         }
     }
@@ -395,7 +396,7 @@ final class StatusIT extends OneRedis {
     void anExpectedRunIsShownWithoutChangingTheJson() throws Exception {
         site.close();
         site = new OperationsSite(directory, "price: { expectEvery: 1h }, stock: { expectSchedule: '30 3 * * *' }");
-        begun(Duration.ofMinutes(5));
+        storeStartedRun(Duration.ofMinutes(5));
         ended("succeeded", Duration.ofMinutes(3));
         Instant started = Instant.parse(status("price").getJsonObject("lastRun").getString("startedAt"));
 
@@ -408,7 +409,7 @@ final class StatusIT extends OneRedis {
 
     @Test
     void aDeploymentIsOneLineAndJobsKeepTheirOwnState() throws Exception {
-        begun(Duration.ofMinutes(5));
+        storeStartedRun(Duration.ofMinutes(5));
         ended("succeeded", Duration.ofMinutes(3));
         assertThat(site.type("pause stock").exitCode()).isZero();
         for (String name : List.of("price", "stock", Deployment.LOCK)) {
@@ -423,7 +424,7 @@ final class StatusIT extends OneRedis {
 
     @Test
     void cancelledRunIsShownAsCancelledNotRevoked() throws Exception {
-        begun(Duration.ofSeconds(30));
+        storeStartedRun(Duration.ofSeconds(30));
         lock("price", OWNER);
         assertThat(done("cancel price")).contains("stopping the run");
 
@@ -434,10 +435,10 @@ final class StatusIT extends OneRedis {
 
     @Test
     void aNamedJobShowsTheOutputOfItsSuccessfulRun() throws Exception {
-        begun(Duration.ofMinutes(5));
+        storeStartedRun(Duration.ofMinutes(5));
         ended("succeeded", Duration.ofMinutes(3));
         String run = JsonObject.of("runId", OwnerToken.runId(OWNER)).encode();
-        site.probe.tell("xadd", "indexer:history:outputs:price", "*", "event", run, "output", "42 rows\n");
+        site.probe.command("xadd", "indexer:history:outputs:price", "*", "event", run, "output", "42 rows\n");
 
         assertThat(done("status price")).contains("Output of the last run of price:\n  42 rows\n");
     }
@@ -446,12 +447,12 @@ final class StatusIT extends OneRedis {
     void jobWaitingForItsGroupShowsTheBlockingJob() throws Exception {
         site.close();
         site = new OperationsSite(directory, "price: { group: catalog }, stock: { group: catalog }");
-        begun(Duration.ofSeconds(30));
+        storeStartedRun(Duration.ofSeconds(30));
         lock("price", OWNER);
         lock("group.catalog", OWNER);
         JsonObject asked =
                 new JsonObject().put("trigger", "t-7").put("source", "cli").put("at", System.currentTimeMillis());
-        site.probe.remember("stock", new JsonObject().put("wanted", 1).put("next", asked));
+        site.probe.setLedger("stock", new JsonObject().put("wanted", 1).put("next", asked));
         String text = done("status");
         assertTrue(
                 text.matches(
@@ -465,12 +466,12 @@ final class StatusIT extends OneRedis {
         assertEquals(ExitCode.USAGE.value(), site.type("status nobody").exitCode());
     }
 
-    private void begun(Duration ago) throws Exception {
-        remember(1, run(ago));
+    private void storeStartedRun(Duration ago) throws Exception {
+        writeLedger(1, run(ago));
     }
 
     private void ended(String outcome, Duration ago) throws Exception {
-        remember(
+        writeLedger(
                 0,
                 site.probe
                         .ledger("price")
@@ -487,8 +488,8 @@ final class StatusIT extends OneRedis {
                 .put("startedAt", millis(ago));
     }
 
-    private void remember(int tries, JsonObject run) throws Exception {
-        site.probe.remember(
+    private void writeLedger(int tries, JsonObject run) throws Exception {
+        site.probe.setLedger(
                 "price",
                 new JsonObject()
                         .put("fence", 42)
@@ -500,12 +501,12 @@ final class StatusIT extends OneRedis {
     }
 
     private void lock(String indexer, String token) throws Exception {
-        site.probe.tell("set", "indexer_lock:" + indexer, token, "PX", 60_000);
+        site.probe.command("set", "indexer_lock:" + indexer, token, "PX", 60_000);
     }
 
     private void skipped(Instant at, String field, int times) throws Exception {
         String hour = at.toString().substring(0, "2026-11-30T16".length());
-        site.probe.tell("hset", "indexer:history:skips:" + hour + "Z", field, times);
+        site.probe.command("hset", "indexer:history:skips:" + hour + "Z", field, times);
     }
 
     private void connect(String node, String hash) throws Exception {
@@ -530,7 +531,7 @@ final class StatusIT extends OneRedis {
 
     /** Runs a command that must succeed, and returns its output without line wrapping and severity labels. */
     private String done(String arguments) {
-        Spoken spoken = site.type(arguments);
+        CommandResult spoken = site.type(arguments);
         assertEquals(ExitCode.DONE.value(), spoken.exitCode(), spoken.err());
         return unwrapped(spoken.out()).replaceAll("(?m)^(critical|warning) +", "");
     }

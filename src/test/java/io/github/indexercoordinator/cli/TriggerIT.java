@@ -61,7 +61,7 @@ final class TriggerIT {
                         .put("id", "nightly")
                         .put("source", "cli")
                         .put("redisDatabase", 0),
-                node.heard());
+                node.received());
     }
 
     @Test
@@ -69,9 +69,9 @@ final class TriggerIT {
         ScriptedNode node = node("web1", event("lock-won"));
         assertEquals(ExitCode.DONE.value(), trigger("price").exitCode());
         assertEquals(ExitCode.DONE.value(), trigger("price").exitCode());
-        String first = node.heard().getString("id");
+        String first = node.received().getString("id");
         assertTrue(first.matches("[0-9a-f]{20}"), first);
-        assertTrue(!first.equals(node.heard().getString("id")), first);
+        assertTrue(!first.equals(node.received().getString("id")), first);
     }
 
     @Test
@@ -81,7 +81,7 @@ final class TriggerIT {
                 event("lock-won"),
                 event("released").put("outcome", "failed").put("exitCode", 2));
         node("web2", event("skipped").put("reason", "held").put("holder", "web1"));
-        Spoken spoken = trigger("price --wait");
+        CommandResult spoken = trigger("price --wait");
         assertEquals(ExitCode.RUN_FAILED.value(), spoken.exitCode());
         assertTrue(spoken.out().contains("web1: price failed, exit code 2"), spoken.out());
     }
@@ -90,7 +90,7 @@ final class TriggerIT {
     void triggerSkippedByAllNodesExitsAsHeld() throws Exception {
         node("web1", event("skipped").put("reason", "held").put("holder", "web9"));
         node("web2", event("skipped").put("reason", "held").put("holder", "web9"));
-        Spoken spoken = trigger("price --wait");
+        CommandResult spoken = trigger("price --wait");
         assertEquals(ExitCode.HELD.value(), spoken.exitCode());
         assertTrue(spoken.out().endsWith("price: skipped: held by web9\n"), spoken.out());
     }
@@ -99,7 +99,7 @@ final class TriggerIT {
     void quietTriggerPrintsOnlyFailures() throws Exception {
         node("web1", event("released").put("outcome", "failed").put("exitCode", 2));
         assertEquals("", trigger("price -q").out());
-        Spoken failed = trigger("stock -q --wait");
+        CommandResult failed = trigger("stock -q --wait");
         assertEquals("", failed.out());
         assertTrue(failed.err().contains("stock: failed"), failed.err());
     }
@@ -107,7 +107,7 @@ final class TriggerIT {
     @Test
     void triggerJsonPrintsOnlyTheEvents() throws Exception {
         node("web1", event("released").put("outcome", "succeeded"));
-        Spoken spoken = trigger("price --wait --json --id a");
+        CommandResult spoken = trigger("price --wait --json --id a");
         assertEquals(ExitCode.DONE.value(), spoken.exitCode());
         assertEquals(
                 event("released")
@@ -121,15 +121,15 @@ final class TriggerIT {
     @Test
     void outcomeIsReadFromTheLedgerIfItsEventIsLost() throws Exception {
         node("web1");
-        remember("r1");
+        writeSucceededRun("r1");
         assertEquals(ExitCode.DONE.value(), trigger("price --wait --id r1").exitCode());
     }
 
     @Test
     void unreportedDuplicateIsFoundByItsIdInTheLedger() throws Exception {
         node("web1");
-        remember("r0");
-        Spoken spoken = trigger("price --wait --id r0");
+        writeSucceededRun("r0");
+        CommandResult spoken = trigger("price --wait --id r0");
         assertEquals(ExitCode.DONE.value(), spoken.exitCode());
         assertThat(spoken.out()).endsWith("price: succeeded\n");
     }
@@ -138,7 +138,7 @@ final class TriggerIT {
     void refusalOfSeveralJobsIsOneErrorLineInEveryMode() throws Exception {
         node("web1", event("skipped").put("reason", "unavailable"));
         for (String options : List.of("", " -q", " --json", " --wait")) {
-            Spoken spoken = trigger("price stock" + options);
+            CommandResult spoken = trigger("price stock" + options);
             assertThat(spoken.exitCode()).isEqualTo(69);
             assertThat(spoken.err())
                     .hasLineCount(1)
@@ -168,7 +168,7 @@ final class TriggerIT {
         try (RedisProcess down = new RedisProcess().start();
                 RedisProcess third = new RedisProcess().start()) {
             down.kill();
-            Spoken spoken = trigger(
+            CommandResult spoken = trigger(
                     "-q price",
                     "topology: redlock, uris: [%s, %s, %s]".formatted(down.uri(), redis.uri(), third.uri()));
             assertThat(spoken.exitCode()).as(spoken.err()).isZero();
@@ -183,7 +183,7 @@ final class TriggerIT {
 
     @Test
     void triggerFailsIfNoNodeReceivesIt() throws Exception {
-        Spoken spoken = trigger("price");
+        CommandResult spoken = trigger("price");
         assertEquals(ExitCode.UNAVAILABLE.value(), spoken.exitCode());
         assertTrue(spoken.err().contains("no node is subscribed to indexer:trigger; no node at"), spoken.err());
     }
@@ -194,7 +194,7 @@ final class TriggerIT {
         JsonObject run =
                 new JsonObject().put("triggerId", "h1").put("runId", "r").put("outcome", "failed");
         serve(new JsonObject(), new JsonObject().put("lastRun", run).put("done", true));
-        Spoken spoken = trigger("price --wait --id h1");
+        CommandResult spoken = trigger("price --wait --id h1");
         assertEquals(ExitCode.RUN_FAILED.value(), spoken.exitCode(), spoken.err());
         assertTrue(spoken.out().endsWith("price: failed\n"), spoken.out());
     }
@@ -208,7 +208,7 @@ final class TriggerIT {
                 .put("triggerId", "h2")
                 .put("reason", "paused");
         serve(new JsonObject().put("decision", skipped), new JsonObject());
-        Spoken spoken = trigger("price --wait --id h2");
+        CommandResult spoken = trigger("price --wait --id h2");
         assertEquals(ExitCode.HELD.value(), spoken.exitCode(), spoken.err());
         assertTrue(spoken.out().contains("price: skipped: paused"), spoken.out());
     }
@@ -220,7 +220,7 @@ final class TriggerIT {
                 event("lock-won").put("redisDatabase", 5),
                 event("skipped").put("reason", "unavailable").put("redisDatabase", 6));
 
-        Spoken spoken = trigger("price", "uris: [" + redis.uri() + "/6]");
+        CommandResult spoken = trigger("price", "uris: [" + redis.uri() + "/6]");
 
         assertThat(spoken.exitCode()).as(spoken.out()).isEqualTo(ExitCode.UNAVAILABLE.value());
     }
@@ -234,7 +234,7 @@ final class TriggerIT {
                         .end(new JsonObject().put("detail", "unknown here").encode())
                         .onFailure(Throwable::printStackTrace))
                 .listen(httpPort, "127.0.0.1"));
-        Spoken spoken = trigger("price");
+        CommandResult spoken = trigger("price");
         assertEquals(ExitCode.USAGE.value(), spoken.exitCode());
         assertTrue(spoken.err().contains("unknown here"), spoken.err());
     }
@@ -255,7 +255,7 @@ final class TriggerIT {
     }
 
     /** Writes a ledger in which the run of trigger {@code r1} has succeeded and also covers the given trigger. */
-    private void remember(String trigger) throws Exception {
+    private void writeSucceededRun(String trigger) throws Exception {
         long fence = System.currentTimeMillis() * 1000;
         JsonObject run = new JsonObject()
                 .put("node", "web1")
@@ -265,7 +265,7 @@ final class TriggerIT {
                 .put("outcome", "succeeded")
                 .put("endedAt", 1_796_059_718_275L);
         new RedisProbe(vertx, redis.uri())
-                .remember(
+                .setLedger(
                         "price",
                         new JsonObject()
                                 .put("fence", fence)
@@ -280,11 +280,11 @@ final class TriggerIT {
         return new ScriptedNode(vertx, redis.uri(), name, answers);
     }
 
-    private Spoken trigger(String arguments) throws Exception {
+    private CommandResult trigger(String arguments) throws Exception {
         return trigger(arguments, "uris: [" + redis.uri() + "]");
     }
 
-    private Spoken trigger(String arguments, String redisSettings) throws Exception {
+    private CommandResult trigger(String arguments, String redisSettings) throws Exception {
         Path file = Files.writeString(directory.resolve("c.yaml"), """
                 node: web1
                 redis: { %s }
@@ -295,6 +295,6 @@ final class TriggerIT {
                 new CliEnvironment(() -> Duration.ofNanos(System.nanoTime()), Map.of(), ScriptedLauncher::new);
         ConfigurationSource source =
                 named -> new ConfigurationLoader(Map.of(), directory, List.of(file), () -> "host").load(file);
-        return Spoken.by(CommandLines.create(source, configuration -> 0, host), "trigger " + arguments);
+        return CommandResult.by(CommandLines.create(source, configuration -> 0, host), "trigger " + arguments);
     }
 }

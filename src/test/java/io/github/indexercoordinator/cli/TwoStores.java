@@ -75,30 +75,30 @@ abstract class TwoStores {
 
     /** The lock's owner in Redis, or the string {@code "null"} if the lock is free. */
     String inRedis(String name) throws Exception {
-        return site.probe.tell("get", "indexer_lock:" + name);
+        return site.probe.command("get", "indexer_lock:" + name);
     }
 
     /** The lock's owner in MySQL; empty when it is free. */
     String inMysql(String name) throws Exception {
-        return mysql.tell("SELECT COALESCE(MAX(owner), '') FROM indexer_lock WHERE name = 'indexer_lock:" + name
+        return mysql.query("SELECT COALESCE(MAX(owner), '') FROM indexer_lock WHERE name = 'indexer_lock:" + name
                 + "' AND expires_at > UNIX_TIMESTAMP(NOW(6)) * 1000000");
     }
 
     /** Locks the name for the given owner in MySQL only. */
     void lockInMysql(String name, String owner) throws Exception {
         done("status");
-        mysql.tell("REPLACE INTO indexer_lock SET name = 'indexer_lock:" + name + "', owner = '" + owner
+        mysql.query("REPLACE INTO indexer_lock SET name = 'indexer_lock:" + name + "', owner = '" + owner
                 + "', expires_at = (UNIX_TIMESTAMP(NOW(6)) + 60) * 1000000");
     }
 
     @CanIgnoreReturnValue
     String done(String arguments) {
-        Spoken spoken = site.type(arguments);
+        CommandResult spoken = site.type(arguments);
         assertEquals(ExitCode.DONE.value(), spoken.exitCode(), spoken.err());
         return spoken.out().replace("\r", "");
     }
 
-    static Spoken ended(CompletableFuture<Spoken> exec) throws Exception {
+    static CommandResult ended(CompletableFuture<CommandResult> exec) throws Exception {
         return exec.get(30, TimeUnit.SECONDS);
     }
 }

@@ -15,14 +15,14 @@ final class WatchIT extends OneRedis {
 
     @Test
     void watchPrintsEachEventOnOneLineWithItsTime() throws Exception {
-        try (OperationsSite.Typing typing = site.begin("watch")) {
+        try (OperationsSite.RunningCommand typing = site.begin("watch")) {
             awaitLine(typing, "2026-11-30 18:00:00.000 web9: price started, run r1");
         }
     }
 
     @Test
     void watchShowsOnlyTheNamedJobs() throws Exception {
-        try (OperationsSite.Typing typing = site.begin("watch price")) {
+        try (OperationsSite.RunningCommand typing = site.begin("watch price")) {
             awaitLine(typing, "price started");
             assertFalse(typing.out().contains("stock"), typing.out());
         }
@@ -30,7 +30,7 @@ final class WatchIT extends OneRedis {
 
     @Test
     void watchJsonPrintsTheEventsUnchanged() throws Exception {
-        try (OperationsSite.Typing typing = site.begin("watch --json price")) {
+        try (OperationsSite.RunningCommand typing = site.begin("watch --json price")) {
             awaitLine(typing, "lock-won");
             assertEquals(
                     won("price"),
@@ -41,9 +41,9 @@ final class WatchIT extends OneRedis {
     @Test
     void watchEscapesLineBreaksInAnEvent() throws Exception {
         JsonObject forged = won("price").put("at", AT + "\n" + AT + " web1: price succeeded");
-        try (OperationsSite.Typing typing = site.begin("watch")) {
+        try (OperationsSite.RunningCommand typing = site.begin("watch")) {
             eventually("the event", () -> {
-                site.probe.tell("publish", "indexer:events:lock-won:price", forged.encode());
+                site.probe.command("publish", "indexer:events:lock-won:price", forged.encode());
                 return typing.out().contains("succeeded");
             });
             assertTrue(typing.out().startsWith(AT + "\\u000a" + AT + " web1: price succeeded web9: "), typing.out());
@@ -60,11 +60,11 @@ final class WatchIT extends OneRedis {
      * Publishes the start of two runs until the text appears, because the command does not signal when it has
      * subscribed.
      */
-    private void awaitLine(OperationsSite.Typing typing, String text) throws Exception {
+    private void awaitLine(OperationsSite.RunningCommand typing, String text) throws Exception {
         eventually(text, () -> {
-            site.probe.tell(
+            site.probe.command(
                     "publish", "indexer:events:lock-won:stock", won("stock").encode());
-            site.probe.tell(
+            site.probe.command(
                     "publish", "indexer:events:lock-won:price", won("price").encode());
             return typing.out().contains(text);
         });

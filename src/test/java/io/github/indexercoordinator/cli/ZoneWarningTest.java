@@ -56,7 +56,7 @@ class ZoneWarningTest {
         Files.write(folder.resolve(zone), file.array());
     }
 
-    private Spoken run(String arguments, String zone) throws IOException {
+    private CommandResult run(String arguments, String zone) throws IOException {
         Path file = Files.writeString(
                 folder.resolve("c.yaml"),
                 "redis: { topology: none }\nindexers: { a: { directory: /, schedule: '@daily', scheduleZone: '" + zone
@@ -64,6 +64,6 @@ class ZoneWarningTest {
         ConfigurationLoader loader = new ConfigurationLoader(Map.of(), folder, List.of(file), () -> "web1");
         CliEnvironment host =
                 new CliEnvironment(() -> Duration.ZERO, Map.of("TZDIR", folder.toString()), ScriptedLauncher::new);
-        return Spoken.by(CommandLines.create(loader, configuration -> 0, host), arguments);
+        return CommandResult.by(CommandLines.create(loader, configuration -> 0, host), arguments);
     }
 }

@@ -118,12 +118,12 @@ final class ApplicationShutdownIT {
     void jobThatExitsTheJvmCountsAsACrash() throws Exception {
         assertThat(runApplication(redisUri(), "job-exits")).doesNotContain("released ");
 
-        JsonObject ledger = new JsonObject(stores.redis().tell("HGET", "{indexer_lock:report}:ledger", "ledger"));
+        JsonObject ledger = new JsonObject(stores.redis().command("HGET", "{indexer_lock:report}:ledger", "ledger"));
         assertThat(ledger.getInteger("tries")).isEqualTo(1);
     }
 
     private String redisUri() throws Exception {
-        stores.redis().tell("PING");
+        stores.redis().command("PING");
         return stores.redisServer().uri();
     }
 

@@ -106,7 +106,7 @@ final class ClusteredEventBusIT {
 
         IndexerVerticle.stopNow(own);
         IndexerVerticle.ledgersChanged(own);
-        IndexerVerticle.heard(own, "report", new JsonObject());
+        IndexerVerticle.deliverEvent(own, "report", new JsonObject());
         own.publish("last", "");
 
         eventually("the last message has arrived", () -> received.contains("last"));
@@ -127,7 +127,9 @@ final class ClusteredEventBusIT {
         String nodes = Integer.toString(members.size());
         eventually(
                 "the node has subscribed",
-                () -> stores.redis().tell("PUBSUB", "NUMSUB", "indexer:trigger").contains(nodes));
+                () -> stores.redis()
+                        .command("PUBSUB", "NUMSUB", "indexer:trigger")
+                        .contains(nodes));
         return vertx;
     }
 

@@ -95,9 +95,9 @@ final class CrontabIT {
     }
 
     private void faults(FaultProxy network) throws Exception {
-        assertThat(redis.ask("CONFIG", "SET", "maxmemory", "1")).isEqualTo("OK");
+        assertThat(redis.command("CONFIG", "SET", "maxmemory", "1")).isEqualTo("OK");
         assertRanOrFailed(cron("--slot", "memory"));
-        assertThat(redis.ask("CONFIG", "SET", "maxmemory", "0")).isEqualTo("OK");
+        assertThat(redis.command("CONFIG", "SET", "maxmemory", "0")).isEqualTo("OK");
 
         network.dropReplies();
         network.refuse(true);
@@ -106,14 +106,14 @@ final class CrontabIT {
         network.reset();
         eventually(
                 "the nodes have subscribed again",
-                () -> redis.ask("PUBSUB", "NUMSUB", "indexer:trigger").contains("3"));
+                () -> redis.command("PUBSUB", "NUMSUB", "indexer:trigger").contains("3"));
 
         mariadb.kill();
         assertFailed(cron("--slot", "mysql"), 69);
 
         nodes.forEach(JarNode::stop);
         try (RespConnection bystander = new RespConnection(redis.port())) {
-            assertThat(bystander.ask("PSUBSCRIBE", "indexer:*")).isNotNull();
+            assertThat(bystander.command("PSUBSCRIBE", "indexer:*")).isNotNull();
             assertFailed(cron("--slot", "absent"), 69);
         }
     }

@@ -51,7 +51,7 @@ final class EmbeddedThreadsIT {
     @ParameterizedTest
     @EnumSource
     void stoppedNodeLeavesNoThread(Scenario scenario, @TempDir Path folder) throws Exception {
-        stores.redis().tell("PING");
+        stores.redis().command("PING");
 
         String output = Programs.run(Programs.java(
                 "-cp",

@@ -60,7 +60,7 @@ final class EmbeddingIT {
         EmbeddedNode node = answer(EmbeddedNode.start(application, configuration("app", Setup.REDIS)));
         eventually(
                 "the node has subscribed",
-                () -> stores.redis().tell("PUBSUB", "NUMPAT").equals("1"));
+                () -> stores.redis().command("PUBSUB", "NUMPAT").equals("1"));
         EmbeddedNode other = answer(EmbeddedNode.start(stores.vertx(), configuration("web2", Setup.REDIS)));
 
         trigger(application, "report", "here");
@@ -85,9 +85,9 @@ final class EmbeddingIT {
             answer(application.close());
             assertThat(log.messages(Level.ERROR)).isEmpty();
         }
-        assertThat(stores.redis().tell("EXISTS", "indexer_lock:endless")).isEqualTo("0");
+        assertThat(stores.redis().command("EXISTS", "indexer_lock:endless")).isEqualTo("0");
         assertThat(stores.redis().outcome("endless")).isEqualTo("interrupted");
-        assertThat(stores.mysql().tell("SELECT COUNT(*) FROM indexer_lock WHERE owner <> ''"))
+        assertThat(stores.mysql().query("SELECT COUNT(*) FROM indexer_lock WHERE owner <> ''"))
                 .isEqualTo("0");
     }
 
@@ -96,7 +96,7 @@ final class EmbeddingIT {
     void aNodeLogsNoErrorUnderTheAclOfAnEarlierRelease(Release release) throws Exception {
         Path file = configuration("app", Setup.REDIS);
         Files.writeString(file, Files.readString(file).replace("redis://", "redis://coordinator:PASSWORD@"));
-        assertThat(stores.redisServer().ask(release.read("acl.txt").strip().split(" ", -1)))
+        assertThat(stores.redisServer().command(release.read("acl.txt").strip().split(" ", -1)))
                 .isEqualTo("OK");
         List<String> finished = finishedRuns("indexer.events");
 
@@ -197,8 +197,8 @@ final class EmbeddingIT {
                 "./mvnw", "-B", "-q", "install:install-file", "-Dfile=" + thin, "-DpomFile=pom.xml"));
         Programs.run(new ProcessBuilder("cp", "-R", "docs/examples/embedding/.", folder.toString()));
 
-        stores.redis().tell("PING");
-        stores.mysql().tell("DO 0");
+        stores.redis().command("PING");
+        stores.mysql().query("DO 0");
         Path libraries = folder.resolve("classpath");
         List<Process> started = new ArrayList<>();
         try {
@@ -234,7 +234,7 @@ final class EmbeddingIT {
                     "the run succeeds",
                     () -> "succeeded"
                             .equals(new JsonObject(stores.redis()
-                                            .tell("hget", "{reports:indexer_lock:report}:ledger", "ledger"))
+                                            .command("hget", "{reports:indexer_lock:report}:ledger", "ledger"))
                                     .getJsonObject("last", new JsonObject())
                                     .getString("outcome")));
         } finally {
@@ -281,7 +281,7 @@ final class EmbeddingIT {
         for (String tool : List.of("bash", "busybox", "setsid", "perl")) {
             Files.createSymbolicLink(folder.resolve(tool), Path.of("/bin/false"));
         }
-        stores.redis().tell("PING");
+        stores.redis().command("PING");
         ProcessBuilder program = Programs.java(
                 "-cp",
                 System.getProperty("java.class.path"),

@@ -40,7 +40,8 @@ final class MagentoBacklogIT {
         shop = PhpShop.open("mixed_backlog", root);
         shop.set("walker", "standard");
         shop.addStorefront();
-        shop.database().tell("INSERT INTO m2_%s_cl (entity_id) SELECT seq FROM seq_1_to_%d".formatted(PRICE, PRODUCTS));
+        shop.database()
+                .execute("INSERT INTO m2_%s_cl (entity_id) SELECT seq FROM seq_1_to_%d".formatted(PRICE, PRODUCTS));
     }
 
     @ParameterizedTest
@@ -263,7 +264,7 @@ final class MagentoBacklogIT {
 
     /** The names of the stored records, without their common prefix. */
     private List<String> flags() throws Exception {
-        return shop.database().ask("SELECT REPLACE(flag_code, 'indexer_coordinator_', '') FROM m2_flag");
+        return shop.database().query("SELECT REPLACE(flag_code, 'indexer_coordinator_', '') FROM m2_flag");
     }
 
     private List<String> current() throws Exception {

@@ -34,7 +34,7 @@ record MagentoFlags(ClassLoader release, PhpShop shop) {
     }
 
     private void writeTo(Path fixture) throws Exception {
-        List<String> rows = shop.database().ask("""
+        List<String> rows = shop.database().query("""
                 SELECT CONCAT('INSERT INTO m2_flag VALUES (', QUOTE(flag_code), ', ', QUOTE(flag_data), ');')
                 FROM m2_flag ORDER BY flag_code""");
         // The database client doubles each backslash.

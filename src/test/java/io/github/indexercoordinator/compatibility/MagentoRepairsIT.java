@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("slow")
 final class MagentoRepairsIT {
     private static final String RULE = "catalogrule_rule";
-    private static final String TWIN = "catalogrule_product";
+    private static final String SHARED_RULE_INDEXER = "catalogrule_product";
     private static final String STOCK = "cataloginventory_stock";
     private static final String PRICE = "catalog_product_price";
     private static final String SEARCH = "catalogsearch_fulltext";
@@ -82,8 +82,8 @@ final class MagentoRepairsIT {
         shop.set("fault-" + point, "kill");
         rebuild(first, KILLED);
         // A takeover resets the statuses that the killed run has left.
-        shop.database().tell("UPDATE m2_indexer_state SET status = 'invalid' WHERE status = 'working'");
-        shop.database().tell("UPDATE m2_mview_state SET status = 'idle'");
+        shop.database().execute("UPDATE m2_indexer_state SET status = 'invalid' WHERE status = 'working'");
+        shop.database().execute("UPDATE m2_mview_state SET status = 'idle'");
 
         assertThat(rebuildsUntilQuiet(second)).containsExactly(PRICE, SEARCH);
         assertThat(shop.trace()).contains("purge all_" + PRICE, "purge all_" + SEARCH);
@@ -94,7 +94,7 @@ final class MagentoRepairsIT {
     @CsvSource({"OLD, NEW", "NEW, OLD"})
     void collisionOnASharedIndexIsRepairedByTheOtherVersion(Php first, Php second) throws Exception {
         shop.set("shared-rules", "on");
-        overlapOnce(first, RULE, TWIN);
+        overlapOnce(first, RULE, SHARED_RULE_INDEXER);
 
         assertThat(rebuildsUntilQuiet(second)).containsExactly(RULE, PRICE, SEARCH);
         assertSettled();
@@ -134,12 +134,12 @@ final class MagentoRepairsIT {
     @Test
     void openCollisionSurvivesARollbackAndIsRepairedAfterAnUpgrade() throws Exception {
         shop.set("shared-rules", "on");
-        shop.setStatus(TWIN, "working");
+        shop.setStatus(SHARED_RULE_INDEXER, "working");
         shop.setStatus(RULE, "invalid");
         rebuild(Php.NEW, 0);
 
         assertThat(rebuildsUntilQuiet(Php.OLD)).containsExactly(RULE, PRICE, SEARCH);
-        assertThat(shop.reindexManually(TWIN).exitCode()).isZero();
+        assertThat(shop.reindexManually(SHARED_RULE_INDEXER).exitCode()).isZero();
         assertThat(rebuildsUntilQuiet(Php.OLD)).isEmpty();
         assertThat(documentedRollbackQuery()).containsExactly("indexer_coordinator_collision_" + RULE);
 
@@ -187,7 +187,7 @@ final class MagentoRepairsIT {
 
     private boolean hasInvalidIndex() throws Exception {
         return shop.database()
-                .ask("SELECT status FROM m2_indexer_state WHERE indexer_id IN ('%s', '%s', '%s')"
+                .query("SELECT status FROM m2_indexer_state WHERE indexer_id IN ('%s', '%s', '%s')"
                         .formatted(RULE, PRICE, SEARCH))
                 .contains("invalid");
     }
@@ -198,7 +198,7 @@ final class MagentoRepairsIT {
     }
 
     private List<String> records() throws Exception {
-        return shop.database().ask("""
+        return shop.database().query("""
                 SELECT REPLACE(flag_code, 'indexer_coordinator_', '') FROM m2_flag
                 WHERE flag_code REGEXP 'outdated_|pending_rebuild_|due_repair_|collision_|unrepaired_'""");
     }
@@ -208,7 +208,7 @@ final class MagentoRepairsIT {
                 .filter(line -> line.contains("SELECT flag_code"))
                 .findFirst()
                 .orElseThrow();
-        return shop.database().ask(query.replace("FROM flag", "FROM m2_flag"));
+        return shop.database().query(query.replace("FROM flag", "FROM m2_flag"));
     }
 
     private void rebuild(Php php, int exitCode) throws Exception {

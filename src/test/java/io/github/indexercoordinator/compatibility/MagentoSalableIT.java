@@ -91,8 +91,8 @@ final class MagentoSalableIT {
         addRuleOnTheStock();
         runCurrent();
         reserveAndShip();
-        shop.database().tell("INSERT INTO m2_inventory_reservation VALUES (2, 'sku-8', -5)");
-        shop.database().tell("INSERT INTO m2_unavailable VALUES (2, 8)");
+        shop.database().execute("INSERT INTO m2_inventory_reservation VALUES (2, 'sku-8', -5)");
+        shop.database().execute("INSERT INTO m2_unavailable VALUES (2, 8)");
         shop.change(PRODUCT_RULES, 8);
         runCurrent();
         assertThat(record()).anyMatch(row -> row.contains("unconfirmed"));
@@ -109,9 +109,9 @@ final class MagentoSalableIT {
         addRuleOnTheStock();
         runCurrent();
         shop.change(PRODUCT_RULES, PRODUCT);
-        shop.database().tell("RENAME TABLE m2_inventory_reservation TO moved");
+        shop.database().execute("RENAME TABLE m2_inventory_reservation TO moved");
         new MagentoFlags(getClass().getClassLoader(), shop).run(1, "UPDATE_VIEWS", "--views-only");
-        shop.database().tell("RENAME TABLE moved TO m2_inventory_reservation");
+        shop.database().execute("RENAME TABLE moved TO m2_inventory_reservation");
 
         runRelease(Release.V1_1);
         assertThat(skippedRepairs()).containsExactly("indexer_coordinator_skipped_stock_rules");
@@ -121,13 +121,13 @@ final class MagentoSalableIT {
     }
 
     private void addRuleOnTheStock() throws Exception {
-        shop.database().tell("""
+        shop.database().execute("""
                 INSERT INTO m2_catalogrule VALUES (1, '{"attribute":"quantity_and_stock_status"}', NULL)""");
     }
 
     private List<String> skippedRepairs() throws Exception {
         return shop.database()
-                .ask("SELECT flag_code FROM m2_flag WHERE flag_code LIKE '%skipped%' AND flag_data LIKE '%error%'");
+                .query("SELECT flag_code FROM m2_flag WHERE flag_code LIKE '%skipped%' AND flag_data LIKE '%error%'");
     }
 
     private void reserveAndShip() throws Exception {
@@ -137,7 +137,7 @@ final class MagentoSalableIT {
 
     private List<String> record() throws Exception {
         return shop.database()
-                .ask("SELECT flag_data FROM m2_flag WHERE flag_code LIKE '%unsalable%' ORDER BY flag_code");
+                .query("SELECT flag_data FROM m2_flag WHERE flag_code LIKE '%unsalable%' ORDER BY flag_code");
     }
 
     private void runRelease(Release release) throws Exception {

@@ -115,11 +115,12 @@ final class MagentoUpgradeIT {
 
     /** Each restart interrupts a slice whose prices are written, but not yet passed on to search or purged. */
     private void replaceNodesDuringABacklog(Path from, Path to) throws Exception {
-        shop.database().tell("""
+        shop.database().execute("""
                 INSERT INTO m2_catalog_product_entity (entity_id, sku, price)
                 SELECT seq, CONCAT('sku-', seq), 1 FROM seq_201_to_%d""".formatted(PRODUCTS));
         startNodes(from);
-        shop.database().tell("INSERT INTO m2_%s_cl (entity_id) SELECT seq FROM seq_1_to_%d".formatted(PRICE, PRODUCTS));
+        shop.database()
+                .execute("INSERT INTO m2_%s_cl (entity_id) SELECT seq FROM seq_1_to_%d".formatted(PRICE, PRODUCTS));
         shop.set("fault-" + AFTER_PRICES, "hold");
         web1.trigger(CRON, "backlog");
         awaitHolds(AFTER_PRICES, 1);
@@ -194,7 +195,7 @@ final class MagentoUpgradeIT {
         pollSlowly(
                 "all indexes are valid",
                 () -> shop.database()
-                        .ask("SELECT 1 FROM m2_indexer_state WHERE status <> 'valid'")
+                        .query("SELECT 1 FROM m2_indexer_state WHERE status <> 'valid'")
                         .isEmpty());
         runIndexCron(web1);
 
@@ -261,7 +262,7 @@ final class MagentoUpgradeIT {
 
     private List<String> repairRecords() throws Exception {
         return shop.database()
-                .ask("SELECT flag_code FROM m2_flag WHERE flag_code REGEXP 'outdated_|pending_|unrepaired_'");
+                .query("SELECT flag_code FROM m2_flag WHERE flag_code REGEXP 'outdated_|pending_|unrepaired_'");
     }
 
     @ParameterizedTest
@@ -380,13 +381,14 @@ final class MagentoUpgradeIT {
 
     private void changePrice(int product, int price) throws Exception {
         shop.database()
-                .tell("UPDATE m2_catalog_product_entity SET price = %d WHERE entity_id = %d".formatted(price, product));
+                .execute("UPDATE m2_catalog_product_entity SET price = %d WHERE entity_id = %d"
+                        .formatted(price, product));
         shop.change(PRICE, product);
     }
 
     private void sellOut(int product) throws Exception {
         shop.database()
-                .tell("UPDATE m2_cataloginventory_stock_status SET source_status = 0 WHERE product_id = " + product);
+                .execute("UPDATE m2_cataloginventory_stock_status SET source_status = 0 WHERE product_id = " + product);
         shop.change(STOCK, product);
     }
 
@@ -412,9 +414,9 @@ final class MagentoUpgradeIT {
         assertThat(shop.trace().stream().skip(earlierLines))
                 .as("a further run finds no work")
                 .noneMatch(line -> line.startsWith("index ") || line.startsWith("purge "));
-        assertThat(shop.database().ask("SELECT view_id FROM m2_mview_state WHERE status <> 'idle'"))
+        assertThat(shop.database().query("SELECT view_id FROM m2_mview_state WHERE status <> 'idle'"))
                 .isEmpty();
-        assertThat(shop.database().ask("SELECT flag_data FROM m2_flag WHERE flag_code = 'indexer_coordinator_purge'"))
+        assertThat(shop.database().query("SELECT flag_data FROM m2_flag WHERE flag_code = 'indexer_coordinator_purge'"))
                 .singleElement()
                 .asString()
                 .contains("\"tags\":[]");

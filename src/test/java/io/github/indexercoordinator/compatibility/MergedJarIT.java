@@ -63,7 +63,7 @@ final class MergedJarIT {
             }
         }
         try (TestStores stores = new TestStores()) {
-            stores.mysql().tell("CREATE TABLE orders AS SELECT 17 AS id");
+            stores.mysql().query("CREATE TABLE orders AS SELECT 17 AS id");
 
             String output = Programs.run(Programs.java(
                     "-cp",
@@ -72,7 +72,7 @@ final class MergedJarIT {
                     stores.mysqlUri(),
                     Integer.toString(Ports.free())));
 
-            assertThat(stores.mysql().tell("SELECT id FROM orders")).isEqualTo("17");
+            assertThat(stores.mysql().query("SELECT id FROM orders")).isEqualTo("17");
             assertThat(output)
                     .contains("outcome: succeeded", "version: " + Version.current(), "<html")
                     .doesNotContain("the application's");

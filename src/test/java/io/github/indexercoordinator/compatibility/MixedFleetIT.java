@@ -304,12 +304,12 @@ final class MixedFleetIT {
     private String storedLedgers(Setup setup) throws Exception {
         if (setup == Setup.MYSQL) {
             return stores.mysql()
-                    .tell("SET group_concat_max_len = 1000000;"
+                    .query("SET group_concat_max_len = 1000000;"
                             + " SELECT CONVERT(GROUP_CONCAT(name, ledger) USING utf8mb4) FROM indexer_lock");
         }
         StringBuilder ledgers = new StringBuilder();
         for (String key : stores.redis().list("KEYS", "*:ledger")) {
-            ledgers.append(key).append(stores.redis().tell("HGET", key, "ledger"));
+            ledgers.append(key).append(stores.redis().command("HGET", key, "ledger"));
         }
         return ledgers.toString();
     }

@@ -32,7 +32,8 @@ final class PolicyScenario {
         for (String pattern : List.of("retry", "once", "dependents", "catchUp", "cadence", "reported%OPEN")) {
             String query = "SELECT COUNT(*) FROM indexer_lock WHERE CONVERT(ledger USING utf8mb4) LIKE '%\"" + pattern
                     + "\"%'";
-            pollSlowly(pattern + " is stored", () -> !stores.mysql().tell(query).equals("0"));
+            pollSlowly(
+                    pattern + " is stored", () -> !stores.mysql().query(query).equals("0"));
         }
         node.kill();
     }

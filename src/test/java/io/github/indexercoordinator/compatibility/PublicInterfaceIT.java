@@ -30,7 +30,7 @@ final class PublicInterfaceIT {
             scenario.play();
             scenario.observeProblems();
             // Some fields appear only if the history may be incomplete.
-            stores.redis().tell("DEL", "indexer:history:completeness");
+            stores.redis().command("DEL", "indexer:history:completeness");
             scenario.observeInterfaces();
             scenario.observeSocket(socket);
             observed = scenario.observations();

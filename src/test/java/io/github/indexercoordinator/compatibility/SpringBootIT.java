@@ -130,7 +130,7 @@ final class SpringBootIT {
         copyExample(BOOT_3, "4.2.22.Final");
         addDependency("org.springframework.boot", "spring-boot-starter-web");
         maven("-Dmaven.test.skip");
-        stores.redis().tell("ACL", "SETUSER", "app", "on", ">secret", "~*", "&*", "+@all");
+        stores.redis().command("ACL", "SETUSER", "app", "on", ">secret", "~*", "&*", "+@all");
         String mistyped = stores.redisServer().uri().replace("//", "//app:mistyped@");
         int port = Ports.free();
         start("app", Map.of("REDIS_URL", mistyped, "SERVER_ADDRESS", "127.0.0.1", "SERVER_PORT", "" + port));
@@ -138,7 +138,7 @@ final class SpringBootIT {
 
         assertThat(healthStatus(port)).as("health with a wrong password").isEqualTo(503);
 
-        stores.redis().tell("ACL", "SETUSER", "app", ">mistyped");
+        stores.redis().command("ACL", "SETUSER", "app", ">mistyped");
         pollSlowly("the application is healthy", () -> healthStatus(port) == 200);
     }
 
@@ -169,7 +169,7 @@ final class SpringBootIT {
                 .contains("the HTTP server needs Netty 4.2.16 or newer, but found 4.2.0.Final");
         assertThat(failedStart("client", Map.of("COORDINATOR_DEFAULTS_PING", "http://127.0.0.1:" + Ports.free())))
                 .contains("target needs Netty 4.2.16");
-        stores.mysql().tell("DO 0");
+        stores.mysql().query("DO 0");
         start("plain", Map.of("COORDINATOR_MYSQL_URI", stores.mysqlUri(), "COORDINATOR_MYSQL_COMMAND_TIMEOUT", "5s"));
         awaitOutput("plain", "report succeeded");
         assertThat(output("plain")).contains("connected to MySQL").doesNotContain("ERROR", "NoSuch");
@@ -239,7 +239,7 @@ final class SpringBootIT {
         Path migrations = Files.createDirectories(folder.resolve("src/main/resources/db/migration"));
         Files.writeString(migrations.resolve("V1__reports.sql"), "CREATE TABLE reports (id INT);");
         maven("-Dmaven.test.skip");
-        stores.mysql().tell("DO 0");
+        stores.mysql().query("DO 0");
         URI database = URI.create(stores.mysqlUri());
         return Map.of(
                 "COORDINATOR_MYSQL_URI", database.toString(),
@@ -271,7 +271,7 @@ final class SpringBootIT {
 
     @CanIgnoreReturnValue
     private Process start(String node, Map<String, String> settings) throws Exception {
-        stores.redis().tell("PING");
+        stores.redis().command("PING");
         ProcessBuilder application = Programs.java(
                 "-XX:TieredStopAtLevel=1",
                 "-jar",

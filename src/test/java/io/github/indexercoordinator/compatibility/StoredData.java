@@ -55,12 +55,12 @@ final class StoredData {
                     command.set(2, Long.parseLong(command.getString(2)) - age.toMillis());
                 }
                 stores.redis()
-                        .tell(command.getString(0), command.stream().skip(1).toArray());
+                        .command(command.getString(0), command.stream().skip(1).toArray());
             }
         }
         if (setup.hasMysql()) {
             String sql = absolute(release.read(prefix + sqlFixture(setup)), now).strip();
-            stores.mysql().tell(sql.replace(DATABASE, stores.mysql().tell("SELECT DATABASE()")));
+            stores.mysql().query(sql.replace(DATABASE, stores.mysql().query("SELECT DATABASE()")));
         }
     }
 
@@ -105,23 +105,23 @@ final class StoredData {
     private static String dump(RedisProbe redis) throws Exception {
         List<JsonArray> commands = new ArrayList<>();
         for (String key : new TreeSet<>(redis.list("KEYS", "*"))) {
-            String type = redis.tell("TYPE", key);
+            String type = redis.command("TYPE", key);
             if (type.equals("string")) {
-                commands.add(JsonArray.of("SET", key, redis.tell("GET", key)));
+                commands.add(JsonArray.of("SET", key, redis.command("GET", key)));
             } else if (type.equals("hash")) {
                 JsonArray command = JsonArray.of("HSET", key);
                 for (String field : redis.list("HKEYS", key)) {
-                    command.add(field).add(redis.tell("HGET", key, field));
+                    command.add(field).add(redis.command("HGET", key, field));
                 }
                 commands.add(command);
             } else if (type.equals("stream")) {
-                for (Response entry : Objects.requireNonNull(redis.ask("XRANGE", key, "-", "+"))) {
+                for (Response entry : Objects.requireNonNull(redis.rawCommand("XRANGE", key, "-", "+"))) {
                     JsonArray command = JsonArray.of("XADD", key, entry.get(0).toString());
                     entry.get(1).forEach(word -> command.add(word.toString()));
                     commands.add(command);
                 }
             }
-            String ttl = redis.tell("PTTL", key);
+            String ttl = redis.command("PTTL", key);
             if (!ttl.startsWith("-")) {
                 commands.add(JsonArray.of("PEXPIRE", key, ttl));
             }
@@ -132,16 +132,16 @@ final class StoredData {
     private static String dump(MysqlProbe mysql) throws Exception {
         StringBuilder sql = new StringBuilder();
         for (String table : List.of("indexer_lock", "indexer_lock_done")) {
-            String columns = mysql.tell("""
+            String columns = mysql.query("""
                     SELECT GROUP_CONCAT('QUOTE(`', column_name, '`)' ORDER BY ordinal_position)
                     FROM information_schema.columns WHERE table_schema = DATABASE() AND table_name = '%s'""".formatted(table));
             if (!columns.equals("null")) {
-                String rows = mysql.tell("SELECT GROUP_CONCAT('(', CONCAT_WS(', ', %s), ')' SEPARATOR ',\n') FROM %s"
+                String rows = mysql.query("SELECT GROUP_CONCAT('(', CONCAT_WS(', ', %s), ')' SEPARATOR ',\n') FROM %s"
                         .formatted(columns, table));
                 sql.append("INSERT INTO %s VALUES\n%s;\n".formatted(table, rows));
             }
         }
-        return sql.toString().replace(mysql.tell("SELECT DATABASE()"), DATABASE);
+        return sql.toString().replace(mysql.query("SELECT DATABASE()"), DATABASE);
     }
 
     private static String relative(String text, long now) {

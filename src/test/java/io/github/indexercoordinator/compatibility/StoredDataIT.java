@@ -84,7 +84,7 @@ final class StoredDataIT {
     @EnumSource
     void theDocumentedAclIsSufficient(Release release) throws Exception {
         StoredData.restore(release, stores, Setup.REDIS);
-        assertThat(stores.redisServer().ask(release.read("acl.txt").strip().split(" ", -1)))
+        assertThat(stores.redisServer().command(release.read("acl.txt").strip().split(" ", -1)))
                 .isEqualTo("OK");
         String yaml = stores.yaml(Setup.REDIS).replace("redis://", "redis://coordinator:PASSWORD@");
         assertScenarioState(stores.connect(yaml).stores().operations());
@@ -154,17 +154,17 @@ final class StoredDataIT {
         StoredData.restore(Release.FORMAT_1, stores, Setup.BOTH);
         List<String> keys = stores.redis().list("KEYS", "{indexer_lock:*");
         String oldColumns = "SELECT GROUP_CONCAT(fence, outcome, paused_until, pending_mark) FROM indexer_lock";
-        String rows = stores.mysql().tell(oldColumns);
+        String rows = stores.mysql().query(oldColumns);
 
         assertScenarioState(connect(Setup.BOTH));
 
         assertThat(stores.redis().list("KEYS", "*")).containsAll(keys);
-        assertThat(stores.mysql().tell(oldColumns)).isEqualTo(rows);
+        assertThat(stores.mysql().query(oldColumns)).isEqualTo(rows);
     }
 
     @Test
     void migrationKeepsAFencingTokenThatIsAheadOfTheClock() throws Exception {
-        stores.redis().tell("SET", "{indexer_lock:price}:fence", "4000000000000000");
+        stores.redis().command("SET", "{indexer_lock:price}:fence", "4000000000000000");
         LockStatus status = answer(connect(Setup.REDIS).status("price"));
         assertThat(status.ledger().fence()).isEqualTo(4_000_000_000_000_000L);
         assertThat(status.state()).isEqualTo(LockStatus.State.IDLE);
@@ -173,12 +173,12 @@ final class StoredDataIT {
     @Test
     void migrationWithoutTheAlterPrivilegeReportsTheStatementToRun() throws Exception {
         StoredData.restore(Release.FORMAT_1, stores, Setup.MYSQL);
-        stores.mysql().tell("CREATE USER IF NOT EXISTS unprivileged@'127.0.0.1'");
-        stores.mysql().tell("GRANT SELECT, INSERT, UPDATE, DELETE, CREATE ON * TO unprivileged@'127.0.0.1'");
+        stores.mysql().query("CREATE USER IF NOT EXISTS unprivileged@'127.0.0.1'");
+        stores.mysql().query("GRANT SELECT, INSERT, UPDATE, DELETE, CREATE ON * TO unprivileged@'127.0.0.1'");
         String yaml = stores.yaml(Setup.MYSQL).replace("//test@", "//unprivileged@");
 
         String error = String.valueOf(catchThrowable(() -> stores.connect(yaml)));
-        stores.mysql().tell(error.replaceFirst("(?s).*(ALTER TABLE [^;]*);.*", "$1"));
+        stores.mysql().query(error.replaceFirst("(?s).*(ALTER TABLE [^;]*);.*", "$1"));
 
         assertScenarioState(stores.connect(yaml).stores().operations());
     }
@@ -187,29 +187,29 @@ final class StoredDataIT {
     void thePauseKeyCanBeSetAndDeletedByHand() throws Exception {
         LockOperations jobs = connect(Setup.BOTH);
         answer(jobs.resume("paused"));
-        stores.redis().tell("SET", PAUSE_KEY, "why", "PX", 600_000);
+        stores.redis().command("SET", PAUSE_KEY, "why", "PX", 600_000);
         assertThat(answer(jobs.status("paused")).ledger().pause().reason()).isEqualTo("why");
 
-        stores.redis().tell("DEL", PAUSE_KEY);
+        stores.redis().command("DEL", PAUSE_KEY);
         assertThat(answer(jobs.status("paused")).remainingPause()).isEmpty();
 
-        stores.redis().tell("SET", PAUSE_KEY, "until further notice");
+        stores.redis().command("SET", PAUSE_KEY, "until further notice");
         assertThat(answer(jobs.status("paused")).remainingPause().orElseThrow()).isGreaterThan(Pause.MAX_LENGTH);
 
         answer(jobs.pause("paused", new Pause.Order(Pause.DEFAULT_LENGTH, "ops", "by command")));
-        stores.redis().tell("DEL", PAUSE_KEY);
+        stores.redis().command("DEL", PAUSE_KEY);
         assertThat(answer(jobs.status("paused")).ledger().pause().reason()).isEqualTo("by command");
     }
 
     @Test
     void aNewerFormatIsReportedAndNotOverwritten() throws Exception {
         String newer = "{\"format\":3,\"fence\":\"a.1\"}";
-        stores.redis().tell("HSET", "{indexer_lock:price}:ledger", "ledger", newer);
+        stores.redis().command("HSET", "{indexer_lock:price}:ledger", "ledger", newer);
         LockOperations jobs = connect(Setup.REDIS);
 
         assertThatThrownBy(() -> answer(jobs.resume("price"))).hasMessageContainingAll("format 3", "upgrade");
         assertThat(answer(jobs.status("price")).faults()).containsOnlyKeys("redis");
-        assertThat(stores.redis().tell("HGET", "{indexer_lock:price}:ledger", "ledger"))
+        assertThat(stores.redis().command("HGET", "{indexer_lock:price}:ledger", "ledger"))
                 .isEqualTo(newer);
     }
 
@@ -217,8 +217,8 @@ final class StoredDataIT {
     void aLedgerCutOffInsideACharacterIsReportedAndReplaced() throws Exception {
         LockOperations jobs = connect(Setup.BOTH);
         stores.redis()
-                .tell("EVAL", "redis.call('HSET', KEYS[1], 'ledger', '{\"\\195')", 1, "{indexer_lock:price}:ledger");
-        stores.mysql().tell("INSERT INTO indexer_lock (name, ledger) VALUES ('indexer_lock:price', UNHEX('7B22C3'))");
+                .command("EVAL", "redis.call('HSET', KEYS[1], 'ledger', '{\"\\195')", 1, "{indexer_lock:price}:ledger");
+        stores.mysql().query("INSERT INTO indexer_lock (name, ledger) VALUES ('indexer_lock:price', UNHEX('7B22C3'))");
         assertThat(answer(jobs.status("price")).faults()).containsOnlyKeys("redis", "mysql");
 
         answer(jobs.pause("price", new Pause.Order(Pause.DEFAULT_LENGTH, "ops", "Größe € 🚀")));

@@ -84,11 +84,11 @@ public final class TestStores implements AutoCloseable {
     public String yaml(Setup setup) throws Exception {
         String yaml = "redis: { topology: none }\n";
         if (setup.hasRedis()) {
-            redis().tell("PING");
+            redis().command("PING");
             yaml = "redis: { uris: ['%s'], commandTimeout: 5s }\n".formatted(redisServer.uri());
         }
         if (setup.hasMysql()) {
-            mysql().tell("DO 0");
+            mysql().query("DO 0");
             yaml += "mysql: { uri: '%s', commandTimeout: 5s }\n".formatted(mysqlUri());
         }
         return yaml;

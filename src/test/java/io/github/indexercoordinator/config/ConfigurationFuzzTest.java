@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 @Tag("slow")
 class ConfigurationFuzzTest {
     @FuzzTest
-    void itIsReadOrAllItsFaultsAreTold(byte[] text) throws Exception {
+    void anyInputLoadsOrIsRejectedWithAnError(byte[] text) throws Exception {
         Path file = Files.createTempFile("fuzzed", ".yaml");
         try {
             Files.write(file, text);

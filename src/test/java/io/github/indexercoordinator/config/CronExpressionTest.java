@@ -2,7 +2,7 @@ package io.github.indexercoordinator.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.indexercoordinator.config.yaml.UnfitException;
+import io.github.indexercoordinator.config.yaml.InvalidValueException;
 import java.time.LocalDateTime;
 import java.util.List;
 import java.util.Random;
@@ -71,7 +71,7 @@ class CronExpressionTest {
             text.replace(at, at + random.nextInt(4), String.valueOf(typos.charAt(random.nextInt(typos.length()))));
             try {
                 assertThat(times(text.toString())).as("%s", text).isSorted().doesNotHaveDuplicates();
-            } catch (UnfitException rejected) {
+            } catch (InvalidValueException rejected) {
                 assertThat(rejected.getMessage()).containsPattern("minute|hour|day|month|never runs");
             }
         }
@@ -100,7 +100,7 @@ class CronExpressionTest {
         };
     }
 
-    private static List<LocalDateTime> times(String text) throws UnfitException {
+    private static List<LocalDateTime> times(String text) throws InvalidValueException {
         return Stream.iterate(START, CronExpression.parse(text)::next)
                 .skip(1)
                 .limit(20)

@@ -43,7 +43,7 @@ class DocumentedConfigurationTest {
     }
 
     private static <T> void assertIsDefault(Key<T> key, String written) throws Exception {
-        assertEquals(Map.of(key.path(), key.standard()), Map.of(key.path(), ParsedYaml.value(key, written)));
+        assertEquals(Map.of(key.path(), key.defaultValue()), Map.of(key.path(), ParsedYaml.value(key, written)));
     }
 
     @Test

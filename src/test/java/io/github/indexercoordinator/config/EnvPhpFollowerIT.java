@@ -47,7 +47,7 @@ final class EnvPhpFollowerIT {
     }
 
     private record Running(LiveConfiguration live, EnvPhpFollower follower) {
-        void see(String text) throws IOException {
+        void writeAndCheck(String text) throws IOException {
             Files.writeString(follower.file(), text);
             follower.check();
         }
@@ -85,10 +85,10 @@ final class EnvPhpFollowerIT {
     @ValueSource(strings = {"second-word", ""})
     void passwordChangeInEnvPhpIsAppliedAndCanBeReverted(String password) throws Exception {
         Running node = start("");
-        node.see(ORIGINAL.replace("first-word", password));
+        node.writeAndCheck(ORIGINAL.replace("first-word", password));
         assertThat(node.password()).isEqualTo(password);
         assertThat(node.changes()).isEmpty();
-        node.see(ORIGINAL);
+        node.writeAndCheck(ORIGINAL);
         node.assertUnaffected();
     }
 
@@ -102,12 +102,12 @@ final class EnvPhpFollowerIT {
     })
     void newLoginIsReportedUntilItIsReverted(String from, String to, String key) throws Exception {
         Running node = start("");
-        node.see(ROTATED.replace(from, to));
+        node.writeAndCheck(ROTATED.replace(from, to));
         assertThat(node.changes()).containsExactly(key);
         assertThat(node.password()).isEqualTo("first-word");
-        node.see("<?php return [");
+        node.writeAndCheck("<?php return [");
         assertThat(node.changes()).containsExactly(key);
-        node.see(ORIGINAL);
+        node.writeAndCheck(ORIGINAL);
         node.assertUnaffected();
     }
 
@@ -115,7 +115,7 @@ final class EnvPhpFollowerIT {
     @ValueSource(strings = {"'table_prefix' => 'm2_',", "'table_prefix' => '',", ""})
     void newTablePrefixIsReportedDespiteExplicitSettings(String entry) throws Exception {
         for (Running node : List.of(start(""), start("mysql: { uri: 'mysql://me@db1/shop1', table: locks }"))) {
-            node.see(ORIGINAL.replace("'table_prefix' => 'm1_',", entry));
+            node.writeAndCheck(ORIGINAL.replace("'table_prefix' => 'm1_',", entry));
             assertThat(node.changes()).containsExactly("table_prefix");
         }
     }
@@ -123,8 +123,8 @@ final class EnvPhpFollowerIT {
     @Test
     void explicitUriIgnoresTheShopsLogin() throws Exception {
         Running node = start("mysql: { uri: 'mysql://user1@db1/shop1', password: first-word }");
-        node.see(ROTATED);
-        node.see(ROTATED.replace("db1", "db2"));
+        node.writeAndCheck(ROTATED);
+        node.writeAndCheck(ROTATED.replace("db1", "db2"));
         node.assertUnaffected();
         assertThat(EnvPhpFollower.of(new LiveConfiguration(load("mysql: { uri: '' }")), InstantSource.system()))
                 .isEmpty();
@@ -135,9 +135,9 @@ final class EnvPhpFollowerIT {
     void explicitPasswordStaysButAMoveIsReported(String yaml) throws Exception {
         Files.writeString(folder.resolve("password"), "first-word");
         Running node = start(yaml);
-        node.see(ROTATED);
+        node.writeAndCheck(ROTATED);
         node.assertUnaffected();
-        node.see(ROTATED.replace("db1", "db2"));
+        node.writeAndCheck(ROTATED.replace("db1", "db2"));
         assertThat(node.follower().change().orElseThrow().passwordIsConfigured())
                 .isTrue();
     }
@@ -146,7 +146,7 @@ final class EnvPhpFollowerIT {
     void databaseThatWasUnknownAtTheStartIsReported() throws Exception {
         Files.writeString(file, ORIGINAL.replace("db1", ""));
         Running node = start("");
-        node.see(ORIGINAL);
+        node.writeAndCheck(ORIGINAL);
         assertThat(node.changes()).contains("host");
     }
 
@@ -154,23 +154,23 @@ final class EnvPhpFollowerIT {
     void everyNewPasswordIsMaskedEvenInARunningJob() throws Exception {
         Running node = start("");
         Redactor ofRun = node.live().redactor().with(Map.of());
-        node.see(ROTATED);
-        node.see(ORIGINAL.replace("first-word", "third-word").replace("db1", "db2"));
-        node.see(ORIGINAL);
+        node.writeAndCheck(ROTATED);
+        node.writeAndCheck(ORIGINAL.replace("first-word", "third-word").replace("db1", "db2"));
+        node.writeAndCheck(ORIGINAL);
         assertThat(ofRun.redact("first-word second-word third-word")).isEqualTo("*** *** ***");
     }
 
     @Test
     void unrelatedEditsAndIncompleteEnvPhpFilesAreIgnored() throws Exception {
         Running node = start("");
-        node.see(ORIGINAL.replace("'config' => 1", "'config' => 0"));
+        node.writeAndCheck(ORIGINAL.replace("'config' => 1", "'config' => 0"));
         Files.delete(file);
         node.follower().check();
         for (int length = 0; length < ROTATED.length(); length++) {
-            node.see(ROTATED.substring(0, length));
+            node.writeAndCheck(ROTATED.substring(0, length));
             node.assertUnaffected();
         }
-        node.see(ORIGINAL.replace("]],", "]]"));
+        node.writeAndCheck(ORIGINAL.replace("]],", "]]"));
         node.assertUnaffected();
     }
 
@@ -187,7 +187,7 @@ final class EnvPhpFollowerIT {
     void envPhpValueThatCannotBeEvaluatedIsIgnored(String expression) throws Exception {
         for (Running node : List.of(start(""), startWithPhp())) {
             for (String value : List.of("'db1'", "'shop1'", "'user1'", "'first-word'", "'m1_'")) {
-                node.see(ORIGINAL.replace(value, expression));
+                node.writeAndCheck(ORIGINAL.replace(value, expression));
                 node.assertUnaffected();
             }
         }
@@ -196,7 +196,7 @@ final class EnvPhpFollowerIT {
     @Test
     void moveIsReportedAlthoughThePasswordCannotBeEvaluated() throws Exception {
         Running node = start("");
-        node.see(ORIGINAL.replace("db1", "db2").replace("'first-word'", "getenv('PASSWORD')"));
+        node.writeAndCheck(ORIGINAL.replace("db1", "db2").replace("'first-word'", "getenv('PASSWORD')"));
         assertThat(node.changes()).containsExactly("host");
     }
 
@@ -213,7 +213,7 @@ final class EnvPhpFollowerIT {
     void differentSpellingOfTheAddressIsNoMove(String before, String after) throws Exception {
         Files.writeString(file, ORIGINAL.replace("db1", before));
         Running node = start("");
-        node.see(ROTATED.replace("db1", after));
+        node.writeAndCheck(ROTATED.replace("db1", after));
         assertThat(node.changes()).isEmpty();
         assertThat(node.password()).isEqualTo("second-word");
     }
@@ -221,7 +221,7 @@ final class EnvPhpFollowerIT {
     @Test
     void databasePortWithoutAHostIsIgnored() throws Exception {
         Running node = startWithPhp();
-        node.see(ORIGINAL.replace("'db1'", "getenv('UNSET') . ':3306'"));
+        node.writeAndCheck(ORIGINAL.replace("'db1'", "getenv('UNSET') . ':3306'"));
         node.assertUnaffected();
     }
 
@@ -229,7 +229,7 @@ final class EnvPhpFollowerIT {
     void fileIncludedByEnvPhpIsFollowed() throws Exception {
         Running node = startWithPhp();
         Files.writeString(file.resolveSibling("real.php"), ROTATED.replace("m1_", ""));
-        node.see("<?php @include 'optional.php'; return require __DIR__ . '/real.php';");
+        node.writeAndCheck("<?php @include 'optional.php'; return require __DIR__ . '/real.php';");
         assertThat(node.password()).isEqualTo("second-word");
         assertThat(node.changes()).containsExactly("table_prefix");
     }

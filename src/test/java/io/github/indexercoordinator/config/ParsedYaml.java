@@ -3,8 +3,8 @@ package io.github.indexercoordinator.config;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.indexercoordinator.config.yaml.InvalidValueException;
 import io.github.indexercoordinator.config.yaml.Place;
-import io.github.indexercoordinator.config.yaml.UnfitException;
 import java.nio.file.Path;
 import java.util.Map;
 
@@ -21,12 +21,12 @@ final class ParsedYaml {
     }
 
     /** Returns the value of a key, which the document must contain. */
-    static <T> T value(Key<T> key, Document document) throws UnfitException {
+    static <T> T value(Key<T> key, Document document) throws InvalidValueException {
         return key.type().read(requireNonNull(document.values().get(key.path()), key.path()));
     }
 
     /** Parses YAML text as a value of the given key. */
-    static <T> T value(Key<T> key, String written) throws ConfigurationException, UnfitException {
+    static <T> T value(Key<T> key, String written) throws ConfigurationException, InvalidValueException {
         String nested = "{" + key.path().replace(".", ": {") + ": " + written;
         return value(key, document(nested + "}".repeat(key.path().split("\\.", -1).length)));
     }

@@ -42,11 +42,11 @@ final class ScheduleTest {
         Schedule schedule = schedule(expression, zone);
         List<Instant> expected =
                 Arrays.stream(slots.split(" ")).map(ScheduleTest::instant).toList();
-        List<Instant> come = new ArrayList<>();
-        for (Instant last = instant(after); come.size() < expected.size(); last = come.get(come.size() - 1)) {
-            come.add(schedule.next(last));
+        List<Instant> actual = new ArrayList<>();
+        for (Instant last = instant(after); actual.size() < expected.size(); last = actual.get(actual.size() - 1)) {
+            actual.add(schedule.next(last));
         }
-        assertEquals(expected, come);
+        assertEquals(expected, actual);
     }
 
     private static Instant instant(String minutes) {

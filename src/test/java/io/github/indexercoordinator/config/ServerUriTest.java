@@ -3,9 +3,9 @@ package io.github.indexercoordinator.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.github.indexercoordinator.config.yaml.Given;
+import io.github.indexercoordinator.config.yaml.InvalidValueException;
 import io.github.indexercoordinator.config.yaml.Place;
-import io.github.indexercoordinator.config.yaml.UnfitException;
+import io.github.indexercoordinator.config.yaml.RawValue;
 import io.github.indexercoordinator.store.link.RedisAddress;
 import java.time.Duration;
 import java.util.List;
@@ -43,7 +43,7 @@ class ServerUriTest {
             try {
                 assertThat(ServerUri.parse(read("redis://u:" + password + "@" + host + "/0")))
                         .isEqualTo(new ServerUri("redis", "u", new Secret(password), host, -1, "/0"));
-            } catch (UnfitException ambiguous) {
+            } catch (InvalidValueException ambiguous) {
                 assertThat(password).containsPattern("@.*/");
                 assertThat(ambiguous.getMessage())
                         .as(password)
@@ -62,7 +62,7 @@ class ServerUriTest {
                 assertThat(RedisAddress.of(read(text.toString()), Duration.ofSeconds(1), "test")
                                 .hostAndPort())
                         .doesNotContain("hunter2");
-            } catch (UnfitException rejected) {
+            } catch (InvalidValueException rejected) {
                 assertThat(rejected.getMessage()).doesNotContain("hunter2");
             }
         }
@@ -103,9 +103,9 @@ class ServerUriTest {
         assertThat(ServerUri.parse(read("redis://" + address)).host()).isEqualTo("cache");
     }
 
-    private static String read(String text) throws UnfitException {
+    private static String read(String text) throws InvalidValueException {
         return StoreUri.redis()
-                .read(new Given.Items(Place.variable("TEST"), List.of(text)))
+                .read(new RawValue.Items(Place.variable("TEST"), List.of(text)))
                 .get(0);
     }
 

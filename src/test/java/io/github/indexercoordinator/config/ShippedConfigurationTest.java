@@ -3,7 +3,7 @@ package io.github.indexercoordinator.config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.github.indexercoordinator.config.yaml.UnfitException;
+import io.github.indexercoordinator.config.yaml.InvalidValueException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,7 +77,7 @@ class ShippedConfigurationTest {
         return Files.readString(SHIPPED).replaceAll("(?m)^( *)#(\\S|  +\\w)", "$1$2");
     }
 
-    private static <T> void assertIsDefault(Key<T> key, Document document) throws UnfitException {
-        assertEquals(key.standard(), ParsedYaml.value(key, document), key.path());
+    private static <T> void assertIsDefault(Key<T> key, Document document) throws InvalidValueException {
+        assertEquals(key.defaultValue(), ParsedYaml.value(key, document), key.path());
     }
 }

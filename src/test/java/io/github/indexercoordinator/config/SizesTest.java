@@ -3,7 +3,7 @@ package io.github.indexercoordinator.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.github.indexercoordinator.config.yaml.UnfitException;
+import io.github.indexercoordinator.config.yaml.InvalidValueException;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,6 +26,6 @@ final class SizesTest {
     @ParameterizedTest
     @ValueSource(strings = {"20", "-1MB", "1.000MB", "MB", "20 m b", "999999999999TB"})
     void ambiguousOrHugeSizeIsRefused(String text) {
-        assertThatThrownBy(() -> Sizes.read(text)).isInstanceOf(UnfitException.class);
+        assertThatThrownBy(() -> Sizes.read(text)).isInstanceOf(InvalidValueException.class);
     }
 }

@@ -17,17 +17,17 @@ import org.junit.jupiter.api.Test;
 final class MagentoDemoIT {
     @Test
     void magentoCronJobsCollideUntilTheyUseTheCoordinator() throws Exception {
-        ByteArrayOutputStream told = new ByteArrayOutputStream();
-        Narrator narrator = new Narrator(new PrintStream(told, true, StandardCharsets.UTF_8), false);
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
+        Narrator narrator = new Narrator(new PrintStream(output, true, StandardCharsets.UTF_8), false);
         try (Site site = new Site("magento-demo")) {
             site.startRedis();
             int port = site.redis().port();
             try (EventFeed events = new EventFeed(new RespConnection(port), narrator::event);
                     RedisShell redis = new RedisShell(new RespConnection(port), narrator)) {
-                new MagentoStory(site, MariadbProcess.shared(), narrator, events, redis).tell();
+                new MagentoStory(site, MariadbProcess.shared(), narrator, events, redis).play();
             }
         }
-        String story = told.toString(StandardCharsets.UTF_8);
+        String story = output.toString(StandardCharsets.UTF_8);
         assertTrue(story.contains("1213 Deadlock found"), story);
         assertTrue(story.contains("takeover from"), story);
     }

@@ -48,7 +48,7 @@ final class BackupLockIT {
                                 + Fleet.settings("10s", "price", "long"));
                 awaitMysqlGauge(nodes, 1);
                 nodes.get(0).request("long", "before");
-                backup.tell("FLUSH TABLES WITH READ LOCK");
+                backup.query("FLUSH TABLES WITH READ LOCK");
                 awaitMysqlGauge(nodes, 0);
                 for (Node node : nodes) {
                     node.awaitOutageOfAllNodes();
@@ -62,7 +62,7 @@ final class BackupLockIT {
                 // A session that is being closed can still be listed together with its replacement.
                 assertThat(peak).isLessThanOrEqualTo(NODES * (SESSIONS_PER_NODE + 1));
                 assertThat(mysqlRecoveries(nodes)).isEqualTo(recoveries);
-                backup.tell("UNLOCK TABLES");
+                backup.query("UNLOCK TABLES");
                 awaitMysqlGauge(nodes, 1);
                 assertThat(run(nodes.get(1), "after")).containsExactly("redis", "mysql");
                 assertThat(fleet.count("lock-lost", "long")).isZero();
@@ -78,7 +78,7 @@ final class BackupLockIT {
         int peak = 0;
         for (int round = 0; System.nanoTime() < end; round++) {
             assertThat(run(nodes.get(round % NODES), "round-" + round)).containsExactly("redis");
-            peak = Math.max(peak, backup.others().size());
+            peak = Math.max(peak, backup.otherSessions().size());
             holder.await(holder.count("heartbeat", "long") + 2, "heartbeat", "long");
         }
         return peak;

@@ -51,7 +51,7 @@ final class BurstIT {
         try (MariadbProcess mysql = new MariadbProcess().start();
                 FaultProxy proxy = new FaultProxy("127.0.0.1", mysql.port())) {
 
-            assertAllDecided(NO_REDIS + mysqlAt(proxy.port()), JOBS, () -> proxy.distant(Duration.ofMillis(8)));
+            assertAllDecided(NO_REDIS + mysqlAt(proxy.port()), JOBS, () -> proxy.setLatency(Duration.ofMillis(8)));
         }
     }
 
@@ -60,7 +60,7 @@ final class BurstIT {
         String uri = MariadbProcess.uri(port, "burst");
         Vertx vertx = Vertx.vertx();
         try (MysqlProbe admin = new MysqlProbe(vertx, uri)) {
-            admin.tell("CREATE DATABASE IF NOT EXISTS burst");
+            admin.query("CREATE DATABASE IF NOT EXISTS burst");
         } finally {
             vertx.close().await();
         }

@@ -73,7 +73,8 @@ final class CacheWarmersIT {
     @Test
     void theConsumerGroupCatchesUpAndIsCreatedAgainAfterDataLoss() throws Exception {
         assumeInstalled("redis-cli", "jq");
-        redis.ask(documented("ACL SETUSER warmer ").replace(">PASSWORD", ">pw").split(" ", -1));
+        redis.command(
+                documented("ACL SETUSER warmer ").replace(">PASSWORD", ">pw").split(" ", -1));
         String command =
                 documented("from-stream.sh ").replace("PASSWORD", "pw").replace("redis://127.0.0.1:6379", redis.uri());
         start(command);
@@ -82,7 +83,8 @@ final class CacheWarmersIT {
         awaitWarmings(2);
         eventually(
                 "the event is acknowledged",
-                () -> redis.ask("XPENDING", "indexer:history", "warm-import").startsWith("[0,"));
+                () -> redis.command("XPENDING", "indexer:history", "warm-import")
+                        .startsWith("[0,"));
 
         stopWarmers();
         runImport();
@@ -90,10 +92,10 @@ final class CacheWarmersIT {
         awaitWarmings(3);
 
         stopWarmers();
-        redis.ask("DEL", "indexer:history");
+        redis.command("DEL", "indexer:history");
         start(command);
         awaitWarmings(4);
-        assertThat(redis.ask("ACL", "LOG")).isEqualTo("[]");
+        assertThat(redis.command("ACL", "LOG")).isEqualTo("[]");
     }
 
     @Test
@@ -110,7 +112,7 @@ final class CacheWarmersIT {
         awaitWarmings(1);
 
         stopWarmers();
-        redis.ask("DEL", "indexer:history");
+        redis.command("DEL", "indexer:history");
         start(command);
         eventually("the gap has caused a warming", () -> warmings("script") >= 2);
     }

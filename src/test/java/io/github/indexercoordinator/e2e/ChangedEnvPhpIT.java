@@ -37,7 +37,7 @@ final class ChangedEnvPhpIT {
     ChangedEnvPhpIT(@TempDir Path folder) throws Exception {
         this.folder = folder;
         shop = StandInShop.open(MariadbProcess.shared(), "followed", "m2_", 1);
-        shop.tell("CREATE OR REPLACE USER follower@'127.0.0.1' IDENTIFIED BY 'first-word';"
+        shop.execute("CREATE OR REPLACE USER follower@'127.0.0.1' IDENTIFIED BY 'first-word';"
                 + " GRANT ALL ON followed.* TO follower@'127.0.0.1'");
         release("one", "followed", "first-word");
         messages = Files.createFile(folder.resolve("messages"));
@@ -75,7 +75,7 @@ final class ChangedEnvPhpIT {
     }
 
     private void refuseOldLogin() throws Exception {
-        shop.tell("ALTER USER follower@'127.0.0.1' IDENTIFIED BY 'second-word'; KILL USER follower");
+        shop.execute("ALTER USER follower@'127.0.0.1' IDENTIFIED BY 'second-word'; KILL USER follower");
         pollSlowly("MySQL refuses the login", () -> status().contains("Access denied"));
     }
 

@@ -39,11 +39,11 @@ final class ChangedPasswordIT {
     void runSurvivesARedisPasswordChange() throws Exception {
         try (RedisProcess redis = new RedisProcess().start()) {
             RedisProbe probe = new RedisProbe(vertx, redis.uri());
-            probe.tell("acl", "setuser", "node", "on", ">one", "allkeys", "allchannels", "+@all");
-            aRunGoesOn(
+            probe.command("acl", "setuser", "node", "on", ">one", "allkeys", "allchannels", "+@all");
+            assertRunSurvivesChange(
                     "redis: { uris: [\"%s\"], username: node, passwordFile: %s }".formatted(redis.uri(), "%s"), () -> {
-                        probe.tell("acl", "setuser", "node", "resetpass", ">two");
-                        return probe.tell("client", "kill", "user", "node");
+                        probe.command("acl", "setuser", "node", "resetpass", ">two");
+                        return probe.command("client", "kill", "user", "node");
                     });
         }
     }
@@ -52,13 +52,13 @@ final class ChangedPasswordIT {
     void runSurvivesAMysqlPasswordChange() throws Exception {
         String uri = MariadbProcess.shared().uri("passwords");
         try (MysqlProbe probe = new MysqlProbe(vertx, uri)) {
-            probe.tell(
+            probe.query(
                     "CREATE OR REPLACE USER node@'127.0.0.1' IDENTIFIED BY 'one'; GRANT ALL ON *.* TO node@'127.0.0.1'");
-            aRunGoesOn(
+            assertRunSurvivesChange(
                     "redis: { topology: none }%nmysql: { uri: \"%s\", passwordFile: %s }"
                             .formatted(uri.replace("//test@", "//node@"), "%s"),
                     () -> {
-                        probe.tell("ALTER USER node@'127.0.0.1' IDENTIFIED BY 'two'");
+                        probe.query("ALTER USER node@'127.0.0.1' IDENTIFIED BY 'two'");
                         probe.killOthers();
                         return "";
                     });
@@ -69,15 +69,15 @@ final class ChangedPasswordIT {
     void refusedLoginIsReportedAlthoughTheOutageBeganWithADisconnect() throws Exception {
         try (RedisProcess redis = new RedisProcess().start()) {
             RedisProbe probe = new RedisProbe(vertx, redis.uri());
-            probe.tell("acl", "setuser", "node", "on", ">one", "allkeys", "allchannels", "+@all");
+            probe.command("acl", "setuser", "node", "on", ">one", "allkeys", "allchannels", "+@all");
             String store = "redis: { uris: ['%s'], username: node, password: one }\n".formatted(redis.uri());
             Node node = new Node(Fleet.configuration("web1", store + Fleet.settings("20s", "price")));
             try {
                 node.deploy();
                 node.awaitReady();
 
-                probe.tell("acl", "setuser", "node", "resetpass", ">two");
-                probe.tell("client", "kill", "user", "node");
+                probe.command("acl", "setuser", "node", "resetpass", ">two");
+                probe.command("client", "kill", "user", "node");
 
                 eventually(
                         "the problem names the login",
@@ -91,7 +91,7 @@ final class ChangedPasswordIT {
         }
     }
 
-    private void aRunGoesOn(String store, Callable<?> change) throws Exception {
+    private void assertRunSurvivesChange(String store, Callable<?> change) throws Exception {
         Path password = Files.writeString(folder.resolve("password"), "one\n");
         Node node = new Node(
                 Fleet.configuration("web1", store.formatted(password) + "\n" + Fleet.settings("20s", "price")));

@@ -19,7 +19,7 @@ final class ChannelLog {
      */
     static EventLog on(RespConnection connection) throws IOException {
         EventLog log = new EventLog();
-        if (!(connection.ask("PSUBSCRIBE", CHANNELS) instanceof List<?>)) {
+        if (!(connection.command("PSUBSCRIBE", CHANNELS) instanceof List<?>)) {
             throw new IOException("Redis did not confirm the subscription");
         }
         Thread listener = new Thread(() -> listen(connection, log), "channel-log");

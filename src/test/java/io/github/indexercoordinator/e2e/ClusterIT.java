@@ -50,8 +50,8 @@ final class ClusterIT {
         }
         nodes.get(0).request("price", "long");
         command = nodes.get(0).command("price");
-        work.askOf(nodes);
-        work.goesOn();
+        work.startTriggering(nodes);
+        work.awaitProgress();
     }
 
     @AfterEach
@@ -68,7 +68,7 @@ final class ClusterIT {
         RedisProcess before = redis.owner(LOCK);
         redis.move(LOCK);
         assertFalse(before.equals(redis.owner(LOCK)));
-        allGoesOn();
+        assertAllRunsContinue();
     }
 
     @Test
@@ -76,14 +76,14 @@ final class ClusterIT {
         RedisProcess primary = redis.owner(LOCK);
         primary.kill();
         eventually("its replica has the slot", () -> RedisCluster.owns(redis.replica(primary), LOCK));
-        allGoesOn();
+        assertAllRunsContinue();
     }
 
-    private void allGoesOn() throws Exception {
-        work.goesOn();
+    private void assertAllRunsContinue() throws Exception {
+        work.awaitProgress();
         work.check();
         assertFalse(command.stopped().isComplete());
-        assertTrue(redis.owner(LOCK).ask("GET", LOCK).startsWith("web1:"));
+        assertTrue(redis.owner(LOCK).command("GET", LOCK).startsWith("web1:"));
         command.exit(0);
         assertEquals(
                 "succeeded", nodes.get(0).events().first("released", "price").getString("outcome"));

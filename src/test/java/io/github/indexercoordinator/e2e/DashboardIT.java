@@ -106,11 +106,11 @@ final class DashboardIT {
         assertEquals(List.of(), page.problems());
     }
 
-    private void tabTo(String there) throws Exception {
-        for (int i = 0; i < 60 && !Boolean.TRUE.equals(page.value(there)); i++) {
+    private void tabTo(String focusCondition) throws Exception {
+        for (int i = 0; i < 60 && !Boolean.TRUE.equals(page.value(focusCondition)); i++) {
             page.press("Tab");
         }
-        assertEquals(true, page.value(there), there);
+        assertEquals(true, page.value(focusCondition), focusCondition);
     }
 
     @Test
@@ -258,7 +258,7 @@ final class DashboardIT {
 
     @Test
     void axeFindsNoSeriousAccessibilityViolation() throws Exception {
-        page.liftPolicy();
+        page.bypassContentSecurityPolicy();
         open();
         node.request("price", "t-1");
         node.request("price", "t-2");
@@ -650,7 +650,7 @@ final class DashboardIT {
     }
 
     private void write(String stream, Instant at, JsonObject event) throws Exception {
-        fleet.probe().tell("XADD", stream, at.toEpochMilli() + "-0", "event", event.encode());
+        fleet.probe().command("XADD", stream, at.toEpochMilli() + "-0", "event", event.encode());
     }
 
     private static JsonObject event(String name, String node, Instant at) {
@@ -679,10 +679,10 @@ final class DashboardIT {
         String markup = "<img src=x onerror=alert(1)>";
         JsonObject event =
                 event("released", markup, Instant.now()).put("indexer", markup).put("outcome", markup);
-        fleet.probe().tell("PUBLISH", "indexer:events:released:price", event.encode());
+        fleet.probe().command("PUBLISH", "indexer:events:released:price", event.encode());
         JsonObject down =
                 event("store-down", markup, Instant.now()).put("store", markup).put("error", markup);
-        fleet.probe().tell("PUBLISH", "indexer:events:store-down", down.encode());
+        fleet.probe().command("PUBLISH", "indexer:events:store-down", down.encode());
         page.click("#runs-table-box summary");
         page.awaitText("#runs-table", markup);
         page.awaitText("#said", markup + " cannot use " + markup);
@@ -693,20 +693,20 @@ final class DashboardIT {
     @Test
     void dashboardReportsALostConnectionAndCatchesUpAfterReconnecting() throws Exception {
         int port = URI.create(node.url()).getPort();
-        FaultProxy way = new FaultProxy("127.0.0.1", port);
+        FaultProxy proxy = new FaultProxy("127.0.0.1", port);
         try {
-            open("http://127.0.0.1:" + way.port());
+            open("http://127.0.0.1:" + proxy.port());
             page.awaitText("#connection", "live");
-            way.refuse(true);
-            way.reset();
+            proxy.refuse(true);
+            proxy.reset();
             page.awaitText("#stale", "Last updated at");
             node.request("price", "t-1");
-            way.refuse(false);
+            proxy.refuse(false);
             page.awaitText("#connection", "live");
             page.awaitText(PRICE + " .badge", "running on web1");
             page.await("document.getElementById('stale').hidden");
         } finally {
-            way.close();
+            proxy.close();
         }
     }
 }

@@ -94,7 +94,8 @@ final class DashboardJobsIT {
                     .put("runId", UUID.randomUUID().toString())
                     .put("at", historyTime.toString())
                     .put("durationMs", duration);
-            fleet.probe().tell("XADD", "indexer:history", historyTime.toEpochMilli() + "-0", "event", event.encode());
+            fleet.probe()
+                    .command("XADD", "indexer:history", historyTime.toEpochMilli() + "-0", "event", event.encode());
         }
     }
 
@@ -103,7 +104,7 @@ final class DashboardJobsIT {
         String hour = Instant.now().minus(Duration.ofHours(9)).toString().split(":", 2)[0];
         for (String name : List.of("web1", "web2")) {
             fleet.probe()
-                    .tell(
+                    .command(
                             "HSET",
                             "indexer:history:skips:" + hour + "Z",
                             JsonArray.of("gaps", name, "paused", "").encode(),
@@ -119,7 +120,7 @@ final class DashboardJobsIT {
                 node.request("gaps", id);
                 fleet.node("web2").request("gaps", id);
             }
-            assertThat(node.intervene("DELETE", "/api/pauses/gaps")).contains("gaps");
+            assertThat(node.httpWithToken("DELETE", "/api/pauses/gaps")).contains("gaps");
             run("gaps", 0);
         }
         String lastId = node.events().of("lock-won", "gaps").get(1).getString("triggerId");
@@ -128,7 +129,7 @@ final class DashboardJobsIT {
         }
         eventually(
                 "all skips are stored",
-                () -> fleet.probe().tell("XLEN", "indexer:history:skips").equals("22"));
+                () -> fleet.probe().command("XLEN", "indexer:history:skips").equals("22"));
     }
 
     @AfterAll
@@ -203,7 +204,7 @@ final class DashboardJobsIT {
 
         pause(node, "prices");
         trigger("prices");
-        assertThat(node.intervene("DELETE", "/api/pauses/prices")).contains("prices");
+        assertThat(node.httpWithToken("DELETE", "/api/pauses/prices")).contains("prices");
         run("prices", 0);
         page.awaitText("#details tbody", "succeeded");
         assertThat(page.text("#skips")).contains("Updating", "paused").doesNotContain("None recorded");
@@ -211,7 +212,7 @@ final class DashboardJobsIT {
         eventually(
                 "the skip is stored",
                 () -> fleet.probe()
-                        .tell("XRANGE", "indexer:history:skips", "-", "+")
+                        .command("XRANGE", "indexer:history:skips", "-", "+")
                         .contains("prices"));
         page.run("frozenTime += 3000; null");
         page.awaitText("#skips", "1 trigger skipped");
@@ -400,7 +401,7 @@ final class DashboardJobsIT {
     }
 
     private static void pause(Node server, String job) throws Exception {
-        assertThat(server.intervene("PUT", "/api/pauses/" + job)).contains("remainingMs");
+        assertThat(server.httpWithToken("PUT", "/api/pauses/" + job)).contains("remainingMs");
     }
 
     private void trigger(String job) {

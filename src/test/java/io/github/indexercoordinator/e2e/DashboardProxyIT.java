@@ -47,7 +47,7 @@ final class DashboardProxyIT {
             Nginx nginx = startNginx(web1);
             try {
                 BrowserPage page = browser.page();
-                assertThat(Eventually.persistently(() -> status(throughProxy("api/status"))))
+                assertThat(Eventually.retryUntilSuccess(() -> status(throughProxy("api/status"))))
                         .isEqualTo(401);
                 page.open("http://alice:secret@" + PUBLIC_HOST + ":" + port + PREFIX);
                 page.await("document.body.dataset.ready === 'true'");

@@ -88,7 +88,7 @@ final class DashboardRunPageIT {
 
     private void write(Instant at, JsonObject event) throws Exception {
         String json = event.put("at", at.toString()).encode();
-        fleet.probe().tell("XADD", "indexer:history", at.toEpochMilli() + "-0", "event", json);
+        fleet.probe().command("XADD", "indexer:history", at.toEpochMilli() + "-0", "event", json);
     }
 
     @BeforeEach

@@ -48,9 +48,9 @@ final class DashboardStoryIT {
                 page.await("document.body.dataset.ready === 'true'");
                 page.click("#runs-table-box summary");
 
-                aRaceAndASkip(page, web1, web2);
-                aCrashAndATakeover(page, web1, web2);
-                aStoreThatIsDown(page, web1);
+                showRaceAndSkip(page, web1, web2);
+                showCrashAndTakeover(page, web1, web2);
+                showStoreOutage(page, web1);
 
                 assertEquals(List.of(), page.problems());
             } finally {
@@ -59,7 +59,7 @@ final class DashboardStoryIT {
         }
     }
 
-    private void aRaceAndASkip(BrowserPage page, Node web1, RealNode web2) throws Exception {
+    private void showRaceAndSkip(BrowserPage page, Node web1, RealNode web2) throws Exception {
         fleet.trigger("stock", "t-1");
         page.awaitText(row("stock") + " .badge", "running on web");
         awaitSkip(page, "stock", "web");
@@ -79,7 +79,7 @@ final class DashboardStoryIT {
         page.await("location.hash === ''");
     }
 
-    private static void aCrashAndATakeover(BrowserPage page, Node web1, RealNode web2) throws Exception {
+    private static void showCrashAndTakeover(BrowserPage page, Node web1, RealNode web2) throws Exception {
         // The next announcement replaces this one, and web1 may take over stock too.
         page.run("""
                 window.announced = '';
@@ -95,7 +95,7 @@ final class DashboardStoryIT {
         page.awaitText(row("price") + " .badge[data-state=ok]", "idle");
     }
 
-    private void aStoreThatIsDown(BrowserPage page, Node web1) throws Exception {
+    private void showStoreOutage(BrowserPage page, Node web1) throws Exception {
         redis.kill();
         page.awaitText("[data-store=redis]", "redis: down");
         // Until the killed node counts as gone, its last heartbeat still reports both stores as up, so web1 gives it a

@@ -89,7 +89,7 @@ final class DiscoveredShopIT {
             assertEquals(1, shop.builds(one), one);
         }
         assertEquals(
-                List.of("1"), shop.ask("SELECT COUNT(*) FROM @PREFIX@indexer_lock WHERE name LIKE '%" + RULE + "'"));
+                List.of("1"), shop.query("SELECT COUNT(*) FROM @PREFIX@indexer_lock WHERE name LIKE '%" + RULE + "'"));
         assertEquals(
                 "succeeded",
                 node.events().first("released", "cataloginventory_stock").getString("outcome"));

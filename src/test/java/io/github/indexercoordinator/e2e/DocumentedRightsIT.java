@@ -4,7 +4,7 @@ import static io.github.indexercoordinator.testing.Eventually.answer;
 import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.github.indexercoordinator.testing.DocumentedRights;
+import io.github.indexercoordinator.testing.DocumentedRedisAcl;
 import io.github.indexercoordinator.testing.RedisProbe;
 import io.github.indexercoordinator.testing.RedisProcess;
 import io.github.indexercoordinator.testing.RespConnection;
@@ -33,7 +33,7 @@ final class DocumentedRightsIT {
     void start() throws Exception {
         redis.start();
         try (RespConnection admin = new RespConnection(redis.port())) {
-            assertEquals("OK", admin.ask(DocumentedRights.read()));
+            assertEquals("OK", admin.command(DocumentedRedisAcl.read()));
         }
         node = new Node(Fleet.configuration("web1", SETTINGS.formatted(redis.port())));
         node.deploy();
@@ -69,11 +69,11 @@ final class DocumentedRightsIT {
     }
 
     private void pausesAndRevokes() throws Exception {
-        node.intervene("PUT", "/api/pauses/price");
+        node.httpWithToken("PUT", "/api/pauses/price");
         assertEquals("paused", node.request("price", "t-4").getString("reason"));
-        node.intervene("DELETE", "/api/pauses/price");
+        node.httpWithToken("DELETE", "/api/pauses/price");
         assertEquals("lock-won", node.request("customer", "t-5").getString("event"));
-        node.intervene("DELETE", "/api/locks/customer");
+        node.httpWithToken("DELETE", "/api/locks/customer");
         node.events().first("lock-lost", "customer");
         node.command("customer").exit(143);
         node.events().first("released", "customer");

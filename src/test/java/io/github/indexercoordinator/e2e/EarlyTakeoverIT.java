@@ -12,9 +12,9 @@ import io.github.indexercoordinator.testing.MarkdownPage;
 import io.github.indexercoordinator.testing.MysqlProbe;
 import io.github.indexercoordinator.testing.NodeProcess;
 import io.github.indexercoordinator.testing.PhpShop;
+import io.github.indexercoordinator.testing.ProcessFinder;
 import io.github.indexercoordinator.testing.RedisProcess;
 import io.github.indexercoordinator.testing.Signal;
-import io.github.indexercoordinator.testing.Traces;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -66,7 +66,7 @@ final class EarlyTakeoverIT {
         for (NodeProcess node : nodes) {
             kill(node);
         }
-        Traces.of(folder.toString()).forEach(ProcessHandle::destroyForcibly);
+        ProcessFinder.of(folder.toString()).forEach(ProcessHandle::destroyForcibly);
         redis.close();
         answer(vertx.close());
     }
@@ -148,7 +148,7 @@ final class EarlyTakeoverIT {
         eventually(
                 reason,
                 () -> node.lastLines(200).stream().anyMatch(line -> line.contains(reason) && line.contains(job)));
-        assertThat(redis.ask("GET", "indexer_lock:" + job))
+        assertThat(redis.command("GET", "indexer_lock:" + job))
                 .contains(runs(job).get(runs(job).size() - 1));
     }
 
@@ -338,7 +338,7 @@ final class EarlyTakeoverIT {
         boolean alone = setup.endsWith("alone");
         try (MariadbProcess server = (alone ? new MariadbProcess() : MariadbProcess.mysql84()).start();
                 MysqlProbe mysql = new MysqlProbe(vertx, server.uri("shop"))) {
-            mysql.tell("CREATE TABLE work (n INT); INSERT INTO work VALUES (1), (2), (3), (4)");
+            mysql.query("CREATE TABLE work (n INT); INSERT INTO work VALUES (1), (2), (3), (4)");
             String client = server.client() + " --no-defaults -u" + server.user() + " -h127.0.0.1 -P" + server.port();
             Files.writeString(folder.resolve("once"), "mkdir begun && " + client + " shop -e '" + WORK + "'\n");
             configure(
@@ -359,7 +359,7 @@ final class EarlyTakeoverIT {
             eventually("the run is repeated", () -> runs("load").size() == 2);
 
             assertThat(mysql.runs(WORK)).isFalse();
-            assertThat(mysql.tell("SELECT COUNT(*) FROM work")).isEqualTo("4");
+            assertThat(mysql.query("SELECT COUNT(*) FROM work")).isEqualTo("4");
         }
     }
 }

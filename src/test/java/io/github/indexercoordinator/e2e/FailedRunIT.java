@@ -38,8 +38,8 @@ final class FailedRunIT {
         String path = fail(holder, "with not-a-secret: SQLSTATE[HY000] gone away");
 
         Node other = fleet.node(holder.name().equals("web1") ? "web2" : "web1");
-        eventually("the output is there", () -> other.intervene("GET", path).startsWith("with"));
-        assertEquals("with ***: SQLSTATE[HY000] gone away\n", other.intervene("GET", path));
+        eventually("the output is there", () -> other.httpWithToken("GET", path).startsWith("with"));
+        assertEquals("with ***: SQLSTATE[HY000] gone away\n", other.httpWithToken("GET", path));
         assertEquals(401, other.http("GET", path).statusCode());
     }
 
@@ -68,13 +68,14 @@ final class FailedRunIT {
         fleet.trigger("price", "t-1");
         Node holder = fleet.holder("price");
         String key = "indexer:history:outputs:price";
-        fleet.probe().tell("set", key, "in the way");
+        fleet.probe().command("set", key, "in the way");
         fail(holder, "gone away");
-        fleet.probe().tell("del", key);
+        fleet.probe().command("del", key);
 
         fleet.trigger("price", "t-2");
         fleet.holder("price").command("price").exit(0);
-        eventually("the output is there", () -> fleet.probe().tell("xlen", key).equals("1"));
+        eventually(
+                "the output is there", () -> fleet.probe().command("xlen", key).equals("1"));
     }
 
     @CanIgnoreReturnValue

@@ -51,11 +51,11 @@ final class FailoverIT {
         List<Node> nodes = fleet.start(3, SETTINGS);
         nodes.get(0).request("price", "long");
         Command command = nodes.get(0).command("price");
-        work.askOf(nodes);
-        work.goesOn();
+        work.startTriggering(nodes);
+        work.awaitProgress();
         first.handOver(second);
         fleet.moveTo(second);
-        work.goesOn();
+        work.awaitProgress();
         fleet.awaitListening();
         work.check();
         assertFalse(command.stopped().isComplete());
@@ -74,9 +74,9 @@ final class FailoverIT {
         List<Node> nodes = fleet.start(3, SETTINGS);
         Node holder = nodes.get(0);
         Node successor = nodes.get(1);
-        work.askOf(nodes);
-        work.goesOn();
-        second.ask("REPLICAOF", "NO", "ONE");
+        work.startTriggering(nodes);
+        work.awaitProgress();
+        second.command("REPLICAOF", "NO", "ONE");
         holder.request("price", "long");
         Command older = holder.command("price");
         first.kill();
@@ -91,7 +91,7 @@ final class FailoverIT {
         answer(older.stopped());
         assertEquals("taken", holder.events().first("lock-lost", "price").getString("cause"));
         older.exit(143);
-        work.goesOn();
+        work.awaitProgress();
         work.settle();
         assertFalse(next.stopped().isComplete());
         next.exit(0);

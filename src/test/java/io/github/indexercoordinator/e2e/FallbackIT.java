@@ -79,9 +79,9 @@ final class FallbackIT {
 
     /** Starts nodes, and waits until they are also connected to MySQL. */
     private List<Node> nodes(int count) throws Exception {
-        int others = mysql.others().size();
+        int others = mysql.otherSessions().size();
         List<Node> nodes = fleet.start(count, settings);
-        eventually("all have a session", () -> mysql.others().size() >= others + count);
+        eventually("all have a session", () -> mysql.otherSessions().size() >= others + count);
         return nodes;
     }
 
@@ -107,14 +107,14 @@ final class FallbackIT {
         Command command = node.command("price");
         redis.kill();
         node.events().first("store-down", null);
-        heldFor(node, TTL.plusSeconds(1));
+        awaitRenewalAfter(node, TTL.plusSeconds(1));
         assertFalse(command.stopped().isComplete(), "the run was ended although MySQL held it");
         redis.start();
         node.events().first("store-up", null);
         fleet.awaitListening();
         eventually(
                 "Redis holds it again",
-                () -> fleet.probe().tell("exists", "indexer_lock:price").equals("1"));
+                () -> fleet.probe().command("exists", "indexer_lock:price").equals("1"));
         command.exit(0);
         assertEquals("succeeded", node.events().first("released", "price").getString("outcome"));
         assertEquals(0, node.events().count("lock-lost", "price"));
@@ -127,7 +127,7 @@ final class FallbackIT {
         Command command = node.command("price");
         MARIADB.kill();
         node.events().first("store-down", null);
-        heldFor(node, TTL.plusSeconds(1));
+        awaitRenewalAfter(node, TTL.plusSeconds(1));
         assertFalse(command.stopped().isComplete(), "the run was ended although Redis held it");
         assertEquals(REDIS, node.request("stock", "t-2").getJsonArray("stores"));
         MARIADB.start();
@@ -173,7 +173,7 @@ final class FallbackIT {
         node.request("price", "t-1");
         node.command("price").exit(0);
         node.events().first("released", "price");
-        fleet.redisLink(node).distant(Duration.ofMillis(150));
+        fleet.redisLink(node).setLatency(Duration.ofMillis(150));
 
         assertEquals("duplicate", node.request("price", "t-1").getString("reason"));
         assertThat(node.undeploy().toCompletionStage()).succeedsWithin(Duration.ofSeconds(30));
@@ -213,11 +213,11 @@ final class FallbackIT {
     void runSurvivesARedisFlushAndRestoresItsLock() throws Exception {
         List<Node> nodes = nodes(2);
         JsonObject won = nodes.get(0).request("price", "t-1");
-        fleet.probe().tell("flushall");
+        fleet.probe().command("flushall");
         assertEquals("held", nodes.get(1).request("price", "t-2").getString("reason"));
         eventually(
                 "taken back",
-                () -> fleet.probe().tell("get", "indexer_lock:price").equals(won.getString("owner")));
+                () -> fleet.probe().command("get", "indexer_lock:price").equals(won.getString("owner")));
         Command command = nodes.get(0).command("price");
         assertFalse(command.stopped().isComplete());
         command.exit(0);
@@ -227,7 +227,7 @@ final class FallbackIT {
 
     @Test
     void triggerQueuedInRedisRunsOnMysqlWhenRedisIsDown() throws Exception {
-        List<Node> nodes = takingTurns();
+        List<Node> nodes = startQueueingNodes();
         long first = nodes.get(0).request("price", "t-1").getLong("fence");
         assertEquals("held", nodes.get(1).request("price", "t-2").getString("reason"));
         loseRedis(nodes);
@@ -239,7 +239,7 @@ final class FallbackIT {
 
     @Test
     void triggerQueuedInMysqlRunsOnBothStoresWhenRedisRecovers() throws Exception {
-        List<Node> nodes = takingTurns();
+        List<Node> nodes = startQueueingNodes();
         loseRedis(nodes);
         long first = nodes.get(0).request("price", "t-1").getLong("fence");
         assertEquals("queued", nodes.get(1).request("price", "t-2").getString("event"));
@@ -261,7 +261,7 @@ final class FallbackIT {
 
     @Test
     void allTriggersWaitingForAGroupRunWhileOnlyMysqlIsUp() throws Exception {
-        List<Node> nodes = takingTurns();
+        List<Node> nodes = startQueueingNodes();
         loseRedis(nodes);
         JsonObject price = nodes.get(0).request("price", "t-1");
         assertEquals("group", nodes.get(1).request("stock", "t-2").getString("reason"));
@@ -279,7 +279,7 @@ final class FallbackIT {
         assertEquals(Set.of("t-2", "t-3", "t-4"), triggers);
     }
 
-    private List<Node> takingTurns() throws Exception {
+    private List<Node> startQueueingNodes() throws Exception {
         settings = settings.replace("killGrace: 200ms", "killGrace: 200ms, minInterval: 0s")
                 .replace("directory: /tmp", "directory: /tmp, whenBusy: queue")
                 .replace("stock: {}", "stock: {}, search: {}")
@@ -323,7 +323,7 @@ final class FallbackIT {
     }
 
     /** Waits for the given time, and then for one more renewal of the lease in the remaining store. */
-    private static void heldFor(Node node, Duration time) throws Exception {
+    private static void awaitRenewalAfter(Node node, Duration time) throws Exception {
         long end = System.nanoTime() + time.toNanos();
         eventually("still held", Duration.ofSeconds(30), () -> System.nanoTime() > end);
         int before = node.events().count("heartbeat", "price");

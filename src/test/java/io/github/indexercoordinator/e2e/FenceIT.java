@@ -34,10 +34,10 @@ final class FenceIT {
 
     @Test
     void fencingTokensKeepGrowingAfterTheStoreLosesItsData() throws Exception {
-        fleet.probe().remember("price", new JsonObject().put("fence", STORED));
+        fleet.probe().setLedger("price", new JsonObject().put("fence", STORED));
         long first = run(nodes.get(0), nodes.get(1), "lock-won");
         long second = run(nodes.get(1), nodes.get(0), "lock-won");
-        fleet.probe().tell("flushall");
+        fleet.probe().command("flushall");
         long third = run(nodes.get(0), nodes.get(1), "queued");
         assertTrue(STORED < first && first < second && second < third, first + " " + second + " " + third);
     }

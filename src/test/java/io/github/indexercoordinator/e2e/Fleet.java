@@ -194,7 +194,7 @@ public final class Fleet {
     }
 
     private long listeners() throws Exception {
-        return probe.tell("client", "list")
+        return probe.command("client", "list")
                 .lines()
                 .filter(line -> line.contains("/triggers ") && line.contains("psub=1 "))
                 .count();
@@ -209,7 +209,7 @@ public final class Fleet {
 
     /** Sends one node's new Redis connections to another server. Existing connections stay open. */
     void moveTo(RedisProcess other, Node node) {
-        Objects.requireNonNull(nodes.get(node)).leadTo(other.port());
+        Objects.requireNonNull(nodes.get(node)).redirectTo(other.port());
     }
 
     /** Cuts the node off from Redis for good, by closing its proxy. */
@@ -241,7 +241,7 @@ public final class Fleet {
 
     /** Publishes a trigger to all nodes. */
     void trigger(String payload) throws Exception {
-        probe.tell("publish", TRIGGERS, payload);
+        probe.command("publish", TRIGGERS, payload);
     }
 
     /** Publishes a trigger with the given id to all nodes. */
@@ -252,14 +252,14 @@ public final class Fleet {
     /** Waits until a node holds the job's lock, and returns that node. */
     @CanIgnoreReturnValue
     Node holder(String indexer) throws Exception {
-        return holderBut(indexer, "");
+        return holderOtherThan(indexer, "");
     }
 
     /** Waits until the job's lock has an owner token other than {@code owner}, and returns the node that holds it. */
-    Node holderBut(String indexer, String owner) throws Exception {
+    Node holderOtherThan(String indexer, String owner) throws Exception {
         String[] found = {owner};
         eventually(indexer + " is locked by another than " + owner, LIMIT, () -> {
-            found[0] = probe.tell("get", "indexer_lock:" + indexer);
+            found[0] = probe.command("get", "indexer_lock:" + indexer);
             return !found[0].equals("null") && !found[0].equals(owner);
         });
         return node(found[0].substring(0, found[0].indexOf(':')));
@@ -274,7 +274,7 @@ public final class Fleet {
     }
 
     /** Returns the events of one kind that all nodes have published for the job so far. */
-    List<JsonObject> told(String kind, String indexer) {
+    List<JsonObject> events(String kind, String indexer) {
         return nodes.keySet().stream()
                 .flatMap(node -> node.events().of(kind, indexer).stream())
                 .toList();
@@ -282,7 +282,7 @@ public final class Fleet {
 
     /** Counts the events of one kind that all nodes have published for the job so far. */
     int count(String kind, String indexer) {
-        return told(kind, indexer).size();
+        return events(kind, indexer).size();
     }
 
     /**

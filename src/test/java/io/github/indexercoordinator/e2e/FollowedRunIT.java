@@ -32,7 +32,7 @@ import org.junit.jupiter.api.TestInfo;
 final class FollowedRunIT {
 
     private final RedisProcess redis = new RedisProcess();
-    private final StringWriter said = new StringWriter();
+    private final StringWriter output = new StringWriter();
     private Fleet fleet = new Fleet(redis);
     private String settings = "";
 
@@ -52,7 +52,7 @@ final class FollowedRunIT {
 
     @Test
     void triggerWaitFollowsARunThroughAHandoff() throws Exception {
-        CompletableFuture<Integer> waiting = type("trigger", "price", "--wait");
+        CompletableFuture<Integer> waiting = runCommand("trigger", "price", "--wait");
         Node first = fleet.holder("price");
         Command command = first.command("price");
         eventually("the others have skipped it", () -> fleet.count("skipped", "price") == 2);
@@ -67,22 +67,22 @@ final class FollowedRunIT {
     @Test
     @Tag(Leases.EXPIRY)
     void triggerWaitFollowsARunThroughATakeover() throws Exception {
-        CompletableFuture<Integer> waiting = type("trigger", "price", "--wait");
+        CompletableFuture<Integer> waiting = runCommand("trigger", "price", "--wait");
         Node first = fleet.holder("price");
         Command command = first.command("price");
         String owner = first.events().first("lock-won", "price").getString("owner");
         fleet.cut(first);
         answer(command.stopped());
         command.exit(143);
-        fleet.holderBut("price", owner).command("price").exit(3);
+        fleet.holderOtherThan("price", owner).command("price").exit(3);
         assertEquals(1, waiting.get(30, TimeUnit.SECONDS));
     }
 
     @Test
     void twoWaitsForTheSameTriggerIdGetTheSameResult() throws Exception {
-        CompletableFuture<Integer> one = type("trigger", "price", "--wait", "--id", "t-1");
+        CompletableFuture<Integer> one = runCommand("trigger", "price", "--wait", "--id", "t-1");
         Command command = fleet.holder("price").command("price");
-        CompletableFuture<Integer> other = type("trigger", "price", "--wait", "--id", "t-1");
+        CompletableFuture<Integer> other = runCommand("trigger", "price", "--wait", "--id", "t-1");
         eventually("all have heard both", () -> fleet.count("skipped", "price") == 5);
         command.exit(0);
         assertEquals(0, one.get(30, TimeUnit.SECONDS));
@@ -91,9 +91,9 @@ final class FollowedRunIT {
 
     @Test
     void triggerWaitExitsWith76WhenTheLockIsRevoked() throws Exception {
-        CompletableFuture<Integer> waiting = type("trigger", "price", "--wait");
+        CompletableFuture<Integer> waiting = runCommand("trigger", "price", "--wait");
         Command command = fleet.holder("price").command("price");
-        assertEquals(0, type("release", "price", "--force").get(30, TimeUnit.SECONDS));
+        assertEquals(0, runCommand("release", "price", "--force").get(30, TimeUnit.SECONDS));
         answer(command.stopped());
         assertEquals(76, waiting.get(30, TimeUnit.SECONDS));
         command.exit(143);
@@ -101,22 +101,22 @@ final class FollowedRunIT {
 
     @Test
     void logsCommandFollowsTheMaskedOutputOfARunOnAnyNode() throws Exception {
-        CompletableFuture<Integer> following = type("logs", "price", "--follow");
-        eventually("it waits", () -> said.toString().contains("waiting for its next run"));
+        CompletableFuture<Integer> following = runCommand("logs", "price", "--follow");
+        eventually("it waits", () -> output.toString().contains("waiting for its next run"));
         fleet.trigger("price", "t-1");
         Command command = fleet.holder("price").command("price");
         command.print("one with not-a-secret");
-        eventually("the line is there", () -> said.toString().contains("one with ***\n"));
+        eventually("the line is there", () -> output.toString().contains("one with ***\n"));
         command.print("two");
         command.exit(0);
         assertEquals(0, following.get(30, TimeUnit.SECONDS));
         assertTrue(
-                said.toString().matches("(?s).*one with \\*{3}\ntwo\n.{19} web\\d: price succeeded .*"),
-                said::toString);
+                output.toString().matches("(?s).*one with \\*{3}\ntwo\n.{19} web\\d: price succeeded .*"),
+                output::toString);
 
-        said.getBuffer().setLength(0);
-        assertEquals(0, type("logs", "price").get(30, TimeUnit.SECONDS));
-        assertTrue(said.toString().startsWith("one with ***\ntwo\n"), said::toString);
+        output.getBuffer().setLength(0);
+        assertEquals(0, runCommand("logs", "price").get(30, TimeUnit.SECONDS));
+        assertTrue(output.toString().startsWith("one with ***\ntwo\n"), output::toString);
     }
 
     @Test
@@ -125,23 +125,23 @@ final class FollowedRunIT {
         Node node = fleet.holder("price");
         Command command = node.command("price");
         command.print("waiting for the lock of /media");
-        assertEquals(0, type("status", "price").get(30, TimeUnit.SECONDS));
+        assertEquals(0, runCommand("status", "price").get(30, TimeUnit.SECONDS));
         assertTrue(
-                said.toString()
+                output.toString()
                         .matches(
                                 "(?s).*\nprice is running on web\\d; no output for \\d+ s:\n  waiting for the lock of /media\n.*"),
-                said::toString);
-        assertEquals(0, type("logs", "price").get(30, TimeUnit.SECONDS));
-        assertTrue(said.toString().contains("Still running, with no output for "), said::toString);
+                output::toString);
+        assertEquals(0, runCommand("logs", "price").get(30, TimeUnit.SECONDS));
+        assertTrue(output.toString().contains("Still running, with no output for "), output::toString);
         command.exit(0);
         node.events().first("released", "price");
     }
 
-    private CompletableFuture<Integer> type(String... words) throws Exception {
+    private CompletableFuture<Integer> runCommand(String... words) throws Exception {
         Configuration configuration =
                 Fleet.configuration("cli", "redis: { uris: [\"%s\"] }%n".formatted(redis.uri()) + settings);
         CliEnvironment host = new CliEnvironment(SystemBootClock.ofThisHost(), Map.of(), ScriptedLauncher::new);
-        PrintWriter out = new PrintWriter(said, true);
+        PrintWriter out = new PrintWriter(output, true);
         return CompletableFuture.supplyAsync(() -> CommandLines.create(named -> configuration, node -> 0, host)
                 .setOut(out)
                 .setErr(out)

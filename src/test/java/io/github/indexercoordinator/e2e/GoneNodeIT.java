@@ -22,7 +22,7 @@ final class GoneNodeIT {
         redis.start();
         fleet = Fleet.withLongTimeout(redis);
         fleet.start(3, Fleet.settings("30s", "price"));
-        eventually("all are known", () -> fleet.probe().tell("hlen", NODES).equals("3"));
+        eventually("all are known", () -> fleet.probe().command("hlen", NODES).equals("3"));
     }
 
     @AfterEach
@@ -35,14 +35,14 @@ final class GoneNodeIT {
     void deadNodeIsReportedAsGoneButAStoppedNodeIsNot() throws Exception {
         fleet.stop(fleet.node("web3"));
         fleet.cut(fleet.node("web2"));
-        assertEquals("2", fleet.probe().tell("hlen", NODES));
+        assertEquals("2", fleet.probe().command("hlen", NODES));
 
         // A record's age follows from its remaining lifetime, so this dates web2's last heartbeat back by a minute.
         String[] record = fleet.probe()
-                .tell("hget", "indexer:history:records:node", "web2")
+                .command("hget", "indexer:history:records:node", "web2")
                 .split(" ", 3);
         record[1] = Long.toString(Long.parseLong(record[1]) - 60_000);
-        fleet.probe().tell("hset", "indexer:history:records:node", "web2", String.join(" ", record));
+        fleet.probe().command("hset", "indexer:history:records:node", "web2", String.join(" ", record));
         Node fresh = fleet.deploy("web4", Fleet.settings("30s", "price"));
         eventually(
                 "it is missed on the dashboard",

@@ -65,17 +65,17 @@ final class GroupIT {
     void triggerQueuedForAGroupSurvivesTheNodesThatKnewOfIt() throws Exception {
         fleet.start(3, settings("3s"));
         Node holder = fleet.node("web1");
-        Node hearer = fleet.node("web2");
+        Node receiver = fleet.node("web2");
         holder.request("i1", "t-1");
         Command first = holder.command("i1");
-        JsonObject queued = hearer.request("i2", "t-2");
+        JsonObject queued = receiver.request("i2", "t-2");
         assertEquals("group", queued.getString("reason"));
         assertEquals("web1", queued.getString("holder"));
         channels.first("queued", "i2");
-        fleet.cut(hearer);
+        fleet.cut(receiver);
         fleet.cut(holder);
         Node last = fleet.node("web3");
-        for (String indexer : whoeverComesFirst(last)) {
+        for (String indexer : awaitStartOrder(last)) {
             last.command(indexer).exit(0);
         }
         assertEquals("takeover", last.events().first("lock-won", "i1").getString("reason"));
@@ -87,7 +87,7 @@ final class GroupIT {
      * Returns the two jobs in the order in which the node starts them. The dead node held the group, so either the
      * takeover or the queued run may start first.
      */
-    private static List<String> whoeverComesFirst(Node node) throws Exception {
+    private static List<String> awaitStartOrder(Node node) throws Exception {
         eventually(
                 "one is begun",
                 Duration.ofSeconds(30),

@@ -110,7 +110,7 @@ final class IndexCronIT {
      * whether an extension's job is due.
      */
     private void reportNoExtensionJobs() throws Exception {
-        shop.database().tell("INSERT INTO m2_flag VALUES ('indexer_coordinator_report', '{\"indexers\": []}')");
+        shop.database().execute("INSERT INTO m2_flag VALUES ('indexer_coordinator_report', '{\"indexers\": []}')");
     }
 
     private void awaitTrace(String line) throws Exception {
@@ -244,8 +244,8 @@ final class IndexCronIT {
         awaitFailing(node, true);
 
         shop.database()
-                .tell("UPDATE m2_indexer_state SET status = 'valid', updated = UTC_TIMESTAMP() + INTERVAL 1 SECOND");
-        shop.database().tell("DELETE FROM m2_flag WHERE flag_code LIKE '%unpurged%'");
+                .execute("UPDATE m2_indexer_state SET status = 'valid', updated = UTC_TIMESTAMP() + INTERVAL 1 SECOND");
+        shop.database().execute("DELETE FROM m2_flag WHERE flag_code LIKE '%unpurged%'");
         node.request(CRON, "minute");
 
         awaitFailing(node, false);
@@ -261,7 +261,7 @@ final class IndexCronIT {
     @Test
     void changesBeforeATriggeredReindexAreNotIndexedAgain() throws Exception {
         // Keeps the watch from indexing the changes before the reindex does.
-        shop.database().tell("UPDATE m2_mview_state SET status = 'suspended' WHERE view_id = '" + PRICE + "'");
+        shop.database().execute("UPDATE m2_mview_state SET status = 'suspended' WHERE view_id = '" + PRICE + "'");
         shop.change(PRICE, 1);
         shop.change(PRICE, 2);
         Node node = start("web1");
@@ -318,7 +318,7 @@ final class IndexCronIT {
         shop.useTcp();
         Node node = startHeldUpdate();
 
-        node.intervene("POST", "/api/cancellations/" + CRON);
+        node.httpWithToken("POST", "/api/cancellations/" + CRON);
 
         assertThat(node.events().first("released", CRON).getJsonArray("repaired"))
                 .containsExactly("customer_grid");
@@ -328,7 +328,7 @@ final class IndexCronIT {
     void journalOfAnEarlierRunIsNoReasonToResetAView() throws Exception {
         shop.useTcp();
         stopNode(startHeldUpdate());
-        assertThat(shop.database().ask("SELECT JSON_VALUE(flag_data, '$.view') FROM m2_flag"))
+        assertThat(shop.database().query("SELECT JSON_VALUE(flag_data, '$.view') FROM m2_flag"))
                 .contains("grid_view");
         shop.set("fault-start", "hold");
         Node node = start("web2");
@@ -344,7 +344,7 @@ final class IndexCronIT {
     void viewThatHasAdvancedSinceTheJournalEntryIsNotReset() throws Exception {
         shop.useTcp();
         Node node = startHeldUpdate();
-        shop.database().tell("UPDATE m2_mview_state SET version_id = 1 WHERE view_id = 'grid_view'");
+        shop.database().execute("UPDATE m2_mview_state SET version_id = 1 WHERE view_id = 'grid_view'");
 
         assertStopLogsRemedy(node, "customer_grid");
 
@@ -381,7 +381,7 @@ final class IndexCronIT {
 
     private void markAsCronWould(String view) throws Exception {
         shop.database()
-                .tell("UPDATE m2_mview_state SET status = 'working', updated = UTC_TIMESTAMP() WHERE view_id = '%s'"
+                .execute("UPDATE m2_mview_state SET status = 'working', updated = UTC_TIMESTAMP() WHERE view_id = '%s'"
                         .formatted(view));
     }
 
@@ -398,7 +398,7 @@ final class IndexCronIT {
     }
 
     private List<String> workingViews() throws Exception {
-        return shop.database().ask("SELECT view_id FROM m2_mview_state WHERE status = 'working'");
+        return shop.database().query("SELECT view_id FROM m2_mview_state WHERE status = 'working'");
     }
 
     @Test
@@ -419,7 +419,7 @@ final class IndexCronIT {
 
     @Test
     void stuckIndexersAndIndexersWithoutAJobAreProblems() throws Exception {
-        shop.database().tell("UPDATE m2_indexer_state SET updated = '2020-01-01'");
+        shop.database().execute("UPDATE m2_indexer_state SET updated = '2020-01-01'");
         shop.setStatus("customer_grid", "working");
         shop.setStatus("catalogrule_rule", "invalid");
         Node node = start("web1");
@@ -472,7 +472,7 @@ final class IndexCronIT {
     void backlogShowsItsProgressAndYieldsToADeployment() throws Exception {
         shop.set("walker", "standard");
         shop.set("fault-" + PRICE, "hold");
-        shop.database().tell("INSERT INTO m2_%s_cl (entity_id) SELECT seq FROM seq_1001_to_4000".formatted(PRICE));
+        shop.database().execute("INSERT INTO m2_%s_cl (entity_id) SELECT seq FROM seq_1001_to_4000".formatted(PRICE));
         Node node = start("web1");
         awaitTrace("hold " + PRICE);
 
@@ -506,7 +506,7 @@ final class IndexCronIT {
     void wrapperThatHidesTheOutputAndExitCodeChangesNoResult() throws Exception {
         useWrapper("2>&1 | cat >>var/log");
         shop.set("walker", "standard");
-        shop.database().tell("INSERT INTO m2_%s_cl (entity_id) SELECT seq FROM seq_1001_to_2500".formatted(PRICE));
+        shop.database().execute("INSERT INTO m2_%s_cl (entity_id) SELECT seq FROM seq_1001_to_2500".formatted(PRICE));
         Node node = start("web1");
 
         JsonObject released = node.events().first("released", CRON);
@@ -629,7 +629,7 @@ final class IndexCronIT {
     @Test
     void cronThatRunsTheIndexGroupAgainIsAProblem() throws Exception {
         Node node = start("web1", "  catalogrule_rule: {}");
-        shop.database().tell("""
+        shop.database().execute("""
                 INSERT INTO m2_cron_schedule (job_code, status, executed_at)
                 VALUES ('indexer_update_all_views', 'success', NOW() + INTERVAL 1 SECOND)""");
         node.request(CRON, "minute");
@@ -647,7 +647,7 @@ final class IndexCronIT {
     private static void awaitProblem(Node node, String kind, String text) throws Exception {
         eventually(
                 kind + " names " + text,
-                () -> new JsonObject(node.intervene("GET", "/api/status"))
+                () -> new JsonObject(node.httpWithToken("GET", "/api/status"))
                         .getJsonArray("problems").stream()
                                 .map(JsonObject.class::cast)
                                 .anyMatch(problem -> problem.getString("kind").equals(kind)

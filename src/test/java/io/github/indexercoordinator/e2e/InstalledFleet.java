@@ -15,8 +15,8 @@ import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.testing.ClassArchive;
 import io.github.indexercoordinator.testing.CurrentStatus;
 import io.github.indexercoordinator.testing.NotificationSink;
+import io.github.indexercoordinator.testing.ProcessFinder;
 import io.github.indexercoordinator.testing.ScriptedLauncher;
-import io.github.indexercoordinator.testing.Traces;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -316,7 +316,9 @@ final class InstalledFleet {
                 children.forEach(ProcessHandle::destroy);
             }
             nodes.forEach(node -> node.process().close());
-            eventually("no process is left", () -> Traces.of(folder.toString()).isEmpty());
+            eventually(
+                    "no process is left",
+                    () -> ProcessFinder.of(folder.toString()).isEmpty());
         }
         assertThat(file("overlaps")).doesNotExist();
     }

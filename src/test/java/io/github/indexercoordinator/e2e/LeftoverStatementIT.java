@@ -36,7 +36,7 @@ final class LeftoverStatementIT {
         assumeTrue(Files.isReadable(Path.of("/proc/net/tcp")), "skipped: no /proc/net/tcp here");
         mariadb.start();
         mysql = new MysqlProbe(vertx, mariadb.uri("shop"));
-        mysql.tell("CREATE TABLE work (n INT) ENGINE=InnoDB");
+        mysql.query("CREATE TABLE work (n INT) ENGINE=InnoDB");
     }
 
     @AfterEach
@@ -46,7 +46,7 @@ final class LeftoverStatementIT {
     }
 
     /** Starts a node with a run, and returns once the run's statement is executing in the database. */
-    private Node endedInMidStatement(String uri, String ttl) throws Exception {
+    private Node startNodeWithStatement(String uri, String ttl) throws Exception {
         Node node =
                 Node.withProcesses(Fleet.configuration("web1", """
                 redis: { topology: none }
@@ -72,23 +72,23 @@ final class LeftoverStatementIT {
 
     @Test
     void stoppedRunsStatementIsKilledAndRolledBackBeforeTheRelease() throws Exception {
-        Node node = endedInMidStatement(mariadb.uri("shop"), "15s");
+        Node node = startNodeWithStatement(mariadb.uri("shop"), "15s");
         Future<Void> stopping = node.undeploy();
         assertEquals("interrupted", node.events().first("released", "price").getString("outcome"));
         assertFalse(mysql.runs(WORK), "the statement goes on");
-        assertEquals("0", mysql.tell("SELECT COUNT(*) FROM work"));
+        assertEquals("0", mysql.query("SELECT COUNT(*) FROM work"));
         stopped(node, stopping);
     }
 
     @Test
     void lockExpiresIfTheNodeLacksThePrivilegeToSeeTheStatement() throws Exception {
-        mysql.tell("CREATE USER poor@'127.0.0.1'");
-        mysql.tell("GRANT SELECT, INSERT, UPDATE, DELETE, CREATE ON shop.* TO poor@'127.0.0.1'");
-        Node node = endedInMidStatement(mariadb.uri("shop").replace("test@", "poor@"), "4s");
+        mysql.query("CREATE USER poor@'127.0.0.1'");
+        mysql.query("GRANT SELECT, INSERT, UPDATE, DELETE, CREATE ON shop.* TO poor@'127.0.0.1'");
+        Node node = startNodeWithStatement(mariadb.uri("shop").replace("test@", "poor@"), "4s");
         Future<Void> stopping = node.undeploy();
         eventually(
                 "the lease has run out",
-                () -> mysql.tell("SELECT expires_at <= UNIX_TIMESTAMP(NOW(6)) * 1000000 FROM indexer_lock"
+                () -> mysql.query("SELECT expires_at <= UNIX_TIMESTAMP(NOW(6)) * 1000000 FROM indexer_lock"
                                 + " WHERE name = 'indexer_lock:price'")
                         .equals("1"));
         assertEquals("interrupted", node.events().first("released", "price").getString("outcome"));

@@ -113,7 +113,8 @@ final class LoadBalancerIT {
     @Test
     void requestKeepsItsBodyWhileAnUnknownKeyIsLookedUp() throws Exception {
         startFleet(PROTECTED);
-        assertThat(redis.ask("del", "indexer:history:records:challenge-key")).contains("1");
+        assertThat(redis.command("del", "indexer:history:records:challenge-key"))
+                .contains("1");
         String proof = TokenProof.answer(new Secret(TOKEN), challengeOf(startNode("web4")), "PUT /api/pauses/price");
         HttpRequest request = HttpRequest.newBuilder(URI.create(nodes.get(0).url() + "/api/pauses/price"))
                 .header("Authorization", proof)

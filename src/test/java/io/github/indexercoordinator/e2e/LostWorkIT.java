@@ -49,7 +49,7 @@ final class LostWorkIT extends InstalledFleetSite {
             assertThat(fleet.node(1).http("POST", "/api/triggers/" + job).statusCode())
                     .isEqualTo(503);
         }
-        assertThat(redis.start().ask("PING")).isEqualTo("PONG");
+        assertThat(redis.start().command("PING")).isEqualTo("PONG");
         pollSlowly(
                 "the missed runs are shown",
                 () -> fleet.problems().equals(List.of("missed-run backup", "missed-run feed")));
@@ -99,7 +99,7 @@ final class LostWorkIT extends InstalledFleetSite {
         fleet.node(1).process().signal("STOP");
         RedisProcess redis = fleet.stores.redisServer();
         redis.kill();
-        assertThat(redis.start().ask("DBSIZE")).isEqualTo("0");
+        assertThat(redis.start().command("DBSIZE")).isEqualTo("0");
         fleet.operate("resume", "resumed");
         fleet.operate("pause", "paused");
         fleet.node(1).process().signal("CONT");
@@ -132,7 +132,7 @@ final class LostWorkIT extends InstalledFleetSite {
     private boolean isPausedInRedis(String job) throws Exception {
         return fleet.stores
                 .redisServer()
-                .ask("HGET", "{indexer_lock:" + job + "}:ledger", "ledger")
+                .command("HGET", "{indexer_lock:" + job + "}:ledger", "ledger")
                 .contains("pause");
     }
 

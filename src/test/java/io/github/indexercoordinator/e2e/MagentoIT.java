@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Configuration.MagentoSettings;
 import io.github.indexercoordinator.testing.MariadbProcess;
+import io.github.indexercoordinator.testing.ProcessFinder;
 import io.github.indexercoordinator.testing.RedisProcess;
 import io.github.indexercoordinator.testing.StandInMagento;
 import io.github.indexercoordinator.testing.StandInShop;
-import io.github.indexercoordinator.testing.Traces;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
@@ -134,7 +134,7 @@ final class MagentoIT {
     @Test
     void failureDetailAppearsInHistoryStatusAndMetrics() throws Exception {
         Node node = node();
-        shop.tell("DROP TABLE @PREFIX@catalog_product_index_price_replica");
+        shop.execute("DROP TABLE @PREFIX@catalog_product_index_price_replica");
         assertEnded("failed", "needs-repair", run(node, "t-1"));
         assertEquals(1, shop.builds(PRICE));
         String history = node.http("GET", "/api/history?indexer=" + PRICE).body();
@@ -168,14 +168,14 @@ final class MagentoIT {
 
     @Test
     void reindexWaitsWhileAnotherProcessHasTheIndexerWorking() throws Exception {
-        shop.tell("UPDATE @PREFIX@indexer_state SET status = 'working' WHERE indexer_id = '" + PRICE + "'");
+        shop.execute("UPDATE @PREFIX@indexer_state SET status = 'working' WHERE indexer_id = '" + PRICE + "'");
         Node node = node();
         node.request(PRICE, "t-1");
         eventually(
                 "it has looked",
-                () -> node.intervene("GET", "/api/runs/" + runId(node) + "/output")
+                () -> node.httpWithToken("GET", "/api/runs/" + runId(node) + "/output")
                         .contains("Skipping."));
-        shop.tell("UPDATE @PREFIX@indexer_state SET status = 'invalid' WHERE indexer_id = '" + PRICE + "'");
+        shop.execute("UPDATE @PREFIX@indexer_state SET status = 'invalid' WHERE indexer_id = '" + PRICE + "'");
         assertEnded("succeeded", "null", node.events().first("released", PRICE));
     }
 
@@ -198,7 +198,7 @@ final class MagentoIT {
 
     @Test
     void viewUpdateThatDiedInCronResumesWithoutARebuild() throws Exception {
-        shop.tell("UPDATE @PREFIX@catalog_product_entity SET price = 5 WHERE entity_id = 7");
+        shop.execute("UPDATE @PREFIX@catalog_product_entity SET price = 5 WHERE entity_id = 7");
         magento.misbehave("view-" + PRICE, "die");
         Node node = node();
         assertEnded("failed", "null", run(node, "index_cron", "t-1"));
@@ -209,7 +209,7 @@ final class MagentoIT {
         assertEquals(0, shop.builds(PRICE), "the index was not built anew");
         assertEquals(
                 List.of("5.000000"),
-                shop.ask("SELECT price FROM @PREFIX@catalog_product_index_price WHERE entity_id = 7"));
+                shop.query("SELECT price FROM @PREFIX@catalog_product_index_price WHERE entity_id = 7"));
     }
 
     @Test
@@ -218,51 +218,51 @@ final class MagentoIT {
         Node node = node();
         node.request("catalogsearch_fulltext", "t-1");
         eventually("it builds", () -> shop.state("catalogsearch_fulltext").equals("working"));
-        assertPriceTakenUp(node, "t-2", "null");
+        assertPriceChangeIndexed(node, "t-2", "null");
         assertEquals("working", shop.state("catalogsearch_fulltext"));
         assertEquals(0, node.events().count("released", "catalogsearch_fulltext"));
     }
 
-    private void assertPriceTakenUp(Node node, String id, String repaired) throws Exception {
-        shop.tell("UPDATE @PREFIX@catalog_product_entity SET price = 5 WHERE entity_id = 7");
+    private void assertPriceChangeIndexed(Node node, String id, String repaired) throws Exception {
+        shop.execute("UPDATE @PREFIX@catalog_product_entity SET price = 5 WHERE entity_id = 7");
         JsonObject released = run(node, "views", id);
         assertEnded("succeeded", "null", released);
         assertEquals(repaired, String.valueOf(released.getJsonArray("repaired")));
         assertEquals(
                 List.of("5.000000"),
-                shop.ask("SELECT price FROM @PREFIX@catalog_product_index_price WHERE entity_id = 7"));
+                shop.query("SELECT price FROM @PREFIX@catalog_product_index_price WHERE entity_id = 7"));
     }
 
     @Test
     void backlogAboveWhenBehindInvalidatesTheIndex() throws Exception {
-        shop.tell("UPDATE @PREFIX@catalog_product_entity SET price = 5 WHERE entity_id < 10");
+        shop.execute("UPDATE @PREFIX@catalog_product_entity SET price = 5 WHERE entity_id < 10");
         Node node = node("web1", ", whenBehind: 8");
         assertEnded("succeeded", "null", run(node, "views", "t-1"));
         assertEquals("invalid", shop.state(PRICE));
         assertEquals(
-                List.of("0"), shop.ask("SELECT version_id FROM @PREFIX@mview_state WHERE view_id = '" + PRICE + "'"));
+                List.of("0"), shop.query("SELECT version_id FROM @PREFIX@mview_state WHERE view_id = '" + PRICE + "'"));
     }
 
     @Test
     void killedViewUpdateIsRepairedAndRepeatedInTheSameRun() throws Exception {
         magento.misbehave("view-" + PRICE, "die");
-        assertPriceTakenUp(node(), "t-1", "[\"" + PRICE + "\"]");
+        assertPriceChangeIndexed(node(), "t-1", "[\"" + PRICE + "\"]");
     }
 
     @Test
     void failedMagentoCronJobFailsTheRun() throws Exception {
-        shop.tell("UPDATE @PREFIX@indexer_state SET status = 'invalid' WHERE indexer_id = '" + PRICE + "'");
+        shop.execute("UPDATE @PREFIX@indexer_state SET status = 'invalid' WHERE indexer_id = '" + PRICE + "'");
         magento.misbehave(PRICE, "fail");
         assertEnded("failed", "job-failed", run(node(), "index_cron", "t-1"));
     }
 
     @Test
     void nodeStopEndsTheWaitForAWorkingIndexerWithoutAnotherAttempt() throws Exception {
-        shop.tell("UPDATE @PREFIX@indexer_state SET status = 'working' WHERE indexer_id = '" + PRICE + "'");
+        shop.execute("UPDATE @PREFIX@indexer_state SET status = 'working' WHERE indexer_id = '" + PRICE + "'");
         Node node = node();
         node.request(PRICE, "t-1");
         String output = "/api/runs/" + runId(node) + "/output";
-        eventually("it has tried twice", () -> node.intervene("GET", output).split("Skipping", -1).length >= 3);
+        eventually("it has tried twice", () -> node.httpWithToken("GET", output).split("Skipping", -1).length >= 3);
         nodes.remove(node);
         node.stop();
         assertEnded("interrupted", "null", node.events().first("released", PRICE));
@@ -301,10 +301,10 @@ final class MagentoIT {
         magento.misbehave(PRICE, "fork");
         JsonObject released = run(node(), "t-1");
         assertEnded("failed", "null", released);
-        long sessions = shop.ask("SHOW PROCESSLIST").stream()
+        long sessions = shop.query("SHOW PROCESSLIST").stream()
                 .filter(line -> line.contains("INSERT INTO m2_"))
                 .count();
         assertEquals(0, sessions);
-        assertEquals(List.of(), Traces.of("INDEXER_RUN_ID=" + released.getString("runId")));
+        assertEquals(List.of(), ProcessFinder.of("INDEXER_RUN_ID=" + released.getString("runId")));
     }
 }

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class MetricsIT {
     private static final Pattern NAME = Pattern.compile("\\b(?:indexer|jvm|process|system|vertx)_[a-z_]+");
-    private static final List<String> AGREED = List.of(
+    private static final List<String> EXPECTED_SAMPLES = List.of(
             "indexer_lock_won_total{indexer=\"stock\",reason=\"trigger\"} 1.0",
             "indexer_lock_skipped_total{indexer=\"price\",reason=\"held\"} 1.0",
             "indexer_lock_lost_total{cause=\"taken\",indexer=\"price\"} 1.0",
@@ -77,9 +77,9 @@ final class MetricsIT {
 
     @Test
     void nodeExportsTheExpectedMetricsAndAllThatGrafanaAndAlertsUse() throws Exception {
-        aRunASkipAndALoss();
+        causeRunSkipAndLostLock();
         String scrape = scrape();
-        for (String line : AGREED) {
+        for (String line : EXPECTED_SAMPLES) {
             assertTrue(scrape.contains("\n" + line), () -> line + " is not in\n" + scrape);
         }
         for (String file : List.of("conf/prometheus-rules.yml", "conf/grafana-dashboard.json")) {
@@ -95,12 +95,12 @@ final class MetricsIT {
     void unknownJobsAndPathsCreateNoSeries() throws Exception {
         assertEquals(404, node.status("POST", "/api/triggers/nobody"));
         assertEquals(404, node.status("GET", "/no-such-page-1"));
-        probe.tell(
+        probe.command(
                 "publish",
                 "indexer:events:released:ghost",
                 "{\"event\":\"released\",\"indexer\":\"ghost\","
                         + "\"outcome\":\"succeeded\",\"at\":\"2026-11-30T16:05:00.000Z\"}");
-        aRunASkipAndALoss();
+        causeRunSkipAndLostLock();
         String scrape = scrape();
         assertTrue(Stream.of("nobody", "no-such-page", "ghost").noneMatch(scrape::contains), scrape);
     }
@@ -121,13 +121,13 @@ final class MetricsIT {
         assertEquals(before.substring(0, before.length() - 6), line(success).substring(0, before.length() - 6));
     }
 
-    private void aRunASkipAndALoss() throws Exception {
+    private void causeRunSkipAndLostLock() throws Exception {
         assertEquals(202, node.status("POST", "/api/triggers/stock"));
         assertEquals(202, node.status("POST", "/api/triggers/price"));
         assertEquals(202, node.status("POST", "/api/triggers/price"));
         eventually(
                 "heartbeats", () -> scrape().matches("(?s).*indexer_lock_heartbeat_seconds_count\\{[^\n]*} [1-9].*"));
-        probe.tell("set", "indexer_lock:price", "another:program", "PX", 60_000);
+        probe.command("set", "indexer_lock:price", "another:program", "PX", 60_000);
         eventually(
                 "the loss and the run are counted",
                 Duration.ofSeconds(30),

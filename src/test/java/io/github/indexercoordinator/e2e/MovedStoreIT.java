@@ -44,7 +44,7 @@ final class MovedStoreIT {
             assertThat(warnings).allMatch(text -> text.contains("store.test") && text.contains("jobs can run twice"));
             assertThat(warnings).anyMatch(text -> text.startsWith("redis")).anyMatch(text -> text.startsWith("mysql"));
             assertThat(answer(node.trigger("feed")).getString("event")).isEqualTo("lock-won");
-            assertThat(newRedis.ask("KEYS", "*indexer_lock*")).isEqualTo("[]");
+            assertThat(newRedis.command("KEYS", "*indexer_lock*")).isEqualTo("[]");
         }
     }
 }

@@ -53,10 +53,10 @@ final class MysqlSwitchoverIT {
     void startReplicatingPair() throws Exception {
         oldPrimary = new MysqlProbe(vertx, oldServer.start().uri("shop"));
         newPrimary = new MysqlProbe(vertx, newServer.start().uri("shop"));
-        oldPrimary.tell("RESET BINARY LOGS AND GTIDS");
-        newPrimary.tell("RESET BINARY LOGS AND GTIDS; SET GLOBAL read_only = 1");
+        oldPrimary.query("RESET BINARY LOGS AND GTIDS");
+        newPrimary.query("RESET BINARY LOGS AND GTIDS; SET GLOBAL read_only = 1");
         replicate(newPrimary, oldServer);
-        oldPrimary.tell("""
+        oldPrimary.query("""
                 CREATE USER coordinator IDENTIFIED BY 'secret';
                 GRANT SELECT, INSERT, UPDATE, DELETE, CREATE ON shop.* TO coordinator;
                 GRANT PROCESS, CONNECTION_ADMIN ON *.* TO coordinator""");
@@ -77,7 +77,7 @@ final class MysqlSwitchoverIT {
         connected.request("price", "before");
         Command running = connected.command("price");
 
-        oldPrimary.tell("SET GLOBAL read_only = 1");
+        oldPrimary.query("SET GLOBAL read_only = 1");
         assertThat(connected.request("stock", "at-once").getString("event")).isNotEqualTo("lock-won");
         pollSlowly(
                 "the problem names the cause",
@@ -85,9 +85,9 @@ final class MysqlSwitchoverIT {
         String lastWrite = transactions(oldPrimary);
 
         awaitReplication(newPrimary, oldPrimary);
-        newPrimary.tell("STOP REPLICA; RESET REPLICA ALL; SET GLOBAL read_only = 0");
+        newPrimary.query("STOP REPLICA; RESET REPLICA ALL; SET GLOBAL read_only = 0");
         replicate(oldPrimary, newServer);
-        address.leadTo(newServer.port());
+        address.redirectTo(newServer.port());
         Node later = start("web2");
         connected.awaitReady();
 
@@ -102,7 +102,7 @@ final class MysqlSwitchoverIT {
         assertThat(runsOfStock()).isOne();
 
         awaitReplication(oldPrimary, newPrimary);
-        String ownTransactions = oldPrimary.tell("SELECT @@server_uuid");
+        String ownTransactions = oldPrimary.query("SELECT @@server_uuid");
         assertThat(Stream.of(transactions(oldPrimary).split(",\\s*")).filter(set -> set.startsWith(ownTransactions)))
                 .containsExactly(lastWrite);
     }
@@ -122,19 +122,19 @@ final class MysqlSwitchoverIT {
     }
 
     private static void replicate(MysqlProbe replica, MariadbProcess source) throws Exception {
-        replica.tell("""
+        replica.query("""
                 CHANGE REPLICATION SOURCE TO SOURCE_HOST = '127.0.0.1', SOURCE_PORT = %d, SOURCE_USER = '%s',
                   SOURCE_AUTO_POSITION = 1;
                 START REPLICA""".formatted(source.port(), source.user()));
     }
 
     private static void awaitReplication(MysqlProbe replica, MysqlProbe source) throws Exception {
-        assertThat(replica.tell("SELECT WAIT_FOR_EXECUTED_GTID_SET('" + transactions(source) + "', 15)"))
+        assertThat(replica.query("SELECT WAIT_FOR_EXECUTED_GTID_SET('" + transactions(source) + "', 15)"))
                 .as("replication has caught up")
                 .isEqualTo("0");
     }
 
     private static String transactions(MysqlProbe server) throws Exception {
-        return server.tell("SELECT @@global.gtid_executed");
+        return server.query("SELECT @@global.gtid_executed");
     }
 }

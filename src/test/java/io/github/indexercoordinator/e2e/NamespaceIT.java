@@ -35,13 +35,13 @@ final class NamespaceIT {
         Node second = fleet.start("web2", "namespace: \"shop2:\"\n" + Fleet.settings("10s", "price"));
         EventLog channels = ChannelLog.on(new RespConnection(redis.port()));
 
-        assertEquals("0", fleet.probe().tell("publish", Fleet.TRIGGERS, "price"));
-        assertEquals("1", fleet.probe().tell("publish", "shop1:" + Fleet.TRIGGERS, "price"));
+        assertEquals("0", fleet.probe().command("publish", Fleet.TRIGGERS, "price"));
+        assertEquals("1", fleet.probe().command("publish", "shop1:" + Fleet.TRIGGERS, "price"));
         first.events().first("lock-won", "price");
-        assertEquals("1", fleet.probe().tell("publish", "shop2:" + Fleet.TRIGGERS, "price"));
+        assertEquals("1", fleet.probe().command("publish", "shop2:" + Fleet.TRIGGERS, "price"));
         second.events().first("lock-won", "price");
-        assertEquals("1", fleet.probe().tell("exists", "shop1:indexer_lock:price"));
-        assertEquals("1", fleet.probe().tell("exists", "shop2:indexer_lock:price"));
+        assertEquals("1", fleet.probe().command("exists", "shop1:indexer_lock:price"));
+        assertEquals("1", fleet.probe().command("exists", "shop2:indexer_lock:price"));
 
         first.command("price").exit(0);
         second.command("price").exit(0);
@@ -49,9 +49,9 @@ final class NamespaceIT {
         assertEquals(
                 "shop1:indexer:events:lock-won:price",
                 channels.of("lock-won", "price").get(0).getString(ChannelLog.CHANNEL));
-        assertEquals("2", fleet.probe().tell("xlen", "shop1:indexer:history"));
-        assertEquals("2", fleet.probe().tell("xlen", "shop2:indexer:history"));
-        assertEquals("0", fleet.probe().tell("exists", "indexer_lock:price", "indexer:history"));
+        assertEquals("2", fleet.probe().command("xlen", "shop1:indexer:history"));
+        assertEquals("2", fleet.probe().command("xlen", "shop2:indexer:history"));
+        assertEquals("0", fleet.probe().command("exists", "indexer_lock:price", "indexer:history"));
         assertEquals(0, fleet.count("skipped", "price"));
     }
 
@@ -64,7 +64,7 @@ final class NamespaceIT {
         assertEquals("lock-won", first.request("price", "t-1").getString("event"));
         assertEquals("queued", first.request("price", "t-2").getString("event"));
         assertEquals("group", first.request("stock", "t-3").getString("reason"));
-        second.intervene("PUT", "/api/pauses/price");
+        second.httpWithToken("PUT", "/api/pauses/price");
         assertEquals("paused", second.request("price", "t-1").getString("reason"));
         assertEquals("lock-won", second.request("stock", "t-3").getString("event"));
         second.command("stock").exit(0);
@@ -76,13 +76,13 @@ final class NamespaceIT {
         first.command("price").exit(0);
         first.events().await(2, "released", "price");
         first.events().first("released", "stock");
-        second.intervene("DELETE", "/api/pauses/price");
+        second.httpWithToken("DELETE", "/api/pauses/price");
         assertEquals("lock-won", second.request("price", "t-1").getString("event"));
         second.command("price").exit(0);
         second.events().first("released", "price");
 
-        heardOnlyOn("shop1:", "web1", channels.await(3, "lock-won", "price"));
-        heardOnlyOn("shop2:", "web2", channels.await(2, "lock-won", "stock"));
+        assertPublishedOnlyOn("shop1:", "web1", channels.await(3, "lock-won", "price"));
+        assertPublishedOnlyOn("shop2:", "web2", channels.await(2, "lock-won", "stock"));
         for (int shop : List.of(1, 2)) {
             onlyKeysOf("shop" + shop + ":", keys(shop));
         }
@@ -98,7 +98,7 @@ final class NamespaceIT {
                 """.formatted(number));
     }
 
-    private static void heardOnlyOn(String namespace, String node, List<JsonObject> events) {
+    private static void assertPublishedOnlyOn(String namespace, String node, List<JsonObject> events) {
         for (JsonObject event : events) {
             assertEquals(
                     node.equals(event.getString("node")),

@@ -104,7 +104,7 @@ final class Node {
 
     /** Sets what each scripted command does when it starts. By default it waits for the test to end it. */
     void working(Consumer<ScriptedLauncher.Command> work) {
-        commands.working(work);
+        commands.onStart(work);
     }
 
     /** Waits for the next scripted command that the node starts for the job. */
@@ -168,7 +168,7 @@ final class Node {
 
     /** Sends an HTTP request with the token, and returns the response body. */
     @CanIgnoreReturnValue
-    String intervene(String method, String path) throws IOException, InterruptedException {
+    String httpWithToken(String method, String path) throws IOException, InterruptedException {
         String authorization = "Bearer " + configuration.http().token().value();
         return CLIENT.send(
                         message(method, path)

@@ -42,7 +42,7 @@ final class OpcacheIT {
         this.folder = folder;
         state = folder.resolve("a \"state\" ${x} \\");
         shop = PhpShop.open("opcache", Files.createDirectory(folder.resolve("shop")));
-        shop.database().tell("INSERT INTO m2_flag VALUES ('indexer_coordinator_report', '{\"indexers\": []}')");
+        shop.database().execute("INSERT INTO m2_flag VALUES ('indexer_coordinator_report', '{\"indexers\": []}')");
         Path bootstrap = shop.root().resolve("app/bootstrap.php");
         Files.move(bootstrap, bootstrap.resolveSibling("original.php"));
         Files.writeString(bootstrap, """
@@ -172,7 +172,7 @@ final class OpcacheIT {
 
     @Test
     void rebuildOfAnInvalidIndexUsesTheCache() throws Exception {
-        shop.database().tell("UPDATE m2_indexer_state SET status = 'invalid' WHERE indexer_id = 'customer_grid'");
+        shop.database().execute("UPDATE m2_indexer_state SET status = 'invalid' WHERE indexer_id = 'customer_grid'");
         start("php");
 
         assertThat(nodes.get(0).events().first("released", "customer_grid").getString("outcome"))

@@ -77,7 +77,7 @@ final class QueueIT {
         channels.await(NODES - 1, "skipped", "price").forEach(skip -> assertEquals("held", skip.getString("reason")));
         run(1).exit(0);
         channels.first("released", "price");
-        nothingWaits();
+        awaitIdle();
         assertEquals(1, channels.count("lock-won", "price"));
     }
 
@@ -86,7 +86,7 @@ final class QueueIT {
         fleet.trigger("price", "t-1");
         channels.await(NODES - 1, "skipped", "price");
         Command first = run(1);
-        heardByAll();
+        awaitDeliveryToAllNodes();
         fleet.trigger("price", "t-2");
         fleet.trigger("price", "t-3");
         channels.await(2 * NODES, "queued", "price")
@@ -95,7 +95,7 @@ final class QueueIT {
         run(2).exit(0);
         assertEquals("queued", channels.await(2, "lock-won", "price").get(1).getString("reason"));
         channels.await(2, "released", "price");
-        nothingWaits();
+        awaitIdle();
         assertEquals(2, channels.count("lock-won", "price"));
     }
 
@@ -104,12 +104,12 @@ final class QueueIT {
     @Tag(Leases.EXPIRY)
     void queuedTriggerSurvivesTheLossOfItsReceiverAndTheHolder() throws Exception {
         Node holder = fleet.node("web1");
-        Node hearer = fleet.node("web2");
+        Node receiver = fleet.node("web2");
         holder.request("price", "t-1");
         Command first = holder.command("price");
-        assertEquals("queued", hearer.request("price", "t-2").getString("event"));
+        assertEquals("queued", receiver.request("price", "t-2").getString("event"));
         channels.first("queued", "price");
-        fleet.cut(hearer);
+        fleet.cut(receiver);
         fleet.cut(holder);
         Node last = fleet.node("web3");
         last.command("price").exit(0);
@@ -117,7 +117,7 @@ final class QueueIT {
         assertEquals("takeover", won.getString("reason"));
         assertEquals("t-2", won.getString("triggerId"));
         last.events().first("released", "price");
-        nothingWaits();
+        awaitIdle();
         first.exit(143);
     }
 
@@ -131,15 +131,15 @@ final class QueueIT {
      * Waits until every node has received the run's start. Messages arrive in order, so a node that has rejected a
      * later trigger has also received the earlier event.
      */
-    private void heardByAll() throws Exception {
+    private void awaitDeliveryToAllNodes() throws Exception {
         fleet.trigger("no-such-indexer");
         eventually("all have heard it", () -> channels.count("trigger-rejected", null) >= NODES);
     }
 
-    private void nothingWaits() throws Exception {
+    private void awaitIdle() throws Exception {
         eventually(
                 "nothing waits and nothing runs",
-                () -> !fleet.probe().owes("price")
-                        && fleet.probe().tell("exists", "indexer_lock:price").equals("0"));
+                () -> !fleet.probe().hasPendingRun("price")
+                        && fleet.probe().command("exists", "indexer_lock:price").equals("0"));
     }
 }

@@ -72,7 +72,7 @@ final class RaceIT {
         assertEquals(1, channels.count("released", "price"));
         assertEquals(1, fleet.count("lock-won", "price"));
         assertEquals(1, fleet.count("released", "price"));
-        assertEquals("0", fleet.probe().tell("exists", "indexer_lock:price"));
+        assertEquals("0", fleet.probe().command("exists", "indexer_lock:price"));
     }
 
     @ParameterizedTest
@@ -106,7 +106,7 @@ final class RaceIT {
         assertEquals(won.getString("runId"), released.getString("runId"));
         assertEquals(won.getLong("fence"), released.getLong("fence"));
         assertTrue(released.getLong("heldMs") >= released.getLong("durationMs"), released.encode());
-        assertEquals(List.of(told(won), told(released)), history("indexer:history", "d"));
+        assertEquals(List.of(withoutChannel(won), withoutChannel(released)), history("indexer:history", "d"));
         channels.await(NODES - 1, "skipped", "d");
         assertEquals(NODES - 1, history("indexer:history:skips", "d").size());
     }
@@ -143,7 +143,7 @@ final class RaceIT {
 
     @Test
     void externalProgramsLockExcludesAllNodes() throws Exception {
-        fleet.probe().tell("set", "indexer_lock:foreign", "wrapper on web9", "nx", "px", 300_000);
+        fleet.probe().command("set", "indexer_lock:foreign", "wrapper on web9", "nx", "px", 300_000);
         fleet.trigger("foreign");
         for (JsonObject skip : channels.await(NODES, "skipped", "foreign")) {
             assertEquals("held", skip.getString("reason"));
@@ -156,7 +156,7 @@ final class RaceIT {
 
     @Test
     void externalLockWithoutAnExpiryExcludesAllNodes() throws Exception {
-        fleet.probe().tell("set", "indexer_lock:endless", "cron");
+        fleet.probe().command("set", "indexer_lock:endless", "cron");
         fleet.trigger("endless");
         for (JsonObject skip : channels.await(NODES, "skipped", "endless")) {
             assertEquals("cron", skip.getString("holderOwner"));
@@ -169,11 +169,11 @@ final class RaceIT {
     void nodesLockExcludesAnExternalProgram() throws Exception {
         fleet.trigger("ours");
         JsonObject won = channels.first("lock-won", "ours");
-        assertEquals("null", fleet.probe().tell("set", "indexer_lock:ours", "wrapper", "nx", "px", 300_000));
-        assertEquals(won.getString("owner"), fleet.probe().tell("get", "indexer_lock:ours"));
+        assertEquals("null", fleet.probe().command("set", "indexer_lock:ours", "wrapper", "nx", "px", 300_000));
+        assertEquals(won.getString("owner"), fleet.probe().command("get", "indexer_lock:ours"));
         end(won, 0);
         channels.first("released", "ours");
-        assertEquals("OK", fleet.probe().tell("set", "indexer_lock:ours", "wrapper", "nx", "px", 300_000));
+        assertEquals("OK", fleet.probe().command("set", "indexer_lock:ours", "wrapper", "nx", "px", 300_000));
     }
 
     @ParameterizedTest
@@ -196,14 +196,14 @@ final class RaceIT {
         fleet.node(won.getString("node")).command(won.getString("indexer")).exit(exitCode);
     }
 
-    private static JsonObject told(JsonObject heard) {
-        JsonObject event = heard.copy();
+    private static JsonObject withoutChannel(JsonObject received) {
+        JsonObject event = received.copy();
         event.remove(ChannelLog.CHANNEL);
         return event;
     }
 
     private List<JsonObject> history(String stream, String indexer) throws Exception {
-        return Objects.requireNonNull(fleet.probe().ask("xrange", stream, "-", "+")).stream()
+        return Objects.requireNonNull(fleet.probe().rawCommand("xrange", stream, "-", "+")).stream()
                 .map(entry -> new JsonObject(entry.get(1).get(1).toString()))
                 .filter(event -> indexer.equals(event.getString("indexer")))
                 .toList();

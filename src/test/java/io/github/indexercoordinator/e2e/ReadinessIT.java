@@ -1,7 +1,7 @@
 package io.github.indexercoordinator.e2e;
 
-import static io.github.indexercoordinator.testing.Eventually.persistently;
 import static io.github.indexercoordinator.testing.Eventually.pollSlowly;
+import static io.github.indexercoordinator.testing.Eventually.retryUntilSuccess;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.testing.CoordinatorProcess;
@@ -29,12 +29,13 @@ final class ReadinessIT {
                         "two servers have confirmed the subscription",
                         () -> process.out().split("listening for triggers", -1).length == 3);
 
-                assertThat(persistently(() -> node.http("GET", "/health/ready")).body())
+                assertThat(retryUntilSuccess(() -> node.http("GET", "/health/ready"))
+                                .body())
                         .contains("the subscription to the trigger channel is not confirmed");
 
                 slow.thaw();
                 node.awaitReady();
-                assertThat(slow.ask("PUBLISH", Fleet.TRIGGERS, "price")).isEqualTo("1");
+                assertThat(slow.command("PUBLISH", Fleet.TRIGGERS, "price")).isEqualTo("1");
             }
         }
     }

@@ -71,7 +71,7 @@ final class ReadmeExampleIT {
         try (Site site = new Site("refusal");
                 UserShell shell = new UserShell(site)) {
             site.startRedis();
-            assertThat(site.redis().ask("CONFIG", "SET", "requirepass", "not-a-secret"))
+            assertThat(site.redis().command("CONFIG", "SET", "requirepass", "not-a-secret"))
                     .isEqualTo("OK");
 
             Command cron = shell.start(replace(example.codeBlocks("crontab").get(0), "* * * * * ", ""));
@@ -128,7 +128,7 @@ final class ReadmeExampleIT {
         try (RespConnection redis = new RespConnection(site.redis().port())) {
             eventually(
                     channel + " has its subscribers",
-                    () -> List.of(channel, count).equals(redis.ask("PUBSUB", "NUMSUB", channel)));
+                    () -> List.of(channel, count).equals(redis.command("PUBSUB", "NUMSUB", channel)));
         }
     }
 }

@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.testing.Leases;
+import io.github.indexercoordinator.testing.ProcessFinder;
 import io.github.indexercoordinator.testing.RedisProbe;
 import io.github.indexercoordinator.testing.RedisProcess;
 import io.github.indexercoordinator.testing.RespConnection;
-import io.github.indexercoordinator.testing.Traces;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
@@ -60,7 +60,7 @@ final class RealNodesIT {
     @AfterEach
     void end() throws Exception {
         nodes.forEach(node -> node.process().close());
-        eventually("no work is left", () -> Traces.of(folder.toString()).isEmpty());
+        eventually("no work is left", () -> ProcessFinder.of(folder.toString()).isEmpty());
         redis.close();
         vertx.close().await(10, TimeUnit.SECONDS);
     }
@@ -73,7 +73,7 @@ final class RealNodesIT {
         assertEquals(0, node.process().exitCode(), node::printed);
         assertEquals("interrupted", events.first("released", "price").getString("outcome"));
         assertTrue(work().isEmpty(), "work was left");
-        assertEquals("0", probe.tell("exists", "indexer_lock:price"));
+        assertEquals("0", probe.command("exists", "indexer_lock:price"));
         assertEquals("interrupted", probe.outcome("price"));
         assertEquals(won.getString("owner"), probe.ledger("price").getString("run"));
     }
@@ -130,7 +130,7 @@ final class RealNodesIT {
 
     @Test
     void wrongRedisPasswordIsLoggedWithoutItsValue() throws Exception {
-        probe.tell("config", "set", "requirepass", "the-right-one");
+        probe.command("config", "set", "requirepass", "the-right-one");
         RealNode node = launch("web1", "", ", password: the-wrong-one");
         eventually("it says so", Duration.ofSeconds(60), () -> node.printed().contains("WRONGPASS"));
         eventually("it answers", Duration.ofSeconds(60), () -> node.status("GET", "/health/ready") == 503);
@@ -179,6 +179,6 @@ final class RealNodesIT {
     }
 
     private List<ProcessHandle> work() {
-        return Traces.of(folder.resolve("work.sh").toString());
+        return ProcessFinder.of(folder.resolve("work.sh").toString());
     }
 }

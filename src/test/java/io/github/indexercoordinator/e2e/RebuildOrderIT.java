@@ -96,7 +96,7 @@ final class RebuildOrderIT extends ReindexFixture {
     @Test
     void noWaitTriggersAJobWhoseIndexHasNoStoredState() throws Exception {
         startPollingNode();
-        shop.database().tell("DELETE FROM m2_indexer_state WHERE indexer_id = '" + ATTRIBUTES + "'");
+        shop.database().execute("DELETE FROM m2_indexer_state WHERE indexer_id = '" + ATTRIBUTES + "'");
 
         run(0, "reindex --no-wait " + ATTRIBUTES + " " + CATEGORIES);
 

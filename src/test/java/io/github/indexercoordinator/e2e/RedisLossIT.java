@@ -24,8 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 final class RedisLossIT {
     // This TTL is longer than a Redis restart and a reconnection take on a busy machine.
-    private static final String PATIENT = Fleet.settings("10s", "price");
-    private static final String HASTY = Fleet.settings("2s", "price");
+    private static final String LONG_TTL_SETTINGS = Fleet.settings("10s", "price");
+    private static final String SHORT_TTL_SETTINGS = Fleet.settings("2s", "price");
 
     private final RedisProcess redis = new RedisProcess();
     private Fleet fleet = new Fleet(redis);
@@ -46,7 +46,7 @@ final class RedisLossIT {
     @Test
     void nodeStartsWithoutRedisReportsItAndConnectsLater() throws Exception {
         redis.kill();
-        Node node = fleet.deploy("web1", PATIENT);
+        Node node = fleet.deploy("web1", LONG_TTL_SETTINGS);
         assertEquals(200, node.http("GET", "/health/live").statusCode());
         var unready = node.http("GET", "/health/ready");
         assertEquals(503, unready.statusCode());
@@ -54,12 +54,12 @@ final class RedisLossIT {
         assertEquals("unavailable", node.request("price", "t-0").getString("reason"));
         redis.start();
         fleet.awaitListening();
-        aTriggerWorks("t-1");
+        assertTriggerRuns("t-1");
     }
 
     @Test
     void runContinuesWhenRedisRestartsEmptyWithinTheLease() throws Exception {
-        List<Node> nodes = fleet.start(2, PATIENT);
+        List<Node> nodes = fleet.start(2, LONG_TTL_SETTINGS);
         fleet.trigger("price", "t-1");
         Node holder = fleet.holder("price");
         Command command = holder.command("price");
@@ -68,18 +68,18 @@ final class RedisLossIT {
         other(nodes, holder).events().first("skipped", "price");
         redis.kill();
         redis.start();
-        takenBack(won);
+        awaitLockRestored(won);
         fleet.awaitListening();
         assertFalse(command.stopped().isComplete());
         command.exit(0);
         assertEquals("succeeded", holder.events().first("released", "price").getString("outcome"));
-        aTriggerWorks("t-2");
+        assertTriggerRuns("t-2");
         assertEquals(2, fleet.count("lock-won", "price"));
     }
 
     @Test
     void triggerAfterARedisRestartIsQueuedForOneTtl() throws Exception {
-        Node node = fleet.start("web1", PATIENT);
+        Node node = fleet.start("web1", LONG_TTL_SETTINGS);
         redis.kill();
         node.events().first("store-down", null);
         Instant restart = Instant.now();
@@ -93,7 +93,7 @@ final class RedisLossIT {
 
     @Test
     void runStopsInALongRedisOutageAndIsRepeatedAfterIt() throws Exception {
-        Node node = fleet.start("web1", HASTY);
+        Node node = fleet.start("web1", SHORT_TTL_SETTINGS);
         JsonObject won = node.request("price", "t-1");
         Command command = node.command("price");
         redis.kill();
@@ -109,61 +109,61 @@ final class RedisLossIT {
 
     @Test
     void runContinuesAndRestoresItsLockAfterRedisIsFlushed() throws Exception {
-        List<Node> nodes = fleet.start(3, PATIENT);
+        List<Node> nodes = fleet.start(3, LONG_TTL_SETTINGS);
         JsonObject won = nodes.get(0).request("price", "t-1");
-        fleet.probe().tell("flushall");
-        takenBack(won);
+        fleet.probe().command("flushall");
+        awaitLockRestored(won);
         assertEquals("held", nodes.get(1).request("price", "t-2").getString("reason"));
         assertEquals("held", nodes.get(2).request("price", "t-2").getString("reason"));
         nodes.get(0).command("price").exit(0);
         assertEquals(
                 "succeeded", nodes.get(0).events().first("released", "price").getString("outcome"));
-        aTriggerWorks("t-3");
+        assertTriggerRuns("t-3");
         assertEquals(2, fleet.count("lock-won", "price"));
     }
 
     @Test
     void luaScriptsAreSentAgainAfterAScriptFlush() throws Exception {
-        Node node = fleet.start("web1", PATIENT);
+        Node node = fleet.start("web1", LONG_TTL_SETTINGS);
         JsonObject won = node.request("price", "t-1");
-        fleet.probe().tell("script", "flush");
-        goesOn(node, won);
-        fleet.probe().tell("script", "flush");
+        fleet.probe().command("script", "flush");
+        assertRunContinues(node, won);
+        fleet.probe().command("script", "flush");
         node.command("price").exit(0);
         node.events().first("released", "price");
-        fleet.probe().tell("script", "flush");
-        aTriggerWorks("t-2");
+        fleet.probe().command("script", "flush");
+        assertTriggerRuns("t-2");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"locks", "triggers"})
     void killedRedisConnectionIsReplacedAndTheRunContinues(String role) throws Exception {
-        Node node = fleet.start("web1", PATIENT);
+        Node node = fleet.start("web1", LONG_TTL_SETTINGS);
         JsonObject won = node.request("price", "t-1");
         String before = id(role);
-        fleet.probe().tell("client", "kill", "id", before);
+        fleet.probe().command("client", "kill", "id", before);
         eventually("there is a new one", () -> !id(role).equals(before) && !id(role).isEmpty());
         fleet.awaitListening();
-        goesOn(node, won);
+        assertRunContinues(node, won);
         assertEquals(1, of(role).count());
         node.command("price").exit(0);
         node.events().first("released", "price");
-        aTriggerWorks("t-2");
+        assertTriggerRuns("t-2");
     }
 
     @Test
     void lockAcquisitionSurvivesAShortRedisPause() throws Exception {
-        Node node = fleet.start("web1", PATIENT);
-        fleet.probe().tell("client", "pause", 1000);
+        Node node = fleet.start("web1", LONG_TTL_SETTINGS);
+        fleet.probe().command("client", "pause", 1000);
         assertEquals("lock-won", node.request("price", "t-1").getString("event"));
         node.command("price").exit(0);
         node.events().first("released", "price");
-        aTriggerWorks("t-2");
+        assertTriggerRuns("t-2");
     }
 
     @Test
     void lockGrantedLateByAFrozenRedisIsReleased() throws Exception {
-        Node node = fleet.start("web1", PATIENT);
+        Node node = fleet.start("web1", LONG_TTL_SETTINGS);
         redis.freeze();
         try {
             assertEquals("unavailable", node.request("price", "t-1").getString("reason"));
@@ -173,27 +173,27 @@ final class RedisLossIT {
         fleet.awaitListening();
         eventually("the late grant is undone", () -> !locked());
         assertEquals(0, fleet.count("lock-won", "price"));
-        aTriggerWorks("t-2");
+        assertTriggerRuns("t-2");
     }
 
     @Test
     void runContinuesThroughAShortRedisFreeze() throws Exception {
-        Node node = fleet.start("web1", PATIENT);
+        Node node = fleet.start("web1", LONG_TTL_SETTINGS);
         JsonObject won = node.request("price", "t-1");
         redis.freeze();
         eventually(
                 "the freeze is noticed", () -> node.http("GET", "/health/ready").statusCode() == 503);
         redis.thaw();
         fleet.awaitListening();
-        goesOn(node, won);
+        assertRunContinues(node, won);
         node.command("price").exit(0);
         assertEquals("succeeded", node.events().first("released", "price").getString("outcome"));
-        aTriggerWorks("t-2");
+        assertTriggerRuns("t-2");
     }
 
     @Test
     void runStopsInALongRedisFreezeAndIsRepeatedAfterIt() throws Exception {
-        Node node = fleet.start("web1", HASTY);
+        Node node = fleet.start("web1", SHORT_TTL_SETTINGS);
         JsonObject won = node.request("price", "t-1");
         Command command = node.command("price");
         redis.freeze();
@@ -207,7 +207,7 @@ final class RedisLossIT {
 
     @Test
     void nodeStopsWhileItsLockRequestIsUnanswered() throws Exception {
-        Node node = fleet.start("web1", HASTY);
+        Node node = fleet.start("web1", SHORT_TTL_SETTINGS);
         redis.freeze();
         node.publish("price");
         answer(node.undeploy());
@@ -224,20 +224,20 @@ final class RedisLossIT {
         node.command("price").exit(0);
         node.events().await(2, "released", "price");
         fleet.awaitListening();
-        aTriggerWorks("t-2");
+        assertTriggerRuns("t-2");
     }
 
     private static Node other(List<Node> nodes, Node node) {
         return nodes.get(0) == node ? nodes.get(1) : nodes.get(0);
     }
 
-    private void takenBack(JsonObject won) throws Exception {
+    private void awaitLockRestored(JsonObject won) throws Exception {
         eventually(
                 "the lock is taken back",
-                () -> won.getString("owner").equals(fleet.probe().tell("get", "indexer_lock:price")));
+                () -> won.getString("owner").equals(fleet.probe().command("get", "indexer_lock:price")));
     }
 
-    private static void goesOn(Node node, JsonObject won) throws Exception {
+    private static void assertRunContinues(Node node, JsonObject won) throws Exception {
         int beats = node.events().count("heartbeat", "price");
         List<JsonObject> all = node.events().await(beats + 2, "heartbeat", "price");
         assertEquals(won.getString("runId"), all.get(all.size() - 1).getString("runId"));
@@ -251,15 +251,15 @@ final class RedisLossIT {
     }
 
     private Stream<String> of(String role) throws Exception {
-        return fleet.probe().tell("client", "list").lines().filter(line -> line.contains("/" + role + " "));
+        return fleet.probe().command("client", "list").lines().filter(line -> line.contains("/" + role + " "));
     }
 
     private boolean locked() throws Exception {
-        return "1".equals(fleet.probe().tell("exists", "indexer_lock:price"));
+        return "1".equals(fleet.probe().command("exists", "indexer_lock:price"));
     }
 
     /** Publishes a trigger to all nodes, ends its run, and checks that the lock is released. */
-    private void aTriggerWorks(String id) throws Exception {
+    private void assertTriggerRuns(String id) throws Exception {
         fleet.trigger("price", id);
         Node holder = fleet.holder("price");
         int before = holder.events().count("released", "price");

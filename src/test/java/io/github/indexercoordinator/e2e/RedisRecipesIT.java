@@ -101,7 +101,7 @@ final class RedisRecipesIT {
 
     private void trigger(String job, String id) throws Exception {
         site.redis()
-                .ask(
+                .command(
                         "PUBLISH",
                         "production:indexer:trigger",
                         JsonObject.of("indexer", job, "id", id).encode());

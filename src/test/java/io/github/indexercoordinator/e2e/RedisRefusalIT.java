@@ -26,15 +26,15 @@ final class RedisRefusalIT {
                 if (running) {
                     node.request("price", "t-1");
                 }
-                redis.ask(fault.split(" ", -1));
+                redis.command(fault.split(" ", -1));
                 eventually("not ready", () -> node.http("GET", "/health/ready").statusCode() == 503);
                 eventually(
                         "published",
                         () -> node.events().of("store-down", null).toString().contains("rejects lock operations"));
-                redis.ask(repair.split(" ", -1));
+                redis.command(repair.split(" ", -1));
                 node.awaitReady();
                 assertThat(node.request("stock", "t-2").getString("event")).isEqualTo("lock-won");
-                assertThat(redis.ask("KEYS", "*probe*")).isEqualTo("[]");
+                assertThat(redis.command("KEYS", "*probe*")).isEqualTo("[]");
             } finally {
                 fleet.stop();
             }

@@ -40,7 +40,7 @@ final class RedlockIT {
     private final SteadyWork work = new SteadyWork("stock", "search");
     private final List<Node> nodes = new ArrayList<>();
     /** For each node, its proxies to the servers. */
-    private final List<List<FaultProxy>> lines = new ArrayList<>();
+    private final List<List<FaultProxy>> proxies = new ArrayList<>();
 
     @SuppressWarnings("NullAway.Init") // set before each test
     private Command command;
@@ -55,7 +55,7 @@ final class RedlockIT {
             for (RedisProcess server : servers) {
                 own.add(new FaultProxy("127.0.0.1", server.port()));
             }
-            lines.add(own);
+            proxies.add(own);
             Node node = new Node(Fleet.configuration(
                     name,
                     SETTINGS.formatted(uris(own.stream().map(FaultProxy::port).toList()))));
@@ -72,8 +72,8 @@ final class RedlockIT {
                     nodes.get(0).request("stock", UUID.randomUUID().toString());
             return decision.getString("event").equals("lock-won");
         });
-        work.askOf(nodes);
-        work.goesOn();
+        work.startTriggering(nodes);
+        work.awaitProgress();
         assertEquals("lock-won", nodes.get(0).request("price", "long").getString("event"));
         command = nodes.get(0).command("price");
     }
@@ -90,7 +90,7 @@ final class RedlockIT {
         for (Node node : nodes) {
             node.stop();
         }
-        for (FaultProxy line : lines.stream().flatMap(List::stream).toList()) {
+        for (FaultProxy line : proxies.stream().flatMap(List::stream).toList()) {
             line.close();
         }
         servers.forEach(RedisProcess::close);
@@ -99,7 +99,7 @@ final class RedlockIT {
     @Test
     void runsContinueWhenOneRedlockServerIsDown() throws Exception {
         servers.get(1).kill();
-        theRunGoesOnAndOthersBegin();
+        assertAllRunsContinue();
     }
 
     @Test
@@ -107,19 +107,19 @@ final class RedlockIT {
         servers.get(0).kill();
         servers.get(0).start();
         servers.get(2).kill(); // Only the empty server and one other are left.
-        theRunGoesOnAndOthersBegin();
+        assertAllRunsContinue();
     }
 
     @Test
     void nodesThatSeeDifferentMajoritiesExcludeEachOther() throws Exception {
         for (int i = 0; i < nodes.size(); i++) {
-            lines.get(i).get(i).close();
+            proxies.get(i).get(i).close();
         }
-        theRunGoesOnAndOthersBegin();
+        assertAllRunsContinue();
     }
 
-    private void theRunGoesOnAndOthersBegin() throws Exception {
-        work.goesOn();
+    private void assertAllRunsContinue() throws Exception {
+        work.awaitProgress();
         work.check();
         assertFalse(command.stopped().isComplete());
         command.exit(0);
@@ -145,7 +145,7 @@ final class RedlockIT {
         String message =
                 new JsonObject().put("indexer", "price").put("id", "all").encode();
         for (RedisProcess server : servers) {
-            assertEquals("" + nodes.size(), server.ask("PUBLISH", Fleet.TRIGGERS, message));
+            assertEquals("" + nodes.size(), server.command("PUBLISH", Fleet.TRIGGERS, message));
         }
         eventually(
                 "it has run",
@@ -155,7 +155,7 @@ final class RedlockIT {
                                         .anyMatch(won -> "all".equals(won.getString("triggerId")))));
         eventually("each node has decided", () -> nodes.stream().allMatch(node -> decisions(node) > 0));
         for (RedisProcess server : servers) {
-            assertTrue(server.ask("XRANGE", RunHistory.STREAM, "-", "+").contains("\"triggerId\":\"all\""));
+            assertTrue(server.command("XRANGE", RunHistory.STREAM, "-", "+").contains("\"triggerId\":\"all\""));
         }
         nodes.forEach(node -> assertEquals(1, decisions(node), node.name()));
     }
@@ -180,7 +180,7 @@ final class RedlockIT {
     @Test
     void redlockRefusesADuplicateServerOrAReplica() throws Exception {
         int port = servers.get(0).port();
-        assertRefused(List.of(port, servers.get(1).port(), lines.get(0).get(0).port()), "are the same server");
+        assertRefused(List.of(port, servers.get(1).port(), proxies.get(0).get(0).port()), "are the same server");
         servers.get(1).follow(servers.get(0));
         assertRefused(servers.stream().map(RedisProcess::port).toList(), "is a replica");
     }

@@ -83,8 +83,8 @@ final class ReindexIT extends ReindexFixture {
 
     @Test
     void doctorNamesTheCatalogIndexersThatAreUpdatedOnSave() throws Exception {
-        shop.database().tell("UPDATE m2_mview_state SET mode = 'disabled' WHERE view_id = 'grid_view'");
-        shop.database().tell("DELETE FROM m2_mview_state WHERE view_id = 'inventory'");
+        shop.database().execute("UPDATE m2_mview_state SET mode = 'disabled' WHERE view_id = 'grid_view'");
+        shop.database().execute("DELETE FROM m2_mview_state WHERE view_id = 'inventory'");
 
         try (CoordinatorProcess doctor = start("doctor")) {
             assertThat(doctor.exitCode()).isZero();
@@ -131,7 +131,7 @@ final class ReindexIT extends ReindexFixture {
     @Test
     void indexerThatMagentoHasTurnedOffIsLeftOut() throws Exception {
         shop.database()
-                .tell("INSERT INTO m2_flag VALUES ('indexer_coordinator_report', '{\"indexers\": [\"" + GRID
+                .execute("INSERT INTO m2_flag VALUES ('indexer_coordinator_report', '{\"indexers\": [\"" + GRID
                         + "\"]}')");
         startNode();
 

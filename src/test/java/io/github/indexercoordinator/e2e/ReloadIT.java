@@ -71,7 +71,7 @@ final class ReloadIT {
         assertThat(first.stopped().isComplete()).isFalse();
         first.exit(0);
         assertThat(node.command("a").command().environment()).containsEntry("V", "new");
-        assertThat(redis.ask("get", "indexer_lock:group.g")).contains("web1");
+        assertThat(redis.command("get", "indexer_lock:group.g")).contains("web1");
     }
 
     @Test
@@ -112,7 +112,7 @@ final class ReloadIT {
         assertThat(node.command("b").command().environment()).doesNotContainKey("API_KEY");
         eventually(
                 "the failure is stored",
-                () -> redis.ask("XRANGE", "indexer:history", "-", "+").contains("error: *** is not local"));
+                () -> redis.command("XRANGE", "indexer:history", "-", "+").contains("error: *** is not local"));
     }
 
     @Test
@@ -209,12 +209,12 @@ final class ReloadIT {
         Node node = start("door: { socket: door }\nindexers: { a: {} }");
         try (Program holder = new Program(folder.resolve("door"));
                 Program other = new Program(folder.resolve("door"))) {
-            assertThat(holder.ask("lock 0 a")).startsWith("ok");
+            assertThat(holder.request("lock 0 a")).startsWith("ok");
             reload(node, "door: { socket: door }\nindexers: { b: {} }");
-            assertThat(holder.ask("held")).startsWith("ok");
-            assertThat(other.ask("lock 0 b")).startsWith("ok");
-            assertThat(redis.ask("get", "indexer_lock:b")).contains("web1");
-            assertThat(holder.ask("unlock")).startsWith("ok");
+            assertThat(holder.request("held")).startsWith("ok");
+            assertThat(other.request("lock 0 b")).startsWith("ok");
+            assertThat(redis.command("get", "indexer_lock:b")).contains("web1");
+            assertThat(holder.request("unlock")).startsWith("ok");
         }
     }
 
@@ -271,7 +271,7 @@ final class ReloadIT {
             String added = "log: { level: warn }\njobs: { added: { command: ['false'], directory: / } }";
             sighup(node, Files.readString(folder.resolve("web1.yaml")) + added, status -> status.contains("\"added\""));
 
-            redis.ask("publish", Fleet.TRIGGERS, "added");
+            redis.command("publish", Fleet.TRIGGERS, "added");
 
             awaitLogLines(node, 1, "outcome=failed");
             assertThat(node.lastLines(100)).noneMatch(line -> line.contains("msg=lock-won"));
@@ -290,7 +290,7 @@ final class ReloadIT {
                 """.formatted(redis.start().uri()));
         try {
             node.awaitReady();
-            assertThat(redis.ask("publish", Fleet.TRIGGERS, "a")).contains("1");
+            assertThat(redis.command("publish", Fleet.TRIGGERS, "a")).contains("1");
             awaitLogLines(node, 1, "msg=lock-won");
             node.process().destroy();
             awaitLogLines(node, 1, "msg=\"waiting for the run to finish\" indexer=a");

@@ -27,14 +27,14 @@ final class RestoredDumpIT {
 
     @BeforeEach
     void copyProduction() throws Exception {
-        mysql.tell("CREATE OR REPLACE DATABASE production");
+        mysql.query("CREATE OR REPLACE DATABASE production");
         Node production = start("production");
         assertThat(production.request("feed", "t-1").getString("event")).isEqualTo("lock-won");
-        production.intervene("PUT", "/api/pauses/mail");
+        production.httpWithToken("PUT", "/api/pauses/mail");
         assertThat(production.request("mail", "t-2").getString("reason")).isEqualTo("paused");
-        mysql.tell("CREATE OR REPLACE TABLE indexer_lock LIKE production.indexer_lock");
-        mysql.tell("INSERT INTO indexer_lock SELECT * FROM production.indexer_lock");
-        mysql.tell("UPDATE indexer_lock SET expires_at = 1 WHERE owner <> ''");
+        mysql.query("CREATE OR REPLACE TABLE indexer_lock LIKE production.indexer_lock");
+        mysql.query("INSERT INTO indexer_lock SELECT * FROM production.indexer_lock");
+        mysql.query("UPDATE indexer_lock SET expires_at = 1 WHERE owner <> ''");
     }
 
     @AfterEach
@@ -64,10 +64,10 @@ final class RestoredDumpIT {
 
     @Test
     void runWithoutADatabaseTagIsTakenOver() throws Exception {
-        mysql.tell("UPDATE indexer_lock SET ledger = REPLACE(ledger, ',\"database\":\"production\"', '')");
+        mysql.query("UPDATE indexer_lock SET ledger = REPLACE(ledger, ',\"database\":\"production\"', '')");
         assertThat(start("staging").events().first("lock-won", "feed").getString("reason"))
                 .isEqualTo("takeover");
-        assertThat(mysql.tell("SELECT ledger FROM indexer_lock WHERE name = 'indexer_lock:feed'"))
+        assertThat(mysql.query("SELECT ledger FROM indexer_lock WHERE name = 'indexer_lock:feed'"))
                 .contains("\"database\":\"staging\"");
     }
 

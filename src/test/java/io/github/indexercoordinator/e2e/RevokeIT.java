@@ -47,11 +47,11 @@ final class RevokeIT {
         revoke(other(holder));
         assertEquals("revoked", holder.events().first("lock-lost", "price").getString("cause"));
         answer(command.stopped());
-        assertTrue(fleet.probe().tell("get", KEY).startsWith("revoked:"), "the command is still running");
+        assertTrue(fleet.probe().command("get", KEY).startsWith("revoked:"), "the command is still running");
         command.exit(143);
         assertEquals("lock-lost", holder.events().first("released", "price").getString("outcome"));
-        assertEquals("null", fleet.probe().tell("get", KEY));
-        nobodyRunsItOnceTheLockIsFree();
+        assertEquals("null", fleet.probe().command("get", KEY));
+        assertRevokedRunIsNotRepeated();
     }
 
     @Test
@@ -63,12 +63,12 @@ final class RevokeIT {
         eventually("the others have skipped it", () -> fleet.count("skipped", "price") == 2);
         fleet.cut(holder);
         // The lease must outlast the request, however long that takes.
-        assertEquals("1", fleet.probe().tell("pexpire", KEY, "60000"));
+        assertEquals("1", fleet.probe().command("pexpire", KEY, "60000"));
         revoke(other(holder));
-        fleet.probe().tell("pexpire", KEY, "3000");
+        fleet.probe().command("pexpire", KEY, "3000");
         answer(command.stopped());
         command.exit(143);
-        nobodyRunsItOnceTheLockIsFree();
+        assertRevokedRunIsNotRepeated();
     }
 
     private Node other(Node holder) {
@@ -76,15 +76,16 @@ final class RevokeIT {
     }
 
     private static void revoke(Node node) throws Exception {
-        JsonObject answer = new JsonObject(node.intervene("DELETE", "/api/locks/price"));
+        JsonObject answer = new JsonObject(node.httpWithToken("DELETE", "/api/locks/price"));
         assertTrue(answer.getBoolean("revoked"), answer::encode);
         assertEquals(
                 "http@127.0.0.1", node.events().first("lock-revoked", "price").getString("by"));
     }
 
     /** Checks that the revoked run is not repeated: the next run comes from a new trigger. */
-    private void nobodyRunsItOnceTheLockIsFree() throws Exception {
-        eventually("the lock is free", () -> fleet.probe().tell("exists", KEY).equals("0"));
+    private void assertRevokedRunIsNotRepeated() throws Exception {
+        eventually(
+                "the lock is free", () -> fleet.probe().command("exists", KEY).equals("0"));
         assertEquals("revoked", fleet.probe().outcome("price"));
         fleet.trigger("price", "t-2");
         Node next = fleet.holder("price");
@@ -92,7 +93,7 @@ final class RevokeIT {
         eventually("it has ended", () -> fleet.probe().outcome("price").equals("succeeded"));
         assertEquals(
                 List.of("t-1", "t-2"),
-                fleet.told("lock-won", "price").stream()
+                fleet.events("lock-won", "price").stream()
                         .map(won -> won.getString("triggerId"))
                         .sorted()
                         .toList());

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 @Tag("gate")
 final class RollingRestartIT {
     private static final List<String> NODES = List.of("web1", "web2", "web3");
-    private static final List<String> ASKED = List.of("stock", "search", "category", "rule");
+    private static final List<String> TRIGGERED_JOBS = List.of("stock", "search", "category", "rule");
     private static final int WORK_MS = 15;
     private static final int RUNS_BETWEEN = 10;
     private static final String SETTINGS = """
@@ -68,7 +68,7 @@ final class RollingRestartIT {
         fleet.trigger("price", "long");
         fleet.holder("price");
         TriggerStream triggers = TriggerStream.start(
-                fleet.probe(), ASKED, NODES.stream().map(fleet::node).toList());
+                fleet.probe(), TRIGGERED_JOBS, NODES.stream().map(fleet::node).toList());
         for (String name : NODES) {
             someRunsEnd();
             Node node = fleet.node(name);
@@ -79,39 +79,39 @@ final class RollingRestartIT {
             triggers.starting();
             triggers.started(fleet.start(name, SETTINGS));
         }
-        List<TriggerStream.Asked> asked = triggers.stop();
+        List<TriggerStream.SentTrigger> sent = triggers.stop();
         fleet.holder("price").command("price").exit(0);
-        eventually("each trigger led to a whole run", () -> areCompleted(asked));
+        eventually("each trigger led to a whole run", () -> areCompleted(sent));
         eventually(
                 "nothing runs and nothing waits",
-                () -> keys("indexer_lock:*").isEmpty() && INDEXERS.stream().noneMatch(this::owed));
+                () -> keys("indexer_lock:*").isEmpty() && INDEXERS.stream().noneMatch(this::hasPendingRun));
         for (String name : NODES) {
             fleet.stop(fleet.node(name));
         }
-        check(RunHistory.in(fleet.probe()), asked);
-        assertEquals(Set.of("ledger"), companionsLeft());
+        check(RunHistory.in(fleet.probe()), sent);
+        assertEquals(Set.of("ledger"), remainingKeySuffixes());
     }
 
-    private void check(RunHistory history, List<TriggerStream.Asked> asked) {
+    private void check(RunHistory history, List<TriggerStream.SentTrigger> sent) {
         INDEXERS.forEach(indexer -> history.of(indexer).assertOneAtATime());
         history.of("category", "rule").assertOneAtATime();
         assertEquals(1, history.completed("long"));
-        assertTrue(history.cutShort("long") > 0, "the long run was never handed off");
-        asked.forEach(trigger -> isCompletedOnce(history, trigger.id()));
+        assertTrue(history.interrupted("long") > 0, "the long run was never handed off");
+        sent.forEach(trigger -> isCompletedOnce(history, trigger.id()));
     }
 
     /**
      * Returns whether a successful run has followed each trigger. Check this before checking that the fleet is idle,
      * because an idle fleet may not have received the last triggers yet.
      */
-    private boolean areCompleted(List<TriggerStream.Asked> asked) throws Exception {
+    private boolean areCompleted(List<TriggerStream.SentTrigger> sent) throws Exception {
         RunHistory history = RunHistory.in(fleet.probe());
-        return asked.stream().allMatch(trigger -> history.of(trigger.indexer()).completedAfter(trigger.place()));
+        return sent.stream().allMatch(trigger -> history.of(trigger.indexer()).completedAfter(trigger.place()));
     }
 
     private static void isCompletedOnce(RunHistory history, String id) {
         assertTrue(history.completed(id) <= 1, () -> id + " was completed twice");
-        assertEquals(history.completed(id) + history.cutShort(id), history.begun(id), () -> id + " was run again");
+        assertEquals(history.completed(id) + history.interrupted(id), history.begun(id), () -> id + " was run again");
     }
 
     private void someRunsEnd() throws Exception {
@@ -121,15 +121,15 @@ final class RollingRestartIT {
                 () -> RunHistory.in(fleet.probe()).entries().size() >= before + 2 * RUNS_BETWEEN);
     }
 
-    private boolean owed(String indexer) {
+    private boolean hasPendingRun(String indexer) {
         try {
-            return fleet.probe().owes(indexer);
+            return fleet.probe().hasPendingRun(indexer);
         } catch (Exception unanswered) {
             return true;
         }
     }
 
-    private Set<String> companionsLeft() throws Exception {
+    private Set<String> remainingKeySuffixes() throws Exception {
         return Stream.concat(keys("*indexer_lock*").stream(), keys("indexer_lock*").stream())
                 .map(key -> key.replaceFirst(".*}:", "").replaceFirst(":.*", ""))
                 .collect(Collectors.toSet());

@@ -56,7 +56,7 @@ record RunHistory(List<Entry> entries) {
     }
 
     static RunHistory in(RedisProbe probe) throws Exception {
-        return new RunHistory(Objects.requireNonNull(probe.ask("xrange", STREAM, "-", "+")).stream()
+        return new RunHistory(Objects.requireNonNull(probe.rawCommand("xrange", STREAM, "-", "+")).stream()
                 .map(entry -> new Entry(
                         Place.of(entry.get(0).toString()),
                         new JsonObject(entry.get(1).get(1).toString())))
@@ -94,7 +94,7 @@ record RunHistory(List<Entry> entries) {
     }
 
     /** How many runs for a trigger were interrupted, and must therefore be repeated. */
-    long cutShort(String triggerId) {
+    long interrupted(String triggerId) {
         return entries.stream()
                 .filter(entry -> entry.isFor(triggerId) && entry.ended("interrupted"))
                 .count();

@@ -101,10 +101,10 @@ final class ScheduleIT {
     /** Waits until the node has skipped or queued one more slot. */
     private void decided(Node node) throws Exception {
         int expected = decisions.merge(node, 1, Integer::sum);
-        EventLog told = node.events();
+        EventLog events = node.events();
         eventually(
                 node.name() + " has decided",
-                () -> told.count("skipped", "price") + told.count("queued", "price") >= expected);
+                () -> events.count("skipped", "price") + events.count("queued", "price") >= expected);
     }
 
     private SetClock clock(int number) {

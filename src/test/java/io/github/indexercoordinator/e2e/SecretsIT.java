@@ -112,8 +112,8 @@ final class SecretsIT {
                         && notifications().contains(job + "-typo failed"));
 
         String mysql = stores.mysql()
-                .tell("SELECT CAST(ledger AS CHAR) FROM indexer_lock WHERE name = 'indexer_lock:" + job + "'");
-        String history = stores.redis().tell("XRANGE", "indexer:history", "-", "+");
+                .query("SELECT CAST(ledger AS CHAR) FROM indexer_lock WHERE name = 'indexer_lock:" + job + "'");
+        String history = stores.redis().command("XRANGE", "indexer:history", "-", "+");
         assertThat(List.of(notifications(), status(), stores.redis().ledger(job).encode(), history, mysql))
                 .allSatisfy(text -> assertThat(text).contains(MASKED).doesNotContain("hunter"));
     }

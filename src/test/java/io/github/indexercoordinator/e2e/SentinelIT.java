@@ -47,7 +47,7 @@ final class SentinelIT {
     void start() throws Exception {
         redis = new RedisGroup();
         redis.start();
-        others = redis.line().connections();
+        others = redis.firstProxy().connections();
         for (String name : List.of("web1", "web2", "web3")) {
             Node node = new Node(Fleet.configuration(name, SETTINGS.formatted(redis.uris())));
             nodes.add(node);
@@ -59,8 +59,8 @@ final class SentinelIT {
         }
         nodes.get(0).request("price", "long");
         command = nodes.get(0).command("price");
-        work.askOf(nodes);
-        work.goesOn();
+        work.startTriggering(nodes);
+        work.awaitProgress();
     }
 
     @AfterEach
@@ -78,33 +78,33 @@ final class SentinelIT {
     @Test
     void runsContinueWhenTheSentinelPrimaryIsKilled() throws Exception {
         redis.first().kill();
-        allGoesOnElsewhere();
+        assertRunsContinueOnNewPrimary();
     }
 
     @Test
     void runsContinueWhenTheSentinelPrimaryFreezes() throws Exception {
         redis.first().freeze();
         frozen = true;
-        allGoesOnElsewhere();
+        assertRunsContinueOnNewPrimary();
     }
 
     @Test
     void runsContinueWhenOnlyTheNodesCanReachTheOldPrimary() throws Exception {
-        redis.line().cutOff(others);
-        allGoesOnElsewhere();
+        redis.firstProxy().cutOff(others);
+        assertRunsContinueOnNewPrimary();
     }
 
     @Test
     void runsContinueThroughAPlannedSentinelSwitchover() throws Exception {
         redis.switchOver();
-        allGoesOnElsewhere();
+        assertRunsContinueOnNewPrimary();
     }
 
-    private void allGoesOnElsewhere() throws Exception {
+    private void assertRunsContinueOnNewPrimary() throws Exception {
         RedisProcess next = redis.second();
         // Until the nodes have switched, runs may continue on the old primary.
         eventually("the nodes are at the new primary", () -> RedisGroup.nodeConnections(next) == 3L * nodes.size());
-        work.goesOn();
+        work.awaitProgress();
         work.check();
         assertFalse(command.stopped().isComplete());
         command.exit(0);

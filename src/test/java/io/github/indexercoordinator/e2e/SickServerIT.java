@@ -42,9 +42,9 @@ final class SickServerIT extends InstalledFleetSite {
         fleet.startLongRun("feed", "stopped");
         MysqlProbe program = fleet.stores.mysql();
         String lock = "CONCAT(DATABASE(), '|indexer_lock:feed')";
-        String session = program.tell("SELECT IS_USED_LOCK(" + lock + ")");
+        String session = program.query("SELECT IS_USED_LOCK(" + lock + ")");
 
-        program.tell("KILL " + session + "; DO GET_LOCK(" + lock + ", 10)");
+        program.query("KILL " + session + "; DO GET_LOCK(" + lock + ", 10)");
 
         pollSlowly("the overlap is reported", () -> fleet.problems().contains("overlap feed"));
         assertThat(fleet.node(1).printed()).containsPattern("lock-lost.*taken");
@@ -116,11 +116,11 @@ final class SickServerIT extends InstalledFleetSite {
         long now = Instant.now().getEpochSecond();
 
         try (Program client = new Program(fleet.file("web1.socket"))) {
-            assertThat(client.ask("slot 60 " + (now + 3600) + " 1 deployment"))
+            assertThat(client.request("slot 60 " + (now + 3600) + " 1 deployment"))
                     .startsWith("error")
                     .contains("future");
-            assertThat(client.ask("slot 60 " + now + " 1e18 deployment")).startsWith("error UPTIME");
-            assertThat(client.ask("slot 60 " + now + " 1 deployment cannot-start"))
+            assertThat(client.request("slot 60 " + now + " 1e18 deployment")).startsWith("error UPTIME");
+            assertThat(client.request("slot 60 " + now + " 1 deployment cannot-start"))
                     .startsWith("wait ");
         }
         assertThat(fleet.operate("silence", "deployment", "--for=1m"))

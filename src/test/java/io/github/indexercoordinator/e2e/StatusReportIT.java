@@ -141,11 +141,11 @@ final class StatusReportIT {
                 .isTrue();
         assertThat(type(other, "cancel unused").exitCode()).isEqualTo(64);
         assertThat(type(other, "release group.catalog --force").exitCode()).isEqualTo(64);
-        assertThat(other.intervene("POST", "/api/cancellations/unused")).contains("404");
+        assertThat(other.httpWithToken("POST", "/api/cancellations/unused")).contains("404");
 
         String[] request = stop.split(" ", 2);
         if (request[1].startsWith("/")) {
-            assertThat(other.intervene(request[0], request[1])).contains("\"web1\"");
+            assertThat(other.httpWithToken(request[0], request[1])).contains("\"web1\"");
         } else {
             assertThat(type(other, stop).exitCode()).isZero();
         }
@@ -222,7 +222,7 @@ final class StatusReportIT {
     }
 
     private static JsonObject report(Node node) throws Exception {
-        return new JsonObject(node.intervene("GET", "/api/status"));
+        return new JsonObject(node.httpWithToken("GET", "/api/status"));
     }
 
     private static JsonObject overview(Node node) throws Exception {

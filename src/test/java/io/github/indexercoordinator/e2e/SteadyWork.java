@@ -36,11 +36,11 @@ final class SteadyWork implements Consumer<Command>, AutoCloseable {
     private final Map<String, Command> running = new ConcurrentHashMap<>();
     private final List<String> overlaps = new CopyOnWriteArrayList<>();
     private final Map<String, Long> lastCompleted = new ConcurrentHashMap<>();
-    private final Map<String, Asked> unanswered = new ConcurrentHashMap<>();
-    private volatile boolean asking = true;
+    private final Map<String, SentTrigger> unanswered = new ConcurrentHashMap<>();
+    private volatile boolean triggering = true;
 
     /** A trigger, which must be followed by a run that starts after {@code at}, a {@link System#nanoTime} value. */
-    private record Asked(String indexer, long at) {}
+    private record SentTrigger(String indexer, long at) {}
 
     /**
      * Creates a workload for the given jobs. The test must end the commands of all other jobs.
@@ -76,25 +76,25 @@ final class SteadyWork implements Consumer<Command>, AutoCloseable {
     }
 
     /** Starts sending triggers to the nodes. */
-    void askOf(List<Node> nodes) {
-        nodes.forEach(node -> ask(node, 0));
+    void startTriggering(List<Node> nodes) {
+        nodes.forEach(node -> sendTrigger(node, 0));
     }
 
-    private void ask(Node node, int number) {
+    private void sendTrigger(Node node, int number) {
         String indexer = indexers.get(number % indexers.size());
         String id = node.name() + "-" + number;
-        unanswered.put(id, new Asked(indexer, System.nanoTime()));
+        unanswered.put(id, new SentTrigger(indexer, System.nanoTime()));
         JsonObject decision = node.request(indexer, id);
         if ("unavailable".equals(decision.getString("reason"))) {
             unanswered.remove(id);
         }
-        if (asking) {
-            var unused = threads.schedule(() -> ask(node, number + 1), PAUSE_MS, TimeUnit.MILLISECONDS);
+        if (triggering) {
+            var unused = threads.schedule(() -> sendTrigger(node, number + 1), PAUSE_MS, TimeUnit.MILLISECONDS);
         }
     }
 
     /** Waits until every job has completed a run that started after this call. */
-    void goesOn() throws Exception {
+    void awaitProgress() throws Exception {
         long now = System.nanoTime();
         eventually("work goes on", LIMIT, () -> indexers.stream().allMatch(indexer -> completedSince(indexer, now)));
     }
@@ -111,7 +111,7 @@ final class SteadyWork implements Consumer<Command>, AutoCloseable {
 
     /** Stops sending triggers, and waits until a run has followed each one. */
     void settle() throws Exception {
-        asking = false;
+        triggering = false;
         eventually("every trigger has had its run", LIMIT, () -> {
             unanswered.values().removeIf(asked -> completedSince(asked.indexer(), asked.at()));
             return unanswered.isEmpty();
@@ -120,7 +120,7 @@ final class SteadyWork implements Consumer<Command>, AutoCloseable {
 
     @Override
     public void close() {
-        asking = false;
+        triggering = false;
         threads.shutdownNow();
     }
 }

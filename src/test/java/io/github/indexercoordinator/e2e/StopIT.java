@@ -114,7 +114,7 @@ final class StopIT {
         command.exit(0);
         answer(stopping);
         assertEquals(0, only.events().count("lock-won", "stock"));
-        assertEquals("0", fleet.probe().tell("exists", "indexer_lock:price", "indexer_lock:stock"));
+        assertEquals("0", fleet.probe().command("exists", "indexer_lock:price", "indexer_lock:stock"));
 
         fleet.stop(only);
         Node restarted = fleet.start("web1", waiting("30m"));
@@ -131,7 +131,7 @@ final class StopIT {
         Command command = first.command("price");
         Node second = fleet.start("web2", waiting("30m"));
         try (Program client = new Program(socket)) {
-            assertThat(client.ask("lock 0 stock")).startsWith("ok");
+            assertThat(client.request("lock 0 stock")).startsWith("ok");
             Future<Void> stopping = first.undeploy();
             awaitDraining(first);
             assertThat(first.http("POST", "/api/triggers/stock?id=t-2").statusCode())
@@ -139,9 +139,9 @@ final class StopIT {
 
             // Forty heartbeats take longer than the TTL.
             first.events().await(first.events().count("heartbeat", "price") + 40, "heartbeat", "price");
-            assertThat(client.ask("held")).startsWith("ok");
+            assertThat(client.request("held")).startsWith("ok");
             assertThat(fleet.holder("stock")).isSameAs(first);
-            assertThat(client.ask("unlock")).startsWith("ok");
+            assertThat(client.request("unlock")).startsWith("ok");
 
             assertThat(second.events().first("lock-won", "stock").getString("triggerId"))
                     .isEqualTo("t-2");
@@ -200,7 +200,7 @@ final class StopIT {
             node.awaitReady();
             fleet.trigger("price", "t-1");
             eventually("the job has started", () -> Files.exists(folder.resolve("started")));
-            assertThat(redis.ask("client", "pause", "60000", "write")).contains("OK");
+            assertThat(redis.command("client", "pause", "60000", "write")).contains("OK");
             node.process().destroy();
             assertThat(node.process().onExit().get(1, TimeUnit.MINUTES).exitValue())
                     .isEqualTo(70);

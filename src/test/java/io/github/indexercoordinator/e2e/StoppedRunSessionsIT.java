@@ -86,7 +86,7 @@ final class StoppedRunSessionsIT {
     /** An open transaction makes {@link #OPTIMIZE} wait for as long as the test lasts. */
     private void startServerWithBlockedTable() throws Exception {
         startServer("MySQL");
-        new MysqlProbe(vertx, server.uri("shop")).tell("CREATE TABLE busy (n INT); BEGIN; SELECT * FROM busy");
+        new MysqlProbe(vertx, server.uri("shop")).query("CREATE TABLE busy (n INT); BEGIN; SELECT * FROM busy");
     }
 
     private void run(String statement, String ttl, String timeout) throws Exception {
@@ -121,7 +121,7 @@ final class StoppedRunSessionsIT {
 
     private void crashOnceRecorded(String text) throws Exception {
         Path active = folder.resolve("state/indexer-coordinator/active");
-        String runId = mysql.tell("SELECT RIGHT(owner, 16)" + LOCK);
+        String runId = mysql.query("SELECT RIGHT(owner, 16)" + LOCK);
         eventually("the node has recorded " + text, () -> {
             try (Stream<Path> directories = Files.list(active)) {
                 Path file = directories.findFirst().orElse(active).resolve(runId);
@@ -165,12 +165,12 @@ final class StoppedRunSessionsIT {
     }
 
     private boolean isLocked() throws Exception {
-        return mysql.tell("SELECT owner <> '' AND expires_at > UNIX_TIMESTAMP(NOW(6)) * 1000000" + LOCK)
+        return mysql.query("SELECT owner <> '' AND expires_at > UNIX_TIMESTAMP(NOW(6)) * 1000000" + LOCK)
                 .equals("1");
     }
 
     private long expiry() throws Exception {
-        return Long.parseLong(mysql.tell("SELECT expires_at" + LOCK));
+        return Long.parseLong(mysql.query("SELECT expires_at" + LOCK));
     }
 
     private void awaitSecondRun() throws Exception {
@@ -272,13 +272,13 @@ final class StoppedRunSessionsIT {
     @CsvSource({"MariaDB, kept", "MariaDB, removed", "MySQL, kept"})
     void returningNodeKillsTheSessionOfARunWhoseLeaseHasExpired(String product, String job) throws Exception {
         startServer(product);
-        mysql.tell("CREATE USER node@'127.0.0.1'; GRANT ALL ON *.* TO node@'127.0.0.1'");
-        mysql.tell("CREATE TABLE stock (n INT PRIMARY KEY); INSERT INTO stock VALUES (1)");
+        mysql.query("CREATE USER node@'127.0.0.1'; GRANT ALL ON *.* TO node@'127.0.0.1'");
+        mysql.query("CREATE TABLE stock (n INT PRIMARY KEY); INSERT INTO stock VALUES (1)");
         user = "node";
         run("BEGIN; UPDATE stock SET n = 2; DO BENCHMARK(1000000000000, 1)", "6s", "1h");
         eventually("the statement runs", () -> mysql.runs("BENCHMARK"));
 
-        mysql.tell("ALTER USER node@'127.0.0.1' ACCOUNT LOCK");
+        mysql.query("ALTER USER node@'127.0.0.1' ACCOUNT LOCK");
         eventually("the node has lost MySQL and its lease", () -> {
             killSessionsOf("node");
             return node.lastLines(200).toString().contains("statements may");
@@ -292,18 +292,18 @@ final class StoppedRunSessionsIT {
             awaitLog("its lock has expired");
         }
         assertThat(mysql.runs("BENCHMARK")).isTrue();
-        mysql.tell("ALTER USER node@'127.0.0.1' ACCOUNT UNLOCK");
+        mysql.query("ALTER USER node@'127.0.0.1' ACCOUNT UNLOCK");
 
         eventually("the session is killed", () -> !mysql.runs("BENCHMARK"));
-        assertThat(mysql.tell("SELECT n FROM stock FOR UPDATE")).isEqualTo("1");
+        assertThat(mysql.query("SELECT n FROM stock FOR UPDATE")).isEqualTo("1");
     }
 
     private void killSessionsOf(String account) throws Exception {
-        String ids = mysql.tell("SELECT COALESCE(GROUP_CONCAT(ID), '') FROM information_schema.PROCESSLIST"
+        String ids = mysql.query("SELECT COALESCE(GROUP_CONCAT(ID), '') FROM information_schema.PROCESSLIST"
                 + " WHERE USER = '" + account + "'");
         for (String id : ids.split(",", -1)) {
             // The session may have ended by itself.
-            var unused = catchThrowable(() -> mysql.tell("KILL " + id));
+            var unused = catchThrowable(() -> mysql.query("KILL " + id));
         }
     }
 
@@ -324,8 +324,8 @@ final class StoppedRunSessionsIT {
     @CsvSource({"USAGE", "PROCESS"})
     void resultIsStoredAtOnceIfTheSessionCannotBeKilled(String privilege) throws Exception {
         startServer("MariaDB");
-        mysql.tell("CREATE USER poor@'127.0.0.1'; GRANT ALL ON shop.* TO poor@'127.0.0.1'");
-        mysql.tell("GRANT " + privilege + " ON *.* TO poor@'127.0.0.1'");
+        mysql.query("CREATE USER poor@'127.0.0.1'; GRANT ALL ON shop.* TO poor@'127.0.0.1'");
+        mysql.query("GRANT " + privilege + " ON *.* TO poor@'127.0.0.1'");
         user = "poor";
         run("DO BENCHMARK(1000000000000, 1)", "10m", "2s");
 

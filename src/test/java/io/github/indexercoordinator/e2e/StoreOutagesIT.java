@@ -104,8 +104,8 @@ final class StoreOutagesIT {
     }
 
     private boolean holdsGroupInBothStores(String owner) throws Exception {
-        return fleet.probe().tell("get", "indexer_lock:group.g").equals(owner)
-                && mysql.tell("SELECT owner FROM indexer_lock WHERE name LIKE '%group.g'")
+        return fleet.probe().command("get", "indexer_lock:group.g").equals(owner)
+                && mysql.query("SELECT owner FROM indexer_lock WHERE name LIKE '%group.g'")
                         .contains(owner);
     }
 
@@ -240,12 +240,12 @@ final class StoreOutagesIT {
         Node node = fleet.start("web1", settings);
         awaitBothStores(node);
         Configuration mysqlAlone = Fleet.configuration("ops", "redis: { topology: none }\n" + settings);
-        mysql.tell("FLUSH TABLES WITH READ LOCK");
+        mysql.query("FLUSH TABLES WITH READ LOCK");
         awaitStore(node, "mysql", 0);
-        node.intervene("PUT", "/api/pauses/price");
+        node.httpWithToken("PUT", "/api/pauses/price");
         assertThat(node.request("price", "during").getString("reason")).isEqualTo("paused");
 
-        mysql.tell("UNLOCK TABLES");
+        mysql.query("UNLOCK TABLES");
 
         pollSlowly(
                 "MySQL has the pause",
@@ -306,7 +306,7 @@ final class StoreOutagesIT {
     /** Runs a command line. Any command that it launches succeeds at once. */
     private static MonitoredFleet.Result command(Configuration configuration, String... arguments) {
         ScriptedLauncher launcher = new ScriptedLauncher();
-        launcher.working(command -> command.exit(0));
+        launcher.onStart(command -> command.exit(0));
         CliEnvironment host = new CliEnvironment(
                 () -> Duration.ofNanos(System.nanoTime()), Map.of("PATH", "/usr/bin:/bin"), () -> launcher);
         StringWriter text = new StringWriter();

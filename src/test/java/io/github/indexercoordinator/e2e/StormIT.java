@@ -44,19 +44,19 @@ final class StormIT {
      * Publishes a flood of triggers during a run, and checks that the run keeps its lock.
      *
      * @param payload a Lua expression for the i-th message
-     * @param told the kind of event that the flood must cause
+     * @param expectedEvent the kind of event that the flood must cause
      */
-    private void storm(String payload, String told) throws Exception {
+    private void storm(String payload, String expectedEvent) throws Exception {
         Node node = fleet.start("web1", Fleet.settings("6s", "price"));
         node.request("price", "t-1");
         Command command = node.command("price");
         fleet.probe()
-                .tell(
+                .command(
                         "eval",
                         "for i = 1, ARGV[1] do redis.call('PUBLISH', 'indexer:trigger', %s) end".formatted(payload),
                         0,
                         TRIGGERS);
-        node.events().first(told, "price");
+        node.events().first(expectedEvent, "price");
         int beats = node.events().count("heartbeat", "price");
         node.events().await(beats + 24, "heartbeat", "price"); // longer than the ttl
         assertFalse(command.stopped().isComplete());

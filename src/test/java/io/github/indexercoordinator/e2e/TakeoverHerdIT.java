@@ -46,21 +46,21 @@ final class TakeoverHerdIT {
 
     @Test
     void aTakeoverCostsTwoCommandsPerWatcherAtMost() throws Exception {
-        allKnowTheScripts();
+        loadScriptsOnAllNodes();
         fleet.trigger("price", "t-1");
         JsonObject won = channels.await(2, "lock-won", "price").get(1);
         Node first = fleet.node(won.getString("node"));
         // Cut the holder off before its first heartbeat, so that no watcher has to read the lock twice.
         fleet.cut(first);
         channels.await(2 * WATCHERS, "skipped", "price");
-        fleet.probe().tell("config", "resetstat");
-        Node second = fleet.holderBut("price", won.getString("owner"));
+        fleet.probe().command("config", "resetstat");
+        Node second = fleet.holderOtherThan("price", won.getString("owner"));
         Command repeated = second.command("price");
-        allHaveHeard();
+        awaitDeliveryToAllNodes();
         // Each read or write of a lock calls TIME. Publishing a skip and the connections' health checks do not.
         // The periodic report on lost events does, and it is the only script here that also calls HGETALL.
-        int looks = fleet.probe().calls("time") - fleet.probe().calls("hgetall");
-        assertTrue(looks >= 1 && looks <= 2 * WATCHERS, () -> looks + " looks of " + WATCHERS + " watchers");
+        int reads = fleet.probe().calls("time") - fleet.probe().calls("hgetall");
+        assertTrue(reads >= 1 && reads <= 2 * WATCHERS, () -> reads + " looks of " + WATCHERS + " watchers");
         repeated.exit(0);
         JsonObject released = channels.await(2, "released", "price").get(1);
         assertEquals(second.name(), released.getString("node"));
@@ -68,7 +68,7 @@ final class TakeoverHerdIT {
     }
 
     /** Runs the job once, so that every node has loaded its scripts by winning or skipping the run. */
-    private void allKnowTheScripts() throws Exception {
+    private void loadScriptsOnAllNodes() throws Exception {
         fleet.trigger("price", "t-0");
         JsonObject won = channels.first("lock-won", "price");
         channels.await(WATCHERS, "skipped", "price");
@@ -80,7 +80,7 @@ final class TakeoverHerdIT {
      * Waits until every watcher has received the takeover, and so has stopped polling. Messages arrive in order, so a
      * node that has rejected this later trigger has also received the earlier event.
      */
-    private void allHaveHeard() throws Exception {
+    private void awaitDeliveryToAllNodes() throws Exception {
         fleet.trigger("no-such-indexer");
         eventually("all have answered", () -> channels.count("trigger-rejected", null) >= WATCHERS);
     }

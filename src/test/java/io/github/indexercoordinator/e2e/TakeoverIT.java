@@ -43,14 +43,14 @@ final class TakeoverIT {
         Command command = first.command("price");
         JsonObject won = first.events().first("lock-won", "price");
         fleet.cut(first);
-        Node second = fleet.holderBut("price", won.getString("owner"));
+        Node second = fleet.holderOtherThan("price", won.getString("owner"));
         Command repeated = second.command("price");
         assertTrue(command.stopped().isComplete(), "the first command was not told to stop before the second began");
         command.exit(143);
         isRepetition(second.events().first("lock-won", "price"), won, "takeover", 2);
         repeated.exit(0);
         assertEquals("succeeded", second.events().first("released", "price").getString("outcome"));
-        nothingMoreIsRun(2);
+        assertNoFurtherRuns(2);
     }
 
     @Test
@@ -62,11 +62,11 @@ final class TakeoverIT {
         JsonObject won = first.events().first("lock-won", "price");
         fleet.cut(first);
         command.exit(0);
-        Node second = fleet.holderBut("price", won.getString("owner"));
+        Node second = fleet.holderOtherThan("price", won.getString("owner"));
         second.command("price").exit(0);
         isRepetition(second.events().first("lock-won", "price"), won, "takeover", 2);
         second.events().first("released", "price");
-        nothingMoreIsRun(2);
+        assertNoFurtherRuns(2);
     }
 
     @Test
@@ -75,20 +75,20 @@ final class TakeoverIT {
         fleet.trigger("price", "t-1");
         Node first = fleet.holder("price");
         Command command = first.command("price");
-        fleet.probe().tell("config", "resetstat");
-        deafen();
+        fleet.probe().command("config", "resetstat");
+        killSubscriptions();
         command.exit(0);
         first.events().first("released", "price");
         fleet.awaitListening();
         // Each node that has reconnected reads the lock with one script call. The release was one more call.
         eventually("all have looked", () -> fleet.probe().calls("evalsha") > MANY);
-        nothingMoreIsRun(1);
+        assertNoFurtherRuns(1);
     }
 
-    private void deafen() throws Exception {
-        for (String line : fleet.probe().tell("client", "list").lines().toList()) {
+    private void killSubscriptions() throws Exception {
+        for (String line : fleet.probe().command("client", "list").lines().toList()) {
             if (line.contains("/triggers ")) {
-                fleet.probe().tell("client", "kill", "id", line.replaceFirst("id=(\\d+) .*", "$1"));
+                fleet.probe().command("client", "kill", "id", line.replaceFirst("id=(\\d+) .*", "$1"));
             }
         }
     }
@@ -104,7 +104,7 @@ final class TakeoverIT {
         eventually("the others have skipped it", () -> fleet.count("skipped", "price") == 2);
         Future<Void> stopping = first.undeploy();
         answer(command.stopped());
-        assertEquals(won.getString("owner"), fleet.probe().tell("get", "indexer_lock:price"));
+        assertEquals(won.getString("owner"), fleet.probe().command("get", "indexer_lock:price"));
         command.exit(143);
         answer(stopping);
         assertEquals("interrupted", first.events().first("released", "price").getString("outcome"));
@@ -124,13 +124,13 @@ final class TakeoverIT {
         }
         eventually("it is given up", () -> givenUp() == 1);
         assertEquals("given-up", fleet.probe().outcome("price"));
-        nothingMoreIsRun(3);
+        assertNoFurtherRuns(3);
         assertEquals(1, givenUp());
     }
 
     /** Cuts off the node that runs the next attempt, and returns that run's owner token. */
     private String abandon(String before, int attempt) throws Exception {
-        Node node = fleet.holderBut("price", before);
+        Node node = fleet.holderOtherThan("price", before);
         Command command = node.command("price");
         JsonObject won = node.events().first("lock-won", "price");
         assertEquals(attempt == 1 ? null : attempt, won.getInteger("attempt"));
@@ -141,7 +141,7 @@ final class TakeoverIT {
     }
 
     private long givenUp() {
-        return fleet.told("skipped", "price").stream()
+        return fleet.events("skipped", "price").stream()
                 .filter(skip -> "given-up".equals(skip.getString("reason")))
                 .count();
     }
@@ -149,14 +149,14 @@ final class TakeoverIT {
     @Test
     void externalProgramsLockIsNotTakenOver() throws Exception {
         fleet.start(3, SETTINGS);
-        fleet.probe().tell("set", "indexer_lock:price", "wrapper on web9", "px", 60_000);
+        fleet.probe().command("set", "indexer_lock:price", "wrapper on web9", "px", 60_000);
         fleet.trigger("price", "t-1");
         eventually("all have skipped", () -> fleet.count("skipped", "price") == 3);
-        fleet.probe().tell("pexpire", "indexer_lock:price", 1);
-        eventually("the lock has expired", () -> "null".equals(fleet.probe().tell("get", "indexer_lock:price")));
-        fleet.probe().tell("config", "resetstat");
+        fleet.probe().command("pexpire", "indexer_lock:price", 1);
+        eventually("the lock has expired", () -> "null".equals(fleet.probe().command("get", "indexer_lock:price")));
+        fleet.probe().command("config", "resetstat");
         eventually("all have looked after its end", () -> fleet.probe().calls("evalsha") >= 3);
-        nothingMoreIsRun(0);
+        assertNoFurtherRuns(0);
     }
 
     @Test
@@ -167,7 +167,7 @@ final class TakeoverIT {
         fleet.cut(first);
         answer(command.stopped());
         command.exit(143);
-        eventually("the lease has ended", () -> "null".equals(fleet.probe().tell("get", "indexer_lock:price")));
+        eventually("the lease has ended", () -> "null".equals(fleet.probe().command("get", "indexer_lock:price")));
         Node second = fleet.deploy("web2", SETTINGS);
         isRepetition(second.events().first("lock-won", "price"), won, "takeover", 2);
         second.command("price").exit(0);
@@ -184,7 +184,7 @@ final class TakeoverIT {
     }
 
     /** Runs the job once more, and checks that exactly {@code runs} runs started before that one. */
-    private void nothingMoreIsRun(int runs) throws Exception {
+    private void assertNoFurtherRuns(int runs) throws Exception {
         fleet.trigger("price", "last");
         Node holder = fleet.holder("price");
         int before = holder.events().count("released", "price");

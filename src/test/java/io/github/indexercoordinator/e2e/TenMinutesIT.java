@@ -44,9 +44,9 @@ final class TenMinutesIT {
                     MariadbProcess.shared(), "ten", "m2_", site.redis().port());
             for (String server : SERVERS) {
                 StandInMagento magento = shop.deploy(site.folder().resolve(server + "-shop"));
-                magento.pace(0.2);
+                magento.setBuildSeconds(0.2);
             }
-            shop.tell("UPDATE @PREFIX@indexer_state SET status = 'invalid' WHERE indexer_id = 'customer_grid'");
+            shop.execute("UPDATE @PREFIX@indexer_state SET status = 'invalid' WHERE indexer_id = 'customer_grid'");
             String written = configuration() + "indexers: { index_cron: { command: [bin/php, update-views.php] } }\n";
             site.startNodes(
                     server -> written.replace(
@@ -86,7 +86,7 @@ final class TenMinutesIT {
             assertEquals(0, doctor.exitCode(), doctor::out);
             assertFalse(doctor.out().contains(warning), doctor::out);
         }
-        shop.tell("INSERT INTO @PREFIX@cron_schedule (job_code, status, executed_at)"
+        shop.execute("INSERT INTO @PREFIX@cron_schedule (job_code, status, executed_at)"
                 + " VALUES ('indexer_update_all_views', 'success', NOW())");
         try (CoordinatorProcess doctor = CoordinatorProcess.start(site.folder(), "-c", file, "doctor")) {
             assertEquals(0, doctor.exitCode(), doctor::out);
@@ -96,14 +96,14 @@ final class TenMinutesIT {
     }
 
     private static void cronGroup(StandInShop shop, RespConnection redis) throws Exception {
-        shop.tell("UPDATE @PREFIX@catalog_product_entity SET price = 5 WHERE entity_id = 7");
-        assertEquals(3L, redis.ask("PUBLISH", NAMESPACE + "indexer:trigger", "index_cron"));
+        shop.execute("UPDATE @PREFIX@catalog_product_entity SET price = 5 WHERE entity_id = 7");
+        assertEquals(3L, redis.command("PUBLISH", NAMESPACE + "indexer:trigger", "index_cron"));
         eventually(
                 "it has built what was invalid",
                 () -> shop.state("customer_grid").equals("valid"));
         eventually(
                 "it has brought the view up to date",
-                () -> shop.ask("SELECT version_id FROM @PREFIX@mview_state WHERE view_id = '" + PRICE + "'")
+                () -> shop.query("SELECT version_id FROM @PREFIX@mview_state WHERE view_id = '" + PRICE + "'")
                         .equals(List.of("1")));
         assertEquals(1, shop.builds("customer_grid"));
         assertEquals(List.of(), shop.faults());
@@ -111,7 +111,7 @@ final class TenMinutesIT {
 
     private static void indexer(StandInShop shop, RespConnection redis, EventFeed events) throws Exception {
         JsonObject trigger = new JsonObject().put("indexer", PRICE).put("id", "release-42");
-        assertEquals(3L, redis.ask("PUBLISH", NAMESPACE + "indexer:trigger", trigger.encode()));
+        assertEquals(3L, redis.command("PUBLISH", NAMESPACE + "indexer:trigger", trigger.encode()));
         JsonObject released = events.next("released");
         while (!PRICE.equals(released.getString("indexer"))) {
             released = events.next("released");

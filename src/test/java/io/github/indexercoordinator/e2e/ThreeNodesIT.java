@@ -28,10 +28,12 @@ final class ThreeNodesIT {
             site.startNodes(settings, "web1", "web2", "web3");
             eventually(
                     "all nodes have subscribed",
-                    () -> site.redis().ask("PUBSUB", "NUMSUB", Fleet.TRIGGERS).endsWith(" 3]"));
+                    () -> site.redis()
+                            .command("PUBSUB", "NUMSUB", Fleet.TRIGGERS)
+                            .endsWith(" 3]"));
             EventLog events = ChannelLog.on(new RespConnection(site.redis().port()));
 
-            site.redis().ask("PUBLISH", Fleet.TRIGGERS, "feed");
+            site.redis().command("PUBLISH", Fleet.TRIGGERS, "feed");
 
             JsonObject won = events.first("lock-won", "feed");
             assertThat(events.await(2, "skipped", "feed"))

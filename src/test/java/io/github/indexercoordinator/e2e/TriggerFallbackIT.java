@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 final class TriggerFallbackIT {
     private final RedisProcess redis = new RedisProcess();
     private final Vertx vertx = Vertx.vertx();
-    private final StringWriter said = new StringWriter();
+    private final StringWriter output = new StringWriter();
 
     @SuppressWarnings("NullAway.Init") // set before each test
     private Fleet fleet;
@@ -40,7 +40,7 @@ final class TriggerFallbackIT {
     private String settings = "";
 
     @SuppressWarnings("NullAway.Init") // set to the node's configuration
-    private Configuration here;
+    private Configuration cliConfiguration;
 
     @BeforeEach
     void start() throws Exception {
@@ -75,8 +75,8 @@ final class TriggerFallbackIT {
                 new JsonArray().add("mysql"),
                 node.events().first("lock-won", "price").getJsonArray("stores"));
         command.exit(3);
-        assertEquals(1, ended(trigger), said::toString);
-        assertTrue(said.toString().endsWith("price: failed\n"), said::toString);
+        assertEquals(1, ended(trigger), output::toString);
+        assertTrue(output.toString().endsWith("price: failed\n"), output::toString);
     }
 
     @Test
@@ -89,8 +89,8 @@ final class TriggerFallbackIT {
         node.events().first("store-down", null);
         command.exit(0);
         node.events().first("released", "price");
-        assertEquals(0, ended(trigger), said::toString);
-        assertTrue(said.toString().endsWith("price: succeeded\n"), said::toString);
+        assertEquals(0, ended(trigger), output::toString);
+        assertTrue(output.toString().endsWith("price: succeeded\n"), output::toString);
     }
 
     @Test
@@ -100,7 +100,7 @@ final class TriggerFallbackIT {
         node.events().first("store-down", null);
         node.request("price", "other");
         Command command = node.command("price");
-        assertEquals(75, ended(type("trigger price --wait --node " + node.url())), said::toString);
+        assertEquals(75, ended(type("trigger price --wait --node " + node.url())), output::toString);
         command.exit(0);
         node.events().first("released", "price");
     }
@@ -110,28 +110,28 @@ final class TriggerFallbackIT {
         Node node = node();
         redis.kill();
         node.events().first("store-down", null);
-        here = Fleet.configuration(
+        cliConfiguration = Fleet.configuration(
                 "cli", "namespace: \"staging:\"\nredis: { uris: [" + redis.uri() + "] }\n" + settings);
-        assertEquals(64, ended(type("trigger price --wait --node " + node.url())), said::toString);
-        assertTrue(said.toString().contains("this node belongs to another fleet"), said::toString);
+        assertEquals(64, ended(type("trigger price --wait --node " + node.url())), output::toString);
+        assertTrue(output.toString().contains("this node belongs to another fleet"), output::toString);
         assertEquals(0, node.events().count("lock-won", "price"));
     }
 
     private Node node() throws Exception {
-        int before = mysql.others().size();
+        int before = mysql.otherSessions().size();
         Node node = fleet.start(1, settings).get(0);
-        here = node.configuration();
-        eventually("it has a session", () -> mysql.others().size() > before);
+        cliConfiguration = node.configuration();
+        eventually("it has a session", () -> mysql.otherSessions().size() > before);
         return node;
     }
 
     private CompletableFuture<Integer> type(String arguments) {
         CliEnvironment host =
                 new CliEnvironment(() -> Duration.ofNanos(System.nanoTime()), Map.of(), ScriptedLauncher::new);
-        PrintWriter writer = new PrintWriter(said, true);
+        PrintWriter writer = new PrintWriter(output, true);
         return CompletableFuture.supplyAsync(() -> {
             try {
-                return CommandLines.create(named -> here, nobody -> 0, host)
+                return CommandLines.create(named -> cliConfiguration, nobody -> 0, host)
                         .setOut(writer)
                         .setErr(writer)
                         .execute(arguments.split(" "));

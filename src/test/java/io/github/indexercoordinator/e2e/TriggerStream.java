@@ -26,16 +26,16 @@ final class TriggerStream {
     private static final int MAX_LEAD = 20;
 
     /** Publishes a trigger, and atomically returns the id of the history's last entry. */
-    private static final String ASK = """
+    private static final String PUBLISH_SCRIPT = """
             local last = redis.call('XREVRANGE', KEYS[1], '+', '-', 'COUNT', 1)[1]
             redis.call('PUBLISH', ARGV[1], ARGV[2])
             return last and last[1] or '0-0'""";
 
     private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
-    private final List<Asked> asked = new ArrayList<>();
+    private final List<SentTrigger> sent = new ArrayList<>();
     private final RedisProbe probe;
     private final List<String> indexers;
-    private final Future<?> asking;
+    private final Future<?> sending;
 
     /** For each running node, the number of the first trigger that it is certain to receive. */
     private final Map<Node, Integer> nodes = new HashMap<>();
@@ -47,13 +47,13 @@ final class TriggerStream {
      *
      * @param place where the history ended when it was sent
      */
-    record Asked(String indexer, String id, RunHistory.Place place) {}
+    record SentTrigger(String indexer, String id, RunHistory.Place place) {}
 
     private TriggerStream(RedisProbe probe, List<String> indexers, List<Node> running) {
         this.probe = probe;
         this.indexers = indexers;
         running.forEach(node -> nodes.put(node, 0));
-        asking = clock.scheduleWithFixedDelay(this::ask, 0, EVERY_MS, TimeUnit.MILLISECONDS);
+        sending = clock.scheduleWithFixedDelay(this::sendNext, 0, EVERY_MS, TimeUnit.MILLISECONDS);
     }
 
     static TriggerStream start(RedisProbe probe, List<String> indexers, List<Node> running) {
@@ -65,11 +65,11 @@ final class TriggerStream {
      * {@link #started}.
      */
     synchronized void starting() {
-        limit = asked.size() + MAX_LEAD * indexers.size();
+        limit = sent.size() + MAX_LEAD * indexers.size();
     }
 
     synchronized void started(Node node) {
-        nodes.put(node, asked.size());
+        nodes.put(node, sent.size());
         limit = Integer.MAX_VALUE;
     }
 
@@ -78,8 +78,8 @@ final class TriggerStream {
     }
 
     private boolean isAhead(String indexer) {
-        int awaited = asked.size() - MAX_LEAD * indexers.size();
-        return asked.size() >= limit
+        int awaited = sent.size() - MAX_LEAD * indexers.size();
+        return sent.size() >= limit
                 || nodes.entrySet().stream()
                         .anyMatch(node -> awaited >= node.getValue() && !hasDecided(node.getKey(), indexer, awaited));
     }
@@ -96,16 +96,16 @@ final class TriggerStream {
                 .anyMatch(event -> Integer.parseInt(event.getString("triggerId").substring("t-".length())) >= number);
     }
 
-    private synchronized void ask() {
-        String indexer = indexers.get(asked.size() % indexers.size());
+    private synchronized void sendNext() {
+        String indexer = indexers.get(sent.size() % indexers.size());
         if (isAhead(indexer)) {
             return;
         }
-        String id = "t-" + asked.size();
+        String id = "t-" + sent.size();
         String payload = new JsonObject().put("indexer", indexer).put("id", id).encode();
         try {
-            String last = probe.tell("eval", ASK, 1, RunHistory.STREAM, Fleet.TRIGGERS, payload);
-            asked.add(new Asked(indexer, id, RunHistory.Place.of(last)));
+            String last = probe.command("eval", PUBLISH_SCRIPT, 1, RunHistory.STREAM, Fleet.TRIGGERS, payload);
+            sent.add(new SentTrigger(indexer, id, RunHistory.Place.of(last)));
         } catch (Exception e) {
             throw new IllegalStateException("no trigger could be sent", e);
         }
@@ -117,15 +117,15 @@ final class TriggerStream {
      * @return the triggers that were sent
      * @throws Exception if a trigger could not be sent
      */
-    List<Asked> stop() throws Exception {
-        boolean failed = asking.isDone();
+    List<SentTrigger> stop() throws Exception {
+        boolean failed = sending.isDone();
         clock.shutdown();
         if (failed) {
-            asking.get();
+            sending.get();
         }
         if (!clock.awaitTermination(10, TimeUnit.SECONDS)) {
             throw new AssertionError("the last trigger was not sent");
         }
-        return List.copyOf(asked);
+        return List.copyOf(sent);
     }
 }

@@ -21,7 +21,7 @@ final class UnrepairedIndexIT extends ReindexFixture {
                 .contains("may be wrong: " + SEARCH, "script that resets or reindexes " + SEARCH)
                 .doesNotContain("1 index rebuilt");
         assertThat(rebuilds()).containsExactly(SEARCH, SEARCH, SEARCH, SEARCH);
-        shop.database().tell("""
+        shop.database().execute("""
                 INSERT INTO m2_cron_schedule (job_code, status, executed_at)
                 VALUES ('indexer_update_all_views', 'success', NOW())""");
         awaitSetupProblems(node, SEARCH, "index_cron");

@@ -9,14 +9,14 @@ import org.junit.jupiter.api.Test;
 class PublishersTest {
     @Test
     void aPublisherThatThrowsDoesNotDisturbTheOthers() {
-        List<String> told = new ArrayList<>();
+        List<String> published = new ArrayList<>();
         EventPublisher broken = (event, publishedByStore) -> {
             throw new IllegalStateException("broken on purpose");
         };
-        EventPublisher sound = (event, publishedByStore) -> told.add(event.name() + " " + publishedByStore);
+        EventPublisher working = (event, publishedByStore) -> published.add(event.name() + " " + publishedByStore);
 
-        new FanOutPublisher(List.of(sound, broken, sound)).publish(SampleEvents.won(), true);
+        new FanOutPublisher(List.of(working, broken, working)).publish(SampleEvents.won(), true);
 
-        assertEquals(List.of("lock-won true", "lock-won true"), told);
+        assertEquals(List.of("lock-won true", "lock-won true"), published);
     }
 }

@@ -33,9 +33,9 @@ class RecentEventsTest {
 
     @Test
     void heartbeatsReachSubscribersButAreNotStored() {
-        Runnable leave = recent.subscribe(followed::add);
+        Runnable unsubscribe = recent.subscribe(followed::add);
         recent.publish(SampleEvents.heartbeat(), false);
-        leave.run();
+        unsubscribe.run();
         recent.publish(SampleEvents.heartbeat(), false);
 
         assertTrue(recent.oldestFirst().isEmpty());

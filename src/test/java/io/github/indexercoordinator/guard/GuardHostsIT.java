@@ -39,7 +39,10 @@ class GuardHostsIT {
     @MethodSource("hosts")
     void exitCodeIsPreservedWithEveryToolSet(GuardTools tools) throws Exception {
         assertEquals(
-                5, without(tools).sh("sleep 600 & setsid sleep 600 & exit 5").exitCode());
+                5,
+                shellWithoutCgroup(tools)
+                        .sh("sleep 600 & setsid sleep 600 & exit 5")
+                        .exitCode());
     }
 
     @ParameterizedTest
@@ -52,7 +55,7 @@ class GuardHostsIT {
 
         assertEquals(
                 0,
-                without(tools)
+                shellWithoutCgroup(tools)
                         .run(command.toArray(String[]::new))
                         .awaitLine(direct)
                         .exitCode());
@@ -61,8 +64,10 @@ class GuardHostsIT {
     @ParameterizedTest
     @MethodSource("hosts")
     void commandThatIgnoresSigtermIsKilled(GuardTools tools) throws Exception {
-        GuardedShell shell =
-                without(tools).grace(Duration.ofMillis(300)).sh(STUBBORN).awaitLine("up");
+        GuardedShell shell = shellWithoutCgroup(tools)
+                .grace(Duration.ofMillis(300))
+                .sh(STUBBORN)
+                .awaitLine("up");
         shell.process().stop();
         assertEquals(137, shell.exitCode());
     }
@@ -70,7 +75,7 @@ class GuardHostsIT {
     @ParameterizedTest
     @MethodSource("hosts")
     void killingTheGuardKillsTheRunWithEveryToolSet(GuardTools tools) throws Exception {
-        GuardedShell shell = without(tools).sh(STUBBORN).awaitLine("up");
+        GuardedShell shell = shellWithoutCgroup(tools).sh(STUBBORN).awaitLine("up");
         Signal.send("KILL", HostProcesses.guardOf(shell.runId));
         assertEquals(137, shell.exitCode());
     }
@@ -85,7 +90,7 @@ class GuardHostsIT {
         assertFalse(Files.exists(parent.get().resolve("indexer-run-" + shell.runId)));
     }
 
-    private static GuardedShell without(GuardTools tools) {
+    private static GuardedShell shellWithoutCgroup(GuardTools tools) {
         return new GuardedShell(
                 new GuardLauncher(tools, new RunCgroups(Optional.empty()), Path.of("/proc"), GuardedShell.CLOCK));
     }

@@ -120,7 +120,7 @@ class GuardLossIT {
     void endOfARunIsUnconfirmedIfProcIsUnreadable() throws Exception {
         RunProcesses blind = new RunProcesses(Path.of("/no-such-proc"), "run", Optional.empty(), GuardedShell.CLOCK);
         Process guard = new ProcessBuilder("true").start();
-        var end = blind.end(guard, "run", GuardedShell.CLOCK.now());
+        var end = blind.killAndWait(guard, "run", GuardedShell.CLOCK.now());
         assertInstanceOf(UnprovenEndException.class, end.cause());
     }
 
@@ -133,7 +133,7 @@ class GuardLossIT {
         shell.term(GuardedShell.in(Duration.ofSeconds(2), Duration.ofSeconds(3)))
                 .sh("echo $$; exec sleep 600");
         Waiting.until("its session", () -> !shell.lines.isEmpty());
-        immortal(proc, String.valueOf(shell.lines.peek()));
+        addUnkillableProcess(proc, String.valueOf(shell.lines.peek()));
         Signal.send("KILL", HostProcesses.guardOf(shell.runId));
         Future<Ending> ended = shell.process().ended();
         Waiting.until("an end", ended::isComplete);
@@ -141,7 +141,7 @@ class GuardLossIT {
     }
 
     /** Adds a fake process to the session. It exists only as a file, so no signal can kill it. */
-    private static void immortal(Path proc, String session) throws IOException {
+    private static void addUnkillableProcess(Path proc, String session) throws IOException {
         Path process = Files.createDirectory(proc.resolve("999999999"));
         Files.writeString(process.resolve("stat"), "999999999 (a) b) D 1 2 " + session + " 1".repeat(40));
     }

@@ -113,9 +113,9 @@ class GuardOffspringIT {
     @Test
     void unrelatedProcessWithTheRunIdIsNotKilled() throws Exception {
         GuardedShell shell = new GuardedShell().sh("echo up; exec sleep 600").awaitLine("up");
-        ProcessBuilder stranger = new ProcessBuilder("sleep", "600");
-        stranger.environment().put("INDEXER_RUN_ID", shell.runId);
-        Process started = stranger.start();
+        ProcessBuilder unrelatedProcess = new ProcessBuilder("sleep", "600");
+        unrelatedProcess.environment().put("INDEXER_RUN_ID", shell.runId);
+        Process started = unrelatedProcess.start();
         try {
             shell.process().stop();
             shell.process().ended().await(20, TimeUnit.SECONDS);

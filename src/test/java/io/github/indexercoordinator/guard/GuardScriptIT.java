@@ -54,7 +54,7 @@ final class GuardScriptIT {
 
         guard.send("until " + stop + " " + kill);
 
-        assertThat(guard.awaitLastWord()).isEqualTo("refused");
+        assertThat(guard.awaitFinalLine()).isEqualTo("refused");
         assertThat(folder.resolve("started")).doesNotExist();
     }
 
@@ -64,7 +64,7 @@ final class GuardScriptIT {
 
         guard.closeInput();
 
-        assertThat(guard.awaitLastWord()).isEqualTo("refused");
+        assertThat(guard.awaitFinalLine()).isEqualTo("refused");
         assertThat(folder.resolve("started")).doesNotExist();
     }
 
@@ -75,7 +75,7 @@ final class GuardScriptIT {
 
         guard.setClock(STOP);
 
-        assertThat(guard.awaitLastWord()).isEqualTo("empty 0 ended");
+        assertThat(guard.awaitFinalLine()).isEqualTo("empty 0 ended");
     }
 
     @ParameterizedTest
@@ -85,7 +85,7 @@ final class GuardScriptIT {
 
         run("exit " + code);
 
-        assertThat(guard.awaitLastWord()).isEqualTo("empty " + code + " ended");
+        assertThat(guard.awaitFinalLine()).isEqualTo("empty " + code + " ended");
     }
 
     @Test
@@ -95,7 +95,7 @@ final class GuardScriptIT {
 
         run("sleep 600 & echo $! >child");
 
-        assertThat(guard.awaitLastWord()).startsWith("empty 0 ended");
+        assertThat(guard.awaitFinalLine()).startsWith("empty 0 ended");
     }
 
     @Test
@@ -105,14 +105,14 @@ final class GuardScriptIT {
 
         run("exit 3");
 
-        assertThat(guard.awaitLastWord()).isEqualTo("empty 3");
+        assertThat(guard.awaitFinalLine()).isEqualTo("empty 3");
     }
 
     @Test
     void commandThatSignalsItsOwnGroupKeepsItsResult() throws Exception {
         run("kill -TERM 0");
 
-        assertThat(guard.awaitLastWord()).isEqualTo("empty 143");
+        assertThat(guard.awaitFinalLine()).isEqualTo("empty 143");
     }
 
     @Test
@@ -125,7 +125,7 @@ final class GuardScriptIT {
         guard.awaitOutput("received USR1");
         guard.setClock(KILL);
 
-        assertThat(guard.awaitLastWord()).isEqualTo("empty 137 ended");
+        assertThat(guard.awaitFinalLine()).isEqualTo("empty 137 ended");
     }
 
     @Test
@@ -138,7 +138,7 @@ final class GuardScriptIT {
         guard.awaitOutput("received USR1");
         guard.setClock(STOP + 100);
 
-        assertThat(guard.awaitLastWord()).isEqualTo("empty 137 ended");
+        assertThat(guard.awaitFinalLine()).isEqualTo("empty 137 ended");
     }
 
     @ParameterizedTest
@@ -152,7 +152,7 @@ final class GuardScriptIT {
 
         guard.setClock(KILL);
 
-        assertThat(guard.awaitLastWord()).isEqualTo("empty 137 ended");
+        assertThat(guard.awaitFinalLine()).isEqualTo("empty 137 ended");
     }
 
     @Test
@@ -162,7 +162,7 @@ final class GuardScriptIT {
 
         guard.closeInput();
 
-        assertThat(guard.awaitLastWord()).isEqualTo("empty 143 ended");
+        assertThat(guard.awaitFinalLine()).isEqualTo("empty 143 ended");
     }
 
     @Test
@@ -175,7 +175,7 @@ final class GuardScriptIT {
 
         guard.awaitOutput("received TERM");
         guard.setClock(KILL);
-        assertThat(guard.awaitLastWord()).isEqualTo("empty 0 ended children");
+        assertThat(guard.awaitFinalLine()).isEqualTo("empty 0 ended children");
     }
 
     /** Only one of the guard's criteria matches each worker. */
@@ -198,7 +198,7 @@ final class GuardScriptIT {
         guard.awaitOutput("received TERM");
         guard.setClock(KILL);
 
-        assertThat(guard.awaitLastWord()).isEqualTo("empty 0 ended children");
+        assertThat(guard.awaitFinalLine()).isEqualTo("empty 0 ended children");
     }
 
     /** During execve, a process's environment does not show the run's mark, so a scan can miss the process. */
@@ -232,7 +232,7 @@ final class GuardScriptIT {
 
         Files.createFile(folder.resolve("repaired"));
 
-        assertThat(guard.awaitLastWord()).isEqualTo("empty 0");
+        assertThat(guard.awaitFinalLine()).isEqualTo("empty 0");
     }
 
     @Test
@@ -246,7 +246,7 @@ final class GuardScriptIT {
         guard.assertKeepsScanning();
         guard.setClock(GIVE_UP);
 
-        assertThat(guard.awaitLastWord()).isEqualTo("exited 0 ended children");
+        assertThat(guard.awaitFinalLine()).isEqualTo("exited 0 ended children");
     }
 
     @Test
@@ -255,7 +255,7 @@ final class GuardScriptIT {
 
         run("cat %1$s; : >%1$s".formatted(processes));
 
-        assertThat(guard.awaitLastWord()).isEqualTo("empty 0");
+        assertThat(guard.awaitFinalLine()).isEqualTo("empty 0");
         assertThat(guard.output()).containsExactly("0");
     }
 
@@ -265,14 +265,14 @@ final class GuardScriptIT {
         Process member = new ProcessBuilder("sleep", "600").start();
         try {
             run("echo " + member.pid() + " >" + processes);
-            guard.awaitWord("lingering");
+            guard.awaitProtocolLine("lingering");
 
             guard.send("proceed");
 
             Waiting.until("the process exits", () -> !member.isAlive());
             assertThat(member.exitValue()).isEqualTo(143);
             Files.writeString(processes, "");
-            assertThat(guard.awaitLastWord()).isEqualTo("empty 0 children");
+            assertThat(guard.awaitFinalLine()).isEqualTo("empty 0 children");
         } finally {
             member.destroyForcibly();
         }
@@ -290,14 +290,14 @@ final class GuardScriptIT {
         guard.assertKeepsScanning();
         guard.setClock(GIVE_UP);
 
-        assertThat(guard.awaitLastWord()).isEqualTo("exited 0 ended children");
+        assertThat(guard.awaitFinalLine()).isEqualTo("exited 0 ended children");
         assertThat(cgroup.resolve("cgroup.kill")).hasContent("1");
     }
 
     /** The kernel shows a process as a zombie once its main thread has exited, although other threads still work. */
     @ParameterizedTest
     @CsvSource({"exec %s, empty 143 ended", "%s" + EXIT_WHEN_READY + ", empty 0 ended children"})
-    void zombieWithARunningThreadCountsAsAlive(String launcher, String lastWord) throws Exception {
+    void zombieWithARunningThreadCountsAsAlive(String launcher, String finalLine) throws Exception {
         assumeTrue(GuardTools.works(List.of("python3", "-c"), List.of("import ctypes")), "needs Python");
         Files.writeString(folder.resolve("zombie.py"), """
                 import ctypes, os, threading, time
@@ -318,13 +318,13 @@ final class GuardScriptIT {
         guard.setWaitForChildren(NEVER);
         run(launcher.formatted("python3 zombie.py"));
         guard.awaitOutput("ready");
-        if (lastWord.endsWith("children")) {
+        if (finalLine.endsWith("children")) {
             guard.assertKeepsScanning();
         }
 
         guard.setClock(STOP);
 
-        assertThat(guard.awaitLastWord()).isEqualTo(lastWord);
+        assertThat(guard.awaitFinalLine()).isEqualTo(finalLine);
     }
 
     private void run(String command) throws Exception {
@@ -340,9 +340,9 @@ final class GuardScriptIT {
     }
 
     private void assertChildIsFoundAndStopped() throws IOException {
-        guard.awaitWord("lingering");
+        guard.awaitProtocolLine("lingering");
         guard.assertKeepsScanning();
         guard.send("proceed");
-        assertThat(guard.awaitLastWord()).isEqualTo("empty 0 children");
+        assertThat(guard.awaitFinalLine()).isEqualTo("empty 0 children");
     }
 }

@@ -66,7 +66,7 @@ final class StandaloneGuard implements AutoCloseable {
 
     /**
      * Makes {@link #start} run the guard as the launcher does for {@code exec}. The command's standard output then goes
-     * to the guard's, which {@link #words} returns.
+     * to the guard's, which {@link #protocolLines} returns.
      */
     void serveExec() {
         fifos = "open";
@@ -141,7 +141,7 @@ final class StandaloneGuard implements AutoCloseable {
         process().getOutputStream().close();
     }
 
-    List<String> words() {
+    List<String> protocolLines() {
         return lines("words");
     }
 
@@ -149,9 +149,9 @@ final class StandaloneGuard implements AutoCloseable {
         return lines("output");
     }
 
-    void awaitWord(String word) {
-        Waiting.until(word, () -> words().contains(word) || !process().isAlive());
-        assertThat(words()).contains(word);
+    void awaitProtocolLine(String word) {
+        Waiting.until(word, () -> protocolLines().contains(word) || !process().isAlive());
+        assertThat(protocolLines()).contains(word);
     }
 
     void awaitOutput(String line) {
@@ -165,16 +165,16 @@ final class StandaloneGuard implements AutoCloseable {
         Waiting.until(
                 "more scans",
                 () -> lines("scans").size() >= target || !process().isAlive());
-        assertThat(words()).noneMatch(word -> word.startsWith("empty"));
+        assertThat(protocolLines()).noneMatch(word -> word.startsWith("empty"));
         assertThat(process().isAlive()).as("the guard is alive").isTrue();
     }
 
     /**
      * Waits for the guard to exit, asserts that no process of the run has survived, and returns the guard's last line.
      */
-    String awaitLastWord() {
+    String awaitFinalLine() {
         Waiting.until("the guard exits", () -> !process().isAlive());
-        List<String> words = words();
+        List<String> words = protocolLines();
         assertThat(survivors()).as("processes alive after %s", words).isEmpty();
         return words.get(words.size() - 1);
     }

@@ -121,11 +121,11 @@ final class CancelTest {
         fleet.trigger("web1", "a", "t1");
         SilenceableStore withoutLock =
                 new SilenceableStore("redis", () -> fleet.time().now().toNanos() / 1000);
-        withoutLock.remembers("a", LedgerJson.of(fleet.ledger("a")));
+        withoutLock.setLedger("a", LedgerJson.of(fleet.ledger("a")));
         LockOperations both = new LockOperations(new LockStores(Stream.of(withoutLock, fleet.store())
                 .map(store -> new LockStores.Member(store, /* required= */ false, Duration.ofSeconds(1)))
                 .toList()));
-        fleet.store().silent = true;
+        fleet.store().unreachable = true;
 
         assertThat(AbandonedRun.newest(both.dropPending("a", "ops").result().ledger()))
                 .isEmpty();

@@ -123,7 +123,7 @@ final class ExecTest {
     void refusedResumeKeepsTheLocksOfTheCommandThatStillRuns() {
         String token = "web1:1:0000000000000000";
         store.running("price", token, Duration.ofSeconds(5), MINUTE);
-        store.held("group.catalog", "script", MINUTE);
+        store.setLock("group.catalog", "script", MINUTE);
 
         Future<Exec.Result> result = resume("price", token).run();
         time.advance(Duration.ofSeconds(10));
@@ -136,7 +136,7 @@ final class ExecTest {
     void cancelledResumeFreesTheLocks() {
         String token = "web1:1:0000000000000000";
         store.running("price", token, Duration.ofSeconds(5), MINUTE);
-        store.held("group.catalog", "script", MINUTE);
+        store.setLock("group.catalog", "script", MINUTE);
         Exec resume = resume("price", token);
         Future<Exec.Result> result = resume.run();
 
@@ -153,21 +153,21 @@ final class ExecTest {
 
     private Exec.Workload workFor(Duration duration) {
         ScriptedLauncher launcher = new ScriptedLauncher();
-        launcher.working(command -> time.after(duration, () -> command.exit(0)));
+        launcher.onStart(command -> time.after(duration, () -> command.exit(0)));
         LockTarget any = LockTarget.of(configuration, List.of("any"));
         return (run, first) -> launcher.launch(any.command(run, List.of()), first, line -> {});
     }
 
-    private Exec request(String names, Duration patience, Exec.Workload workload) {
+    private Exec request(String names, Duration maxWait, Exec.Workload workload) {
         LockTarget target = LockTarget.of(configuration, List.of(names.split(" ")));
-        Exec.Order order = new Exec.Order(target, patience, patience, RunInfo.exec("web1"), /* resumes= */ false);
+        Exec.Order order = new Exec.Order(target, maxWait, maxWait, RunInfo.exec("web1"), /* resumes= */ false);
         return exec(order, () -> OwnerToken.create("web1", 1, random), workload);
     }
 
     private Exec resume(String name, String token) {
         LockTarget target = LockTarget.of(configuration, List.of(name));
-        Duration patience = Duration.ofSeconds(5);
-        Exec.Order order = new Exec.Order(target, patience, patience, RunInfo.exec("web1"), /* resumes= */ true);
+        Duration maxWait = Duration.ofSeconds(5);
+        Exec.Order order = new Exec.Order(target, maxWait, maxWait, RunInfo.exec("web1"), /* resumes= */ true);
         return exec(order, () -> token, workFor(MINUTE));
     }
 
@@ -190,7 +190,7 @@ final class ExecTest {
         Future<Exec.Result> result = request("price", MINUTE, new Exec.Workload() {
                     @Override
                     public GuardedProcess start(LastRun run, GuardTerm first) throws CommandStartException {
-                        store.silent = true;
+                        store.unreachable = true;
                         return work.start(run, first);
                     }
 
@@ -202,7 +202,7 @@ final class ExecTest {
                 .run();
 
         time.advance(Duration.ofSeconds(outageSeconds));
-        store.silent = false;
+        store.unreachable = false;
         time.advance(MINUTE);
 
         assertThat(result.result()).isEqualTo(new Exec.Result.Ended(0, /* leaseLost= */ false));

@@ -55,7 +55,7 @@ final class FallbackFleet {
     FallbackFleet(Path folder, String jobs) throws Exception {
         Path file = Files.writeString(folder.resolve("c.yaml"), "defaults: { command: [work] }\nindexers:\n" + jobs);
         configuration = new ConfigurationLoader(Map.of(), folder, List.of(), () -> "unused").load(file);
-        launcher.working(command -> {
+        launcher.onStart(command -> {
             commands.add(command);
             command.stopped().onSuccess(stopped -> command.exit(143));
         });
@@ -198,7 +198,7 @@ final class FallbackFleet {
                     RunPlans.ONE_COMMAND,
                     RunTracker.NONE,
                     new JobPeers(
-                            none.slots(),
+                            none.permits(),
                             none.dependentsOf(),
                             none.liveNodes(),
                             none.youngerNodeMayRun(),

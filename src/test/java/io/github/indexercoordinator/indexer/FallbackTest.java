@@ -34,15 +34,15 @@ final class FallbackTest {
     }
 
     private void runWhileMysqlIsDown() {
-        fleet.mysql.silent = true;
+        fleet.mysql.unreachable = true;
         web1.trigger("price", "t1");
         fleet.advanceSeconds(1);
-        fleet.mysql.silent = false;
+        fleet.mysql.unreachable = false;
     }
 
     @Test
     void staleLockInAReturningStoreDoesNotStopTheRun() {
-        fleet.mysql.held("group.catalog", ENDED_RUN, Duration.ofSeconds(40));
+        fleet.mysql.setLock("group.catalog", ENDED_RUN, Duration.ofSeconds(40));
         runWhileMysqlIsDown();
 
         fleet.advanceSeconds(45);
@@ -54,11 +54,11 @@ final class FallbackTest {
 
     @Test
     void singleDelayedHeartbeatDoesNotCountAsASecondHolder() {
-        fleet.mysql.held("group.catalog", ENDED_RUN, Duration.ofSeconds(40));
+        fleet.mysql.setLock("group.catalog", ENDED_RUN, Duration.ofSeconds(40));
         runWhileMysqlIsDown();
         fleet.time.advance(Duration.ofMillis(400));
 
-        fleet.mysql.held("group.catalog", ENDED_RUN, Duration.ofSeconds(60));
+        fleet.mysql.setLock("group.catalog", ENDED_RUN, Duration.ofSeconds(60));
         fleet.advanceSeconds(65);
 
         assertThat(fleet.published("lock-lost", "cause")).isEmpty();
@@ -66,11 +66,11 @@ final class FallbackTest {
 
     @Test
     void secondHolderThatRenewsStopsTheRunAndIsRecordedAsAnOverlap() {
-        fleet.mysql.held("group.catalog", ENDED_RUN, Duration.ofSeconds(60));
+        fleet.mysql.setLock("group.catalog", ENDED_RUN, Duration.ofSeconds(60));
         runWhileMysqlIsDown();
         fleet.advanceSeconds(9);
 
-        fleet.mysql.held("group.catalog", ENDED_RUN, Duration.ofSeconds(60));
+        fleet.mysql.setLock("group.catalog", ENDED_RUN, Duration.ofSeconds(60));
         fleet.advanceSeconds(2);
 
         assertThat(fleet.published("lock-lost", "cause")).containsExactly("taken");
@@ -81,7 +81,7 @@ final class FallbackTest {
 
     @Test
     void externalLockInAReturningStoreStopsTheRun() {
-        fleet.mysql.held("price", "backup.sh", Duration.ofSeconds(40));
+        fleet.mysql.setLock("price", "backup.sh", Duration.ofSeconds(40));
         runWhileMysqlIsDown();
 
         fleet.advanceSeconds(1);
@@ -145,7 +145,7 @@ final class FallbackTest {
         web2.toMysql.down = true;
         web2.trigger("price", "t1");
 
-        fleet.redis.held("group.catalog", ENDED_RUN, Duration.ofSeconds(60));
+        fleet.redis.setLock("group.catalog", ENDED_RUN, Duration.ofSeconds(60));
         fleet.advanceSeconds(80);
         assertThat(fleet.runs()).isEmpty();
         fleet.advanceSeconds(15);
@@ -154,10 +154,10 @@ final class FallbackTest {
 
     @Test
     void statusShowsTheActiveRunAsHolderInsteadOfAStaleLock() {
-        fleet.redis.held("price", ENDED_RUN, Duration.ofSeconds(40));
-        fleet.redis.silent = true;
+        fleet.redis.setLock("price", ENDED_RUN, Duration.ofSeconds(40));
+        fleet.redis.unreachable = true;
         web1.trigger("price", "t1");
-        fleet.redis.silent = false;
+        fleet.redis.unreachable = false;
 
         assertThat(fleet.operations().status("price").result().holder())
                 .hasValueSatisfying(holder -> assertThat(holder.ownerToken()).startsWith("web1:"));
@@ -182,7 +182,7 @@ final class FallbackTest {
     @Test
     void theHeadStartEndsWhenTheOthersHaveLostTheStoreToo() {
         fleet.reportingBothStores.add("web1");
-        fleet.mysql.silent = true;
+        fleet.mysql.unreachable = true;
         web2.trigger("price", "t1");
 
         fleet.reportingBothStores.clear();
@@ -236,7 +236,7 @@ final class FallbackTest {
         web1.trigger("price", "t1");
         web1.trigger("feed", "t2");
 
-        fleet.mysql.silent = true;
+        fleet.mysql.unreachable = true;
         fleet.advanceSeconds(59);
 
         assertThat(fleet.published("released", "indexer")).containsExactly("price");
@@ -246,9 +246,9 @@ final class FallbackTest {
 
     @Test
     void aPauseReachesTheStoreThatMissedIt() {
-        fleet.mysql.silent = true;
+        fleet.mysql.unreachable = true;
         pause("price");
-        fleet.mysql.silent = false;
+        fleet.mysql.unreachable = false;
 
         fleet.advanceSeconds(61);
 
@@ -257,11 +257,11 @@ final class FallbackTest {
 
     @Test
     void pauseIsCopiedToAReturningStoreWithoutTheActiveRun() {
-        fleet.mysql.silent = true;
+        fleet.mysql.unreachable = true;
         web2.toMysql.down = true;
         web2.trigger("price", "t1");
         pause("price");
-        fleet.mysql.silent = false;
+        fleet.mysql.unreachable = false;
 
         fleet.advanceSeconds(61);
 
@@ -342,7 +342,7 @@ final class FallbackTest {
     void recoveryWaitEndsWithTheKnownRunDespiteARepeatedEvent() {
         fleet.advanceSeconds(20);
         announceRunOnRedis("lock-won", ENDED_RUN);
-        fleet.redis.silent = true;
+        fleet.redis.unreachable = true;
         assertThat(web2.trigger("pinned", "t1").result()).isEqualTo("queued recovery");
 
         announceRunOnRedis("released", ENDED_RUN);
@@ -355,7 +355,7 @@ final class FallbackTest {
     @Test
     void eventsCannotExtendTheRecoveryWaitBeyondOneTtl() {
         announceRunOnRedis("lock-won", ENDED_RUN);
-        fleet.redis.silent = true;
+        fleet.redis.unreachable = true;
         web2.worker("pinned").onStoreDown("redis");
         web2.trigger("pinned", "t1");
         for (int i = 0; i < 59; i++) {
@@ -372,14 +372,14 @@ final class FallbackTest {
     @Test
     void runThatEndedDuringAStoreOutageIsNotReportedAsInterrupted() {
         web1.trigger("feed", "t0");
-        fleet.mysql.silent = true;
+        fleet.mysql.unreachable = true;
         for (int i = 0; i < 3; i++) {
             fleet.finish(i);
             web1.trigger("feed", "next" + i);
         }
         fleet.finish(3);
         web1.toMysql.down = true;
-        fleet.mysql.silent = false;
+        fleet.mysql.unreachable = false;
         fleet.advanceSeconds(130);
 
         assertThat(AbandonedRun.newest(fleet.ledgerIn(fleet.mysql, "feed"))).isEmpty();

@@ -55,7 +55,7 @@ final class InternalErrorTest {
     private final LockStores stores = new LockStores(
             List.of(new LockStores.Member(faulty(LockStore.class, store), false, Duration.ofSeconds(1))));
     private final ScriptedLauncher launcher = new ScriptedLauncher();
-    private final RunSlots slots = new RunSlots(() -> 1);
+    private final RunPermits permits = new RunPermits(() -> 1);
     private final List<String> replies = new ArrayList<>();
     private final List<String> releases = new ArrayList<>();
     private final Configuration configuration;
@@ -67,7 +67,7 @@ final class InternalErrorTest {
     InternalErrorTest(@TempDir Path folder) throws Exception {
         Path file = Files.writeString(folder.resolve("c.yaml"), "jobs: { price: { command: [work] } }");
         configuration = new ConfigurationLoader(Map.of(), folder, List.of(), () -> "web1").load(file);
-        launcher.working(command -> time.after(WORK, () -> command.exit(0)));
+        launcher.onStart(command -> time.after(WORK, () -> command.exit(0)));
     }
 
     @ParameterizedTest
@@ -154,7 +154,7 @@ final class InternalErrorTest {
     void persistentErrorAfterTheWorkKeepsTheRunsOutcome(String step, int exitCode, String outcome) {
         throwsError = true;
         faultsLeft = Integer.MAX_VALUE;
-        launcher.working(command -> time.after(WORK, () -> command.exit(exitCode)));
+        launcher.onStart(command -> time.after(WORK, () -> command.exit(exitCode)));
         JobWorker worker = trigger(step);
 
         time.advance(WORK.plusSeconds(1));
@@ -169,7 +169,7 @@ final class InternalErrorTest {
     @ValueSource(strings = {"heartbeat sent", "heartbeat answered"})
     void failingMeterDoesNotEndTheRenewals(String step) {
         faultsLeft = Integer.MAX_VALUE;
-        launcher.working(command -> time.after(TTL.multipliedBy(2), () -> command.exit(0)));
+        launcher.onStart(command -> time.after(TTL.multipliedBy(2), () -> command.exit(0)));
         JobWorker worker = trigger(step);
 
         time.advance(TTL.multipliedBy(3));
@@ -195,7 +195,7 @@ final class InternalErrorTest {
     void exitCodeOfTheOnlyCommandStandsAfterAnError() {
         throwsError = true;
         Ending withCutOutput = new Ending(0, /* byItself= */ true, /* killedChildren= */ false, /* outputCut= */ true);
-        launcher.working(command -> time.after(WORK, () -> command.end(withCutOutput)));
+        launcher.onStart(command -> time.after(WORK, () -> command.end(withCutOutput)));
         JobWorker worker = trigger("Archive.markPartial");
 
         time.advance(WORK.multipliedBy(3));
@@ -220,7 +220,7 @@ final class InternalErrorTest {
 
     @ParameterizedTest
     @CsvSource({
-        "Workload.happened, interrupted",
+        "Workload.onRunEvent, interrupted",
         "Workload.exited, succeeded",
     })
     void persistentErrorInAnExecFreesItsLocks(String step, String outcome) {
@@ -264,12 +264,12 @@ final class InternalErrorTest {
     @CsvSource({
         "LockStore.read, ''",
         "Workload.waiting, ''",
-        "Workload.happened, failed",
+        "Workload.onRunEvent, failed",
         "Workload.exited, failed",
         "Workload.hasResult, failed"
     })
     void execFailsAndFreesItsLocksAfterAnException(String step, String outcome) {
-        store.held("price", "script", Duration.ofSeconds(2));
+        store.setLock("price", "script", Duration.ofSeconds(2));
 
         Future<Exec.Result> result = exec(step, Optional.empty());
         time.advance(WORK.multipliedBy(2));
@@ -280,7 +280,7 @@ final class InternalErrorTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"LockStore.read", "Workload.happened", "Workload.start"})
+    @ValueSource(strings = {"LockStore.read", "Workload.onRunEvent", "Workload.start"})
     void resumedExecKeepsTheLocksOfItsRunningCommand(String step) {
         String token = newToken();
         store.running("price", token, Duration.ofSeconds(5), TTL);
@@ -297,11 +297,11 @@ final class InternalErrorTest {
     @Test
     void errorInARepeatedReleaseFreesTheWorker() {
         JobWorker worker = trigger("");
-        store.silent = true;
+        store.unreachable = true;
         time.advance(WORK.plusSeconds(1));
 
         faultyStep = "LockStore.write";
-        store.silent = false;
+        store.unreachable = false;
         time.advance(WORK);
 
         assertThat(store.owner("price")).isEmpty();
@@ -310,7 +310,7 @@ final class InternalErrorTest {
 
     @Test
     void commandThatCannotBeStoppedIsLeftToItsGuard() throws Exception {
-        launcher.working(command -> {});
+        launcher.onStart(command -> {});
 
         trigger("GuardedProcess.stop").interrupt();
         time.advance(TTL.minusSeconds(1));
@@ -335,7 +335,7 @@ final class InternalErrorTest {
 
     private void assertIsFree(JobWorker worker) {
         assertThat(worker.status().getString("state")).isEqualTo("idle");
-        assertThat(slots.acquire("another job", () -> {})).isTrue();
+        assertThat(permits.acquire("another job", () -> {})).isTrue();
         assertThat(worker.stop().succeeded()).isTrue();
     }
 
@@ -382,7 +382,7 @@ final class InternalErrorTest {
             return time.now();
         };
         JobPeers peers = new JobPeers(
-                slots,
+                permits,
                 job -> {
                     reach("dependents");
                     return List.of();

@@ -32,7 +32,7 @@ final class JobWorkerTest {
     private final VirtualTime time = new VirtualTime();
     private final SilenceableStore store =
             new SilenceableStore("redis", () -> time.now().toNanos() / 1000);
-    private final JobWorker indexer = new JobWorker(settings(List.of()), resources(), time, Runnable::run);
+    private final JobWorker worker = new JobWorker(settings(List.of()), resources(), time, Runnable::run);
 
     private static IndexerSettings settings(List<String> groups) {
         return new IndexerSettings(
@@ -82,22 +82,22 @@ final class JobWorkerTest {
 
     @Test
     void falseLockWonEventsDoNotStopThePollingOfTheStore() {
-        indexer.start();
+        worker.start();
         for (int i = 0; i < 20; i++) {
-            indexer.onEvent(new JsonObject().put("event", "lock-won").put("indexer", "price"));
+            worker.onEvent(new JsonObject().put("event", "lock-won").put("indexer", "price"));
             time.advance(TTL.dividedBy(2));
         }
-        int asked = store.asked.get();
-        assertTrue(asked >= 2, () -> "in 10 ttls the store was asked " + asked + " times");
+        int requests = store.requests.get();
+        assertTrue(requests >= 2, () -> "in 10 ttls the store was asked " + requests + " times");
     }
 
     @Test
     void stopReleasesALockWhoseGrantResponseWasLost() {
         store.answersLost = true;
-        indexer.trigger(new Trigger("price", Optional.of("t-1"), "test"), decision -> {});
+        worker.trigger(new Trigger("price", Optional.of("t-1"), "test"), decision -> {});
         assertEquals("web1:1:0000000000000000", store.owner("price"));
         store.answersLost = false;
-        Future<Void> drained = indexer.stop();
+        Future<Void> drained = worker.stop();
         assertTrue(drained.succeeded());
         assertEquals("", store.owner("price"));
     }
@@ -105,7 +105,7 @@ final class JobWorkerTest {
     @Test
     void aNodeThatWasRestartedTakesOverWhenTheLeaseEnds() {
         store.running("price", "web1:2:0000000000000000", Duration.ofSeconds(5), Duration.ofSeconds(30));
-        indexer.start();
+        worker.start();
         time.advance(Duration.ofSeconds(29));
         assertEquals("web1:2:0000000000000000", store.owner("price"));
         time.advance(Duration.ofSeconds(2));
@@ -115,9 +115,9 @@ final class JobWorkerTest {
     @Test
     void firstSubscriptionDoesNotPostponeAPendingRunByATtl() {
         store.running("price", "web1:2:0000000000000000", Duration.ofSeconds(5), Duration.ofSeconds(1));
-        indexer.start();
+        worker.start();
         time.advance(Duration.ofSeconds(5));
-        indexer.onReconnected("redis");
+        worker.onReconnected("redis");
 
         // A live holder still gets one heartbeat plus the command timeout to restore a lost lock.
         time.advance(Duration.ofSeconds(10));
@@ -131,9 +131,9 @@ final class JobWorkerTest {
         time.advance(Duration.ofHours(2));
         Duration left = Duration.ofSeconds(30);
         long died = time.now().minusSeconds(60).toNanos() / 1000;
-        store.remembers("price", new JsonObject().put("fence", died).put("wanted", died));
+        store.setLedger("price", new JsonObject().put("fence", died).put("wanted", died));
         IndexerSettings settings = settings(List.of("catalog"));
-        store.held(settings.lockNames().get(1), "web2:1:0000000000000000", left);
+        store.setLock(settings.lockNames().get(1), "web2:1:0000000000000000", left);
         JobWorker one = new JobWorker(settings, resources(), time, Runnable::run);
         one.start();
         time.advance(left);
@@ -151,15 +151,15 @@ final class JobWorkerTest {
     void aRunThatIsKnownToBeDeadIsRepeatedAtOnceDespiteReconnects() {
         String dead = "web1:2:0000000000000000";
         store.running("price", dead, Duration.ofSeconds(5), TTL);
-        indexer.start();
-        indexer.onReconnected("redis");
+        worker.start();
+        worker.onReconnected("redis");
         assertThat(new LockOperations(resources().stores())
                         .expire(List.of("price"), dead)
                         .result())
                 .isTrue();
 
-        indexer.onLockExpired("price", dead);
-        indexer.onReconnected("redis");
+        worker.onLockExpired("price", dead);
+        worker.onReconnected("redis");
         time.advance(Duration.ofMillis(10));
 
         assertThat(hasRun()).isTrue();
@@ -168,10 +168,10 @@ final class JobWorkerTest {
     @Test
     void aLateEventDoesNotPostponeATakeover() {
         store.running("price", "web2:2:0000000000000000", Duration.ofSeconds(5), TTL);
-        indexer.start();
+        worker.start();
         time.advance(Duration.ofSeconds(55));
 
-        indexer.onEvent(JsonObject.of("event", "lock-won", "indexer", "price", "late", true));
+        worker.onEvent(JsonObject.of("event", "lock-won", "indexer", "price", "late", true));
         time.advance(Duration.ofSeconds(6));
 
         assertThat(hasRun()).isTrue();

@@ -51,11 +51,11 @@ final class LateExecTest {
     @Test
     void storeThatRejectsWritesCountsAsDownForALateCall() {
         SlotCall call = shop.slotCall();
-        fleet.store().beforeWrite = write -> fleet.store().silent = true;
+        fleet.store().beforeWrite = write -> fleet.store().unreachable = true;
 
         ExecProcess attempt = shop.attempt("a", call.late(Duration.ZERO));
         for (int i = 0; i < 300; i++) {
-            fleet.store().silent = false;
+            fleet.store().unreachable = false;
             fleet.time().advance(Duration.ofMillis(10));
         }
 

@@ -106,7 +106,7 @@ final class RunCleanupTest {
 
     @Test
     void unconfirmedExitLogsTheRemedy() {
-        fleet.command(0).vanish();
+        fleet.command(0).endUnproven();
 
         assertThat(permission.get().failed()).isTrue();
         assertThat(log.messages(Level.WARN)).singleElement().asString().contains(REMEDY);

@@ -31,17 +31,17 @@ final class RunConnectionsTest {
     private final RunConnections connections = new RunConnections(Optional.of(sessions), time);
 
     private static final class Command implements GuardedProcess {
-        private Promise<Set<TcpConnection>> look = Promise.promise();
+        private Promise<Set<TcpConnection>> scan = Promise.promise();
         private boolean stopped;
 
         @Override
         public Future<Set<TcpConnection>> connections() {
-            return look.future();
+            return scan.future();
         }
 
-        void has(InetSocketAddress local, InetSocketAddress remote) {
-            look.complete(Set.of(new TcpConnection(local, remote)));
-            look = Promise.promise();
+        void completeScanWith(InetSocketAddress local, InetSocketAddress remote) {
+            scan.complete(Set.of(new TcpConnection(local, remote)));
+            scan = Promise.promise();
         }
 
         @Override
@@ -64,7 +64,7 @@ final class RunConnectionsTest {
     @Test
     void sessionIsIdentifiedWhileItsConnectionIsOpen() {
         connections.record(command);
-        command.has(CLIENT, DATABASE);
+        command.completeScanWith(CLIENT, DATABASE);
         assertEquals(Set.of(new Session(CLIENT.getPort(), "client")), connections.sessions());
         assertEquals(Set.of(), connections.unidentified());
     }
@@ -75,8 +75,8 @@ final class RunConnectionsTest {
         TcpConnection lasting = new TcpConnection(CLIENT, DATABASE);
         for (int port = 10_000; port <= 15_000; port++) {
             connections.record(command);
-            command.look.complete(Set.of(lasting, new TcpConnection(new InetSocketAddress(LOOPBACK, port), DATABASE)));
-            command.look = Promise.promise();
+            command.scan.complete(Set.of(lasting, new TcpConnection(new InetSocketAddress(LOOPBACK, port), DATABASE)));
+            command.scan = Promise.promise();
         }
         assertTrue(connections.sessions().size() < 2000);
         assertTrue(connections.sessions().contains(new Session(CLIENT.getPort(), "client")));
@@ -87,7 +87,7 @@ final class RunConnectionsTest {
     void behindAProxyAConnectionStaysUnidentified() {
         sessions.behindProxy = true;
         connections.record(command);
-        command.has(CLIENT, DATABASE);
+        command.completeScanWith(CLIENT, DATABASE);
         assertEquals(Set.of(new TcpConnection(CLIENT, DATABASE)), connections.unidentified());
         assertFalse(connections.wereCutOff());
     }
@@ -95,10 +95,10 @@ final class RunConnectionsTest {
     @Test
     void interruptCutsOffARunOnlyIfItIsConnectedToTheDatabase() {
         var unused = connections.recordBeforeInterrupt(command, Duration.ofMillis(500));
-        command.has(CLIENT, new InetSocketAddress(LOOPBACK, 3));
+        command.completeScanWith(CLIENT, new InetSocketAddress(LOOPBACK, 3));
         assertFalse(connections.wereCutOff());
         unused = connections.recordBeforeInterrupt(command, Duration.ofMillis(500));
-        command.has(CLIENT, DATABASE);
+        command.completeScanWith(CLIENT, DATABASE);
         assertTrue(connections.wereCutOff());
     }
 
@@ -106,7 +106,7 @@ final class RunConnectionsTest {
     void failedLookupLeavesTheScanIncomplete() {
         sessions.lookupFails = true;
         var unused = connections.recordBeforeInterrupt(command, Duration.ofMillis(500));
-        command.has(CLIENT, DATABASE);
+        command.completeScanWith(CLIENT, DATABASE);
         assertTrue(connections.areIncomplete());
         assertEquals(Set.of(), connections.unidentified());
     }
@@ -114,16 +114,16 @@ final class RunConnectionsTest {
     @Test
     void laterScanKeepsTheConnectionsOfEarlierScans() {
         connections.record(command);
-        command.has(CLIENT, DATABASE);
+        command.completeScanWith(CLIENT, DATABASE);
         connections.record(command);
-        command.has(CLIENT, new InetSocketAddress(LOOPBACK, 3));
+        command.completeScanWith(CLIENT, new InetSocketAddress(LOOPBACK, 3));
         assertFalse(connections.isEmpty());
     }
 
     @Test
     void connectionsToOtherServersAreNotRecorded() {
         connections.record(command);
-        command.has(CLIENT, new InetSocketAddress(LOOPBACK, 3));
+        command.completeScanWith(CLIENT, new InetSocketAddress(LOOPBACK, 3));
         assertTrue(connections.isEmpty());
     }
 
@@ -131,7 +131,7 @@ final class RunConnectionsTest {
     void commandIsStoppedAfterItsConnectionsAreScanned() {
         connections.recordBeforeInterrupt(command, Duration.ofMillis(500)).onSuccess(noted -> command.stop());
         assertFalse(command.stopped);
-        command.has(CLIENT, DATABASE);
+        command.completeScanWith(CLIENT, DATABASE);
         assertTrue(command.stopped);
         assertFalse(connections.isEmpty());
     }

@@ -60,7 +60,7 @@ final class RunPassesTest {
     }
 
     private void reserveForDeployment() {
-        fleet.store().held(Reservation.FLEET, "shell:1:0000000000000099", Duration.ofSeconds(30));
+        fleet.store().setLock(Reservation.FLEET, "shell:1:0000000000000099", Duration.ofSeconds(30));
     }
 
     private void endPass(int number, String report) {

@@ -92,12 +92,12 @@ final class StatementWaitTest {
     @Test
     void resultOfALockThatIsLeftToExpireIsPublishedWithItsWrite() throws Exception {
         database.behindProxy = true;
-        fleet.store().announces = true;
+        fleet.store().publishesEvents = true;
         startRun();
         fleet.advanceSeconds(3);
 
         assertThat(fleet.published("released", "outcome")).containsExactly("timed-out");
-        assertThat(fleet.store().told).containsExactly("lock-won", "released");
+        assertThat(fleet.store().publishedEvents).containsExactly("lock-won", "released");
     }
 
     @Test
@@ -190,7 +190,7 @@ final class StatementWaitTest {
         fleet.command(0).connect(3306);
         fleet.command(0).stopped().onSuccess(stopped -> fleet.command(0).ended(143));
         database.down = true;
-        fleet.store().silent = true;
+        fleet.store().unreachable = true;
         fleet.advanceSeconds(10);
 
         fleet.command(0).scansAs(Future.succeededFuture(Set.of()));

@@ -75,11 +75,11 @@ final class WaitingSlotTest {
     }
 
     private void storeFails() {
-        fleet.store().silent = true;
+        fleet.store().unreachable = true;
     }
 
     private void storeReturns() {
-        fleet.store().silent = false;
+        fleet.store().unreachable = false;
         for (String node : List.of("web1", "web2")) {
             fleet.job(node, "a").onReconnected("mysql");
         }
@@ -87,9 +87,9 @@ final class WaitingSlotTest {
 
     /** No time passes during the action, so the nodes' own retries do not reach the store. */
     private void whileNodesAreCutOff(Runnable action) {
-        fleet.store().silent = false;
+        fleet.store().unreachable = false;
         action.run();
-        fleet.store().silent = true;
+        fleet.store().unreachable = true;
     }
 
     @ParameterizedTest
@@ -271,11 +271,11 @@ final class WaitingSlotTest {
     /** The nodes' reads succeed, but web2 can store its result only three seconds later. */
     private void storeReturnsBeforeWeb2Writes() {
         fleet.store().beforeWrite =
-                write -> fleet.store().silent = write.ownerToken().startsWith("web2:");
+                write -> fleet.store().unreachable = write.ownerToken().startsWith("web2:");
         storeReturns();
         for (int i = 0; i < 300; i++) {
             fleet.time().advance(Duration.ofMillis(10));
-            fleet.store().silent = false;
+            fleet.store().unreachable = false;
         }
         fleet.store().beforeWrite = write -> {};
     }
@@ -379,7 +379,7 @@ final class WaitingSlotTest {
         storeFails();
         advanceTo(299);
 
-        fleet.store().silent = false;
+        fleet.store().unreachable = false;
         advanceTo(330);
 
         assertThat(fleet.runs()).hasSize(1);
@@ -457,7 +457,7 @@ final class WaitingSlotTest {
         start(DAILY + ", catchUp: 6h", "web1");
         String beforeTheRun = fleet.store().ledger("a");
         storeLosesTheRunOfWeb2(failoverAt);
-        fleet.store().remembers("a", new JsonObject(beforeTheRun));
+        fleet.store().setLedger("a", new JsonObject(beforeTheRun));
 
         web2ReconnectsAt(failoverAt + later, 2);
         advanceTo(600);
@@ -498,7 +498,7 @@ final class WaitingSlotTest {
     void slotThatAWaitingExecHasTakenStartsNoRun() throws Exception {
         start(DAILY + ", group: g", "web1");
         fleet.cutOff("web1");
-        fleet.store().held("group.g", "a script", Duration.ofSeconds(20));
+        fleet.store().setLock("group.g", "a script", Duration.ofSeconds(20));
         advanceTo(0);
         assertThat(operator.attempt("a", operator.slotCall()).hasStarted()).isFalse();
         advanceTo(30);

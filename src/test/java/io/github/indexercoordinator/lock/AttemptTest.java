@@ -77,7 +77,7 @@ final class AttemptTest {
     void deadRunCoversNoTriggerWhileAnotherProcessHasItsLock() {
         web1.granted();
         time.advance(TTL);
-        redis.held(JOB, OTHER_NODE, TTL);
+        redis.setLock(JOB, OTHER_NODE, TTL);
 
         Future<RaceOutcome> outcome =
                 node("web3", job -> job.queuesWhenBusy = false).trigger();
@@ -93,7 +93,7 @@ final class AttemptTest {
             job.locks = List.of(JOB, "group.a");
             job.yieldsTo = List.of(Deployment.LOCK);
         });
-        redis.held(lock, OTHER_NODE, ofSeconds(30));
+        redis.setLock(lock, OTHER_NODE, ofSeconds(30));
 
         assertThat(node.trigger().result())
                 .isInstanceOfSatisfying(
@@ -108,7 +108,7 @@ final class AttemptTest {
     @CsvSource({"true, WAITS", "false, COVERED"})
     void externalLockQueuesOrCoversATrigger(boolean waits, Kind expected) {
         Contender node = node("web3", job -> job.waitsForExternalLocks = waits);
-        redis.held(JOB, "script", TTL);
+        redis.setLock(JOB, "script", TTL);
 
         assertThat(refusalOf(node.trigger()).perTrigger()).containsExactly(expected);
         assertThat(ledgerIn(redis).hasPendingRun()).isEqualTo(waits);
@@ -116,7 +116,7 @@ final class AttemptTest {
 
     @Test
     void lockThatIsTakenBetweenTheReadAndTheWriteQueuesTheTrigger() {
-        redis.beforeWrite = write -> redis.held(JOB, OTHER_NODE, TTL);
+        redis.beforeWrite = write -> redis.setLock(JOB, OTHER_NODE, TTL);
 
         Future<RaceOutcome> outcome = web1.trigger();
         time.advance(ofSeconds(1));
@@ -174,11 +174,11 @@ final class AttemptTest {
         assertThat(web1.trigger().result()).isInstanceOf(Unavailable.class);
         assertThat(web1.race.mayHoldPartialLocks()).isTrue();
         redis.answersLost = false;
-        redis.silent = true;
+        redis.unreachable = true;
 
         assertThat(web1.race.close().succeeded()).isTrue();
         time.advance(ofSeconds(25));
-        redis.silent = false;
+        redis.unreachable = false;
         time.advance(ofSeconds(10));
 
         assertThat(redis.owner(JOB)).isEmpty();
@@ -193,7 +193,7 @@ final class AttemptTest {
 
     @Test
     void failedTriggerIsRetriedWithinASecondButAFailedPollWaitsLonger() {
-        redis.silent = true;
+        redis.unreachable = true;
 
         assertThat(((Unavailable) web1.trigger().result()).retryIn()).isBetween(ofMillis(500), ofSeconds(1));
         assertThat(web1.poll().result()).isEqualTo(new Unavailable(web1.race.recoveryTime()));
@@ -221,11 +221,11 @@ final class AttemptTest {
     @Test
     void triggerJustAfterARunNeedsOnlyTheWrite() {
         runInstantly(web1);
-        redis.asked.set(0);
+        redis.requests.set(0);
 
         grantOf(web1.trigger());
 
-        assertThat(redis.asked).hasValue(1);
+        assertThat(redis.requests).hasValue(1);
     }
 
     @Test
@@ -233,12 +233,12 @@ final class AttemptTest {
         runInstantly(web1);
         String holder = grantOf(web2.trigger()).run().ownerToken();
         time.advance(ofMillis(100));
-        redis.asked.set(0);
+        redis.requests.set(0);
 
         assertThat(refusalOf(web1.trigger()).kind()).isEqualTo(Kind.WAITS);
 
         assertThat(redis.owner(JOB)).isEqualTo(holder);
-        assertThat(redis.asked).as("the grant and the queued trigger").hasValue(2);
+        assertThat(redis.requests).as("the grant and the queued trigger").hasValue(2);
     }
 
     @Test
@@ -253,18 +253,18 @@ final class AttemptTest {
     void predictedClockSettlesNoTrigger() {
         TriggerRequest old = request("old");
         runInstantly(web1);
-        redis.asked.set(0);
+        redis.requests.set(0);
 
         grantOf(web1.trigger(old, request("new")));
 
-        assertThat(redis.asked).as("a read and the grant").hasValue(2);
+        assertThat(redis.requests).as("a read and the grant").hasValue(2);
     }
 
     @Test
     void deploymentThatAPollHasSeenPreventsAPredictedGrant() {
         Contender node = node("web3", job -> job.yieldsTo = List.of(Deployment.LOCK));
         runInstantly(node);
-        redis.held(Deployment.LOCK, OTHER_NODE, TTL);
+        redis.setLock(Deployment.LOCK, OTHER_NODE, TTL);
         assertThat(refusalOf(node.poll()).kind()).isEqualTo(Kind.SETTLED);
 
         assertThat(refusalOf(node.trigger()).kind()).isEqualTo(Kind.WAITS);
@@ -328,7 +328,7 @@ final class AttemptTest {
         Contender node = node("web3", job -> job.yieldsTo = List.of(Deployment.LOCK, Reservation.FLEET));
         assertThat(AwaitedByRun.mark(new LockOperations(node.stores), JOB).succeeded())
                 .isTrue();
-        redis.held(Deployment.LOCK, OTHER_NODE, TTL);
+        redis.setLock(Deployment.LOCK, OTHER_NODE, TTL);
 
         assertThat(refusalOf(node.trigger()).kind()).isEqualTo(Kind.WAITS);
     }
@@ -340,7 +340,7 @@ final class AttemptTest {
             job.waitsForExternalLocks = false;
         });
         web2.granted();
-        redis.held("group.catalog", "external", TTL);
+        redis.setLock("group.catalog", "external", TTL);
 
         assertThat(refusalOf(node.trigger()).perTrigger()).containsExactly(Kind.WAITS);
         assertThat(ledgerIn(redis).hasQueuedTrigger()).isTrue();

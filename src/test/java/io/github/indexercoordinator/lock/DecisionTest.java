@@ -25,12 +25,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class DecisionTest {
     private static final long SECOND = 1_000_000;
     private static final long NOW = 1_000 * SECOND;
-    private static final Duration ASKED = Duration.ofSeconds(50);
+    private static final Duration RECEIVED_AT = Duration.ofSeconds(50);
     private static final Terms QUEUE = repeatableTerms("web1", true, Duration.ofHours(12));
     private static final Terms SKIP = repeatableTerms("web1", false, Duration.ofHours(12));
 
-    private static TriggerRequest ask(String id) {
-        return new TriggerRequest(Optional.of(id).filter(text -> !text.isEmpty()), "test", ASKED);
+    private static TriggerRequest trigger(String id) {
+        return new TriggerRequest(Optional.of(id).filter(text -> !text.isEmpty()), "test", RECEIVED_AT);
     }
 
     /** Returns the ledger of an unfinished run that started {@code ago} seconds ago. */
@@ -44,13 +44,13 @@ final class DecisionTest {
         return running.ended(running.last().ended(RunOutcome.SUCCEEDED, "", 0), true);
     }
 
-    private static Answer decide(Ledger ledger, boolean own, boolean other, Terms terms, TriggerRequest... asks) {
-        return Decision.decide(ledger, List.of(asks), observation(own, other, NOW, ASKED), terms, "mine");
+    private static Answer decide(Ledger ledger, boolean own, boolean other, Terms terms, TriggerRequest... triggers) {
+        return Decision.decide(ledger, List.of(triggers), observation(own, other, NOW, RECEIVED_AT), terms, "mine");
     }
 
     @Test
     void triggerIsGrantedIfAllLocksAreFree() {
-        Answer answer = decide(Ledger.NONE, false, false, QUEUE, ask("t"));
+        Answer answer = decide(Ledger.NONE, false, false, QUEUE, trigger("t"));
         assertEquals(Kind.GRANTED, answer.kind());
         assertEquals("mine", answer.ledger().last().ownerToken());
         assertTrue(answer.ledger().fence() >= NOW);
@@ -59,9 +59,9 @@ final class DecisionTest {
 
     @Test
     void aStoredTriggerIsCoveredByARunFromTheStoreWhoseClockIsBehind() {
-        LockObservation locks = new LockObservation(false, false, false, NOW, NOW - SECOND, ASKED, List.of());
+        LockObservation locks = new LockObservation(false, false, false, NOW, NOW - SECOND, RECEIVED_AT, List.of());
 
-        Answer stored = Decision.decide(Ledger.NONE, List.of(ask("t")), locks.blocked(), QUEUE, "mine");
+        Answer stored = Decision.decide(Ledger.NONE, List.of(trigger("t")), locks.blocked(), QUEUE, "mine");
 
         assertEquals(NOW - SECOND, stored.ledger().wantedFence());
     }
@@ -69,16 +69,18 @@ final class DecisionTest {
     @ParameterizedTest
     @ValueSource(strings = {"reindex-required", "changelog"})
     void runThatAnswersSeveralTriggersDoesTheWholeWork(String source) {
-        TriggerRequest partial = new TriggerRequest(Optional.of("part"), source, ASKED);
-        TriggerRequest earlier = new TriggerRequest(Optional.of("part"), source, ASKED.minusSeconds(1));
+        TriggerRequest partial = new TriggerRequest(Optional.of("part"), source, RECEIVED_AT);
+        TriggerRequest earlier = new TriggerRequest(Optional.of("part"), source, RECEIVED_AT.minusSeconds(1));
         Ledger queuedPartial = decide(Ledger.NONE, false, true, QUEUE, earlier).ledger();
-        Ledger queuedWhole = decide(Ledger.NONE, false, true, QUEUE, ask("t")).ledger();
-        Ledger queuedBoth = decide(queuedPartial, false, true, QUEUE, ask("t")).ledger();
+        Ledger queuedWhole =
+                decide(Ledger.NONE, false, true, QUEUE, trigger("t")).ledger();
+        Ledger queuedBoth =
+                decide(queuedPartial, false, true, QUEUE, trigger("t")).ledger();
 
         assertThat(List.of(
                         decide(queuedBoth, false, false, QUEUE),
                         decide(queuedWhole, false, false, QUEUE, partial),
-                        decide(Ledger.NONE, false, false, QUEUE, ask("t"), partial)))
+                        decide(Ledger.NONE, false, false, QUEUE, trigger("t"), partial)))
                 .extracting(answer -> answer.ledger().last().info().source())
                 .containsOnly("test");
         assertThat(decide(queuedPartial, false, false, QUEUE)
@@ -142,7 +144,8 @@ final class DecisionTest {
     }
 
     private static RunInfo nextRun(Ledger ledger) {
-        Answer next = Decision.decide(ledger, List.of(), observation(false, false, NOW + SECOND, ASKED), QUEUE, "next");
+        Answer next =
+                Decision.decide(ledger, List.of(), observation(false, false, NOW + SECOND, RECEIVED_AT), QUEUE, "next");
         assertThat(next.kind()).isEqualTo(Kind.GRANTED);
         return next.ledger().last().info();
     }
@@ -150,39 +153,43 @@ final class DecisionTest {
     @Test
     void triggerThatOneStoreRecordedAsCoveredIsSettledOnceAnotherHasTheRelease() {
         Ledger released = completed(begun(9));
-        Ledger covered = decide(begun(9), true, false, SKIP, ask("t")).ledger();
+        Ledger covered = decide(begun(9), true, false, SKIP, trigger("t")).ledger();
 
-        assertThat(decide(released.merge(covered), true, false, SKIP, ask("t")).kind())
+        assertThat(decide(released.merge(covered), true, false, SKIP, trigger("t"))
+                        .kind())
                 .isEqualTo(Kind.SETTLED);
-        assertThat(decide(released, true, false, SKIP, ask("t")).kind()).isEqualTo(Kind.WAITS);
+        assertThat(decide(released, true, false, SKIP, trigger("t")).kind()).isEqualTo(Kind.WAITS);
     }
 
     @Test
     void triggerDuringARunWaitsWithQueueAndIsCoveredWithSkip() {
-        assertEquals(Kind.WAITS, decide(begun(9), true, false, QUEUE, ask("t")).kind());
-        assertEquals(Kind.COVERED, decide(begun(9), true, false, SKIP, ask("t")).kind());
+        assertEquals(
+                Kind.WAITS, decide(begun(9), true, false, QUEUE, trigger("t")).kind());
+        assertEquals(
+                Kind.COVERED, decide(begun(9), true, false, SKIP, trigger("t")).kind());
     }
 
     @Test
     void triggerWaitsForAGroupLockEvenWithSkip() {
         assertEquals(
-                Kind.WAITS, decide(Ledger.NONE, false, true, SKIP, ask("t")).kind());
+                Kind.WAITS, decide(Ledger.NONE, false, true, SKIP, trigger("t")).kind());
     }
 
     @Test
     void triggerIdThatHasAlreadyRunIsADuplicate() {
         Ledger done =
-                completed(decide(Ledger.NONE, false, false, QUEUE, ask("t")).ledger());
-        assertEquals(Kind.SETTLED, decide(done, false, false, QUEUE, ask("t")).kind());
+                completed(decide(Ledger.NONE, false, false, QUEUE, trigger("t")).ledger());
+        assertEquals(
+                Kind.SETTLED, decide(done, false, false, QUEUE, trigger("t")).kind());
         assertEquals(
                 Kind.GRANTED,
-                decide(done, false, false, QUEUE, ask("t"), later()).kind());
+                decide(done, false, false, QUEUE, trigger("t"), later()).kind());
     }
 
     @Test
     void triggerAfterAnInstantRunGetsItsOwnRunDespiteTheCoarseClock() {
         // Both triggers arrive within one step of the boot clock, which ticks before the second is decided.
-        Duration nextTick = ASKED.plus(BootClock.STEP);
+        Duration nextTick = RECEIVED_AT.plus(BootClock.STEP);
         TriggerRequest first = new TriggerRequest(Optional.of("first"), "test", nextTick);
         TriggerRequest second = new TriggerRequest(Optional.of("second"), "test", nextTick);
         Ledger done = completed(decide(Ledger.NONE, false, false, QUEUE, first).ledger());
@@ -201,7 +208,7 @@ final class DecisionTest {
         Ledger lost = completed(begun(10));
 
         for (String id : List.of("t", "")) {
-            Ledger queued = decide(outdated, false, true, QUEUE, ask(id)).ledger();
+            Ledger queued = decide(outdated, false, true, QUEUE, trigger(id)).ledger();
 
             assertThat(queued.nextTrigger()).isEqualTo(earlier);
             assertThat(decide(queued.merge(lost), false, false, QUEUE).kind()).isEqualTo(Kind.GRANTED);
@@ -211,9 +218,11 @@ final class DecisionTest {
     @Test
     void pauseBlocksTriggersUntilItExpires() {
         Ledger paused = Ledger.NONE.paused(new Pause(1, NOW + SECOND, "ops", "", 0));
-        assertEquals(Kind.PAUSED, decide(paused, false, false, QUEUE, ask("t")).kind());
+        assertEquals(
+                Kind.PAUSED, decide(paused, false, false, QUEUE, trigger("t")).kind());
         Ledger over = Ledger.NONE.paused(new Pause(1, NOW, "ops", "", 0));
-        assertEquals(Kind.GRANTED, decide(over, false, false, QUEUE, ask("t")).kind());
+        assertEquals(
+                Kind.GRANTED, decide(over, false, false, QUEUE, trigger("t")).kind());
     }
 
     @Test
@@ -237,26 +246,28 @@ final class DecisionTest {
 
     /** Returns a trigger that arrives after the last run has started. */
     private static TriggerRequest later() {
-        return new TriggerRequest(Optional.empty(), "test", ASKED.plusSeconds(1));
+        return new TriggerRequest(Optional.empty(), "test", RECEIVED_AT.plusSeconds(1));
     }
 
     @Test
     void execIsGrantedDespiteAPause() {
         Ledger paused = Ledger.NONE.paused(new Pause(1, NOW + SECOND, "ops", "", 0));
-        Answer answer = Decision.exec(paused, observation(false, false, NOW, ASKED), RunInfo.exec("web1"), "mine");
+        Answer answer =
+                Decision.exec(paused, observation(false, false, NOW, RECEIVED_AT), RunInfo.exec("web1"), "mine");
         assertEquals(Kind.GRANTED, answer.kind());
         assertTrue(!answer.ledger().hasPendingRun());
     }
 
     @Test
     void execAnswersNoTriggerAndIsNotRepeated() {
-        LockObservation free = observation(false, false, NOW - 9 * SECOND, ASKED.minusSeconds(9));
+        LockObservation free = observation(false, false, NOW - 9 * SECOND, RECEIVED_AT.minusSeconds(9));
         Ledger held =
                 Decision.exec(Ledger.NONE, free, RunInfo.exec("web2"), "other").ledger();
-        Answer first = decide(held, true, false, SKIP, ask("t"));
+        Answer first = decide(held, true, false, SKIP, trigger("t"));
         assertEquals(Kind.WAITS, first.kind());
         assertEquals(
-                Kind.WAITS, decide(first.ledger(), true, false, SKIP, ask("u")).kind());
+                Kind.WAITS,
+                decide(first.ledger(), true, false, SKIP, trigger("u")).kind());
         Answer after = decide(first.ledger(), false, false, SKIP);
         assertEquals(Kind.GRANTED, after.kind());
         assertEquals(RunInfo.Reason.QUEUED, after.ledger().last().info().reason());
@@ -264,7 +275,8 @@ final class DecisionTest {
 
     @Test
     void queuedRunKeepsItsTriggerWhenAnExecGetsInFirst() {
-        Ledger queued = completed(decide(begun(9), true, false, QUEUE, ask("t")).ledger());
+        Ledger queued =
+                completed(decide(begun(9), true, false, QUEUE, trigger("t")).ledger());
         RunInfo run = decide(afterExec(queued, RunInfo.exec("web2")), false, false, QUEUE)
                 .ledger()
                 .last()
@@ -292,7 +304,7 @@ final class DecisionTest {
 
     @Test
     void resumeContinuesOnlyAnUnfinishedRunThatNothingHasFollowed() {
-        LockObservation free = observation(false, false, NOW, ASKED);
+        LockObservation free = observation(false, false, NOW, RECEIVED_AT);
         Ledger held =
                 Decision.exec(Ledger.NONE, free, RunInfo.exec("web1"), "mine").ledger();
         assertThat(Decision.resume(held, free, "mine")).isEqualTo(new Answer(Kind.GRANTED, held, true, List.of()));
@@ -300,8 +312,8 @@ final class DecisionTest {
         Ledger ended = held.ended(held.last().execEnded(RunOutcome.SUCCEEDED, 1), false);
         assertThat(List.of(
                         Decision.resume(held, free, "other"),
-                        Decision.resume(held, observation(true, false, NOW, ASKED), "mine"),
-                        Decision.resume(held, observation(false, true, NOW, ASKED), "mine"),
+                        Decision.resume(held, observation(true, false, NOW, RECEIVED_AT), "mine"),
+                        Decision.resume(held, observation(false, true, NOW, RECEIVED_AT), "mine"),
                         Decision.resume(ended, free, "mine"),
                         Decision.resume(afterExec(held, RunInfo.exec("web2")), free, "mine"),
                         Decision.resume(Ledger.NONE, free, "mine")))
@@ -309,11 +321,12 @@ final class DecisionTest {
     }
 
     private static TriggerRequest receivedAgo(Duration age) {
-        return new TriggerRequest(Optional.empty(), "test", ASKED.minus(age));
+        return new TriggerRequest(Optional.empty(), "test", RECEIVED_AT.minus(age));
     }
 
     private static TriggerRequest followUp(FollowUp followUp, String id) {
-        return new TriggerRequest(Optional.of(id), followUp.cause(), ASKED, Optional.of(followUp), Optional.empty());
+        return new TriggerRequest(
+                Optional.of(id), followUp.cause(), RECEIVED_AT, Optional.of(followUp), Optional.empty());
     }
 
     @Test
@@ -326,7 +339,7 @@ final class DecisionTest {
         assertThat(decide(completed(begun(9)), false, false, QUEUE, atStart, afterStart)
                         .perTrigger())
                 .containsExactly(Kind.SETTLED, Kind.GRANTED);
-        assertThat(decide(begun(0), true, false, QUEUE, ask("")).kind()).isEqualTo(Kind.COVERED);
+        assertThat(decide(begun(0), true, false, QUEUE, trigger("")).kind()).isEqualTo(Kind.COVERED);
     }
 
     @Test
@@ -339,10 +352,10 @@ final class DecisionTest {
     @Test
     void newRunsHaveLargerFencingTokensEvenIfTheClockWasSetBack() {
         Ledger future = completed(begun(-9));
-        LockObservation free = observation(false, false, NOW, ASKED);
+        LockObservation free = observation(false, false, NOW, RECEIVED_AT);
 
         assertThat(List.of(
-                        decide(future, false, false, QUEUE, ask("t")),
+                        decide(future, false, false, QUEUE, trigger("t")),
                         decide(begun(-9), false, false, QUEUE),
                         Decision.exec(future, free, RunInfo.exec("web1"), "mine")))
                 .allMatch(Answer::granted)
@@ -365,10 +378,10 @@ final class DecisionTest {
         Map<String, Long> younger = Map.of(TriggerRequest.key("t"), NOW - 9 * SECOND + 1);
         Ledger done = completed(begun(5));
 
-        assertThat(decide(done.withTriggerIds(younger), false, false, window, ask("t"))
+        assertThat(decide(done.withTriggerIds(younger), false, false, window, trigger("t"))
                         .kind())
                 .isEqualTo(Kind.SETTLED);
-        assertThat(decide(done.withTriggerIds(nineSecondsOld), false, false, window, ask("t"))
+        assertThat(decide(done.withTriggerIds(nineSecondsOld), false, false, window, trigger("t"))
                         .kind())
                 .isEqualTo(Kind.GRANTED);
     }
@@ -376,10 +389,10 @@ final class DecisionTest {
     @Test
     void onlyAnIdThatMetARunInProgressIsMarkedAsSkipped() {
         String key = TriggerRequest.key("t");
-        TriggerRequest early = new TriggerRequest(Optional.of("t"), "test", ASKED.minusSeconds(10));
+        TriggerRequest early = new TriggerRequest(Optional.of("t"), "test", RECEIVED_AT.minusSeconds(10));
 
         assertThat(SkippedIds.contains(
-                        decide(begun(9), true, false, SKIP, ask("t")).ledger(), key))
+                        decide(begun(9), true, false, SKIP, trigger("t")).ledger(), key))
                 .isTrue();
         assertThat(SkippedIds.contains(
                         decide(begun(9), false, false, SKIP, early).ledger(), key))
@@ -390,7 +403,7 @@ final class DecisionTest {
     void pauseRecordsADroppedTriggerButKeepsAPendingRun() {
         Ledger paused = begun(9).paused(new Pause(1, NOW + SECOND, "ops", "", 0));
 
-        Answer dropped = decide(paused, false, false, QUEUE, ask("t"));
+        Answer dropped = decide(paused, false, false, QUEUE, trigger("t"));
 
         assertThat(DroppedTrigger.outstanding(dropped.ledger())).isPresent();
         assertThat(dropped.mustBeStored()).isTrue();
@@ -421,7 +434,7 @@ final class DecisionTest {
 
     @Test
     void retryIsNoDuplicateOfItsTriggerAndCountsTheFailedAttempt() {
-        Ledger running = decide(Ledger.NONE, false, false, QUEUE, ask("t")).ledger();
+        Ledger running = decide(Ledger.NONE, false, false, QUEUE, trigger("t")).ledger();
         LastRun failed = running.last().ended(RunOutcome.FAILED, "", NOW / 1000);
         Ledger planned = Retry.plan(running, failed, List.of(Duration.ZERO), NOW)
                 .orElseThrow()
@@ -430,7 +443,7 @@ final class DecisionTest {
         Answer retry = Decision.decide(
                 planned,
                 List.of(followUp(FollowUp.retryOf(failed.fence()), "t")),
-                observation(false, false, NOW + SECOND, ASKED),
+                observation(false, false, NOW + SECOND, RECEIVED_AT),
                 QUEUE,
                 "next");
 
@@ -440,13 +453,13 @@ final class DecisionTest {
 
     @Test
     void slotThatAnExecHasTakenStartsNoRun() {
-        LockObservation free = observation(false, false, NOW - 9 * SECOND, ASKED.minusSeconds(9));
+        LockObservation free = observation(false, false, NOW - 9 * SECOND, RECEIVED_AT.minusSeconds(9));
         Ledger held = new SlotCall("slot", free.readAt(), "")
                 .decide(Ledger.NONE, free, RunInfo.exec("web2"), "exec")
                 .ledger();
         Ledger ended = held.ended(held.last().execEnded(RunOutcome.SUCCEEDED, NOW / 1000), false);
 
-        assertThat(decide(ended, false, false, QUEUE, ask("slot"), ask("next slot"))
+        assertThat(decide(ended, false, false, QUEUE, trigger("slot"), trigger("next slot"))
                         .perTrigger())
                 .containsExactly(Kind.SETTLED, Kind.GRANTED);
     }
@@ -454,7 +467,7 @@ final class DecisionTest {
     @ParameterizedTest
     @CsvSource({"1, SETTLED", "3, GRANTED"})
     void restoredRunCoversALateSlotIfItsNodesClockWasSlightlyAhead(int secondsBeforeSlot, Kind expected) {
-        Duration slotAt = ASKED.minusSeconds(30);
+        Duration slotAt = RECEIVED_AT.minusSeconds(30);
         TriggerRequest late =
                 new TriggerRequest(Optional.of("slot"), "schedule", slotAt, Optional.empty(), Optional.of(slotAt));
         Ledger waiting = decide(Ledger.NONE, false, true, QUEUE, late).ledger();
@@ -466,7 +479,7 @@ final class DecisionTest {
 
     @Test
     void execWaitsForTheJobsLockAndForItsGroups() {
-        assertThat(List.of(observation(true, false, NOW, ASKED), observation(false, true, NOW, ASKED)))
+        assertThat(List.of(observation(true, false, NOW, RECEIVED_AT), observation(false, true, NOW, RECEIVED_AT)))
                 .map(locks -> Decision.exec(Ledger.NONE, locks, RunInfo.exec("web1"), "mine"))
                 .containsOnly(new Answer(Kind.WAITS, Ledger.NONE, false, List.of()));
     }
@@ -474,8 +487,8 @@ final class DecisionTest {
     @Test
     void runThatMayStartOnlyOnceIsAbandonedInsteadOfRepeated() {
         Terms once = new Terms("web1", true, Duration.ofHours(12), /* atMostOnce= */ true);
-        Ledger dead = decide(Ledger.NONE, false, false, once, ask("t")).ledger();
-        LockObservation free = observation(false, false, NOW + SECOND, ASKED);
+        Ledger dead = decide(Ledger.NONE, false, false, once, trigger("t")).ledger();
+        LockObservation free = observation(false, false, NOW + SECOND, RECEIVED_AT);
 
         Answer poll = Decision.decide(dead, List.of(), free, QUEUE, "next");
         Answer exec = Decision.exec(dead, free, RunInfo.exec("web2"), "next");
@@ -489,7 +502,7 @@ final class DecisionTest {
 
     @Test
     void repeatOfAWholeRunStaysWholeAfterAPartialTrigger() {
-        TriggerRequest partial = new TriggerRequest(Optional.empty(), "changelog", ASKED);
+        TriggerRequest partial = new TriggerRequest(Optional.empty(), "changelog", RECEIVED_AT);
         Ledger whole = begun(9).started(new LastRun(
                 NOW - 8 * SECOND,
                 "other",
@@ -508,15 +521,16 @@ final class DecisionTest {
 
     @Test
     void repeatIsNamedAfterTheQueuedTriggerIfThereIsOne() {
-        Ledger queued = decide(begun(9), true, false, QUEUE, ask("t")).ledger();
+        Ledger queued = decide(begun(9), true, false, QUEUE, trigger("t")).ledger();
 
         assertThat(nextRun(queued).triggerId()).isEqualTo("t");
     }
 
     @Test
     void queuedRunKeepsItsTriggerAfterADeadExecOrARetractedGrant() {
-        Ledger queued = completed(decide(begun(9), true, false, QUEUE, ask("t")).ledger());
-        LockObservation free = observation(false, false, NOW, ASKED);
+        Ledger queued =
+                completed(decide(begun(9), true, false, QUEUE, trigger("t")).ledger());
+        LockObservation free = observation(false, false, NOW, RECEIVED_AT);
         Ledger deadExec =
                 Decision.exec(queued, free, RunInfo.exec("web2"), "exec").ledger();
 
@@ -527,7 +541,7 @@ final class DecisionTest {
 
     @Test
     void deploymentKeepsTheFailureOfThePreviousOne() {
-        LockObservation free = observation(false, false, NOW, ASKED);
+        LockObservation free = observation(false, false, NOW, RECEIVED_AT);
         RunInfo deployment = RunInfo.exec("web1", RunKind.DEPLOYMENT).withStart(1);
         Ledger first = Decision.exec(Ledger.NONE, free, deployment, "first").ledger();
         Ledger failed = first.ended(first.last().execFailed(1, 2), false);
@@ -537,7 +551,7 @@ final class DecisionTest {
     }
 
     private static Ledger afterExec(Ledger ledger, RunInfo info) {
-        Ledger held = Decision.exec(ledger, observation(false, false, NOW + SECOND, ASKED), info, "exec")
+        Ledger held = Decision.exec(ledger, observation(false, false, NOW + SECOND, RECEIVED_AT), info, "exec")
                 .ledger();
         return held.ended(held.last().execEnded(RunOutcome.SUCCEEDED, 2), false);
     }

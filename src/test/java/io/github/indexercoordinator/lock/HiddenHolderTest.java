@@ -108,7 +108,7 @@ final class HiddenHolderTest {
         assertThat(node.poll().result()).isInstanceOf(Refused.class);
         redis.forget();
         if (deploymentWaits) {
-            redis.held(Deployment.LOCK, OTHER_NODE, TTL);
+            redis.setLock(Deployment.LOCK, OTHER_NODE, TTL);
         }
 
         assertThat(node.trigger().result()).isInstanceOf(Recovering.class);
@@ -148,7 +148,7 @@ final class HiddenHolderTest {
         loseDataThatWeb1HasRead();
         redis.beforeWrite = write -> {
             redis.beforeWrite = later -> {};
-            redis.remembers(JOB, JsonObject.of("pause", 1));
+            redis.setLedger(JOB, JsonObject.of("pause", 1));
         };
 
         Future<RaceOutcome> outcome = web1.trigger();
@@ -173,7 +173,7 @@ final class HiddenHolderTest {
         String unpaused = redis.ledger(JOB);
         var unused = new LockOperations(web2.stores).pause(JOB, new Pause.Order(TTL, "ops", ""));
         assertThat(refusalOf(web1.poll()).kind()).isEqualTo(Kind.PAUSED);
-        redis.remembers(JOB, new JsonObject(unpaused));
+        redis.setLedger(JOB, new JsonObject(unpaused));
 
         assertThat(refusalOf(web1.poll()).kind()).isEqualTo(Kind.PAUSED);
 
@@ -209,7 +209,7 @@ final class HiddenHolderTest {
         assertThat(node.poll().result()).isInstanceOf(Refused.class);
         redis.forget();
         if (groupTaken) {
-            redis.held("group.a", OTHER_NODE, TTL);
+            redis.setLock("group.a", OTHER_NODE, TTL);
         }
 
         assertThat(node.poll().result()).isInstanceOf(Recovering.class);
@@ -265,7 +265,7 @@ final class HiddenHolderTest {
         LockStores both = anyOf(1, redis, mysql);
         Grant grant = grantOf(execProcess(both).poll());
         redis.forget();
-        redis.held(JOB, OTHER_NODE, TTL);
+        redis.setLock(JOB, OTHER_NODE, TTL);
 
         assertThat(execProcess(both).race.resume().result()).isInstanceOf(Refused.class);
 
@@ -276,10 +276,10 @@ final class HiddenHolderTest {
     void runInAStoreThatBecameUnreachableIsWaitedForOneTtl() {
         Contender node = pollingNode();
         web2.granted();
-        mysql.silent = true;
+        mysql.unreachable = true;
         assertThat(refusalOf(node.poll()).kind()).isEqualTo(Kind.COVERED);
-        mysql.silent = false;
-        redis.silent = true;
+        mysql.unreachable = false;
+        redis.unreachable = true;
 
         assertThat(node.trigger().result()).isInstanceOf(Recovering.class);
         for (int second = 0; second < TTL.toSeconds(); second++) {
@@ -295,7 +295,7 @@ final class HiddenHolderTest {
         Contender node = pollingNode();
         new Contender("web4", time, anyOf(1, redis, mysql), job -> job.atMostOnce = true).granted();
         time.advance(TTL);
-        redis.silent = true;
+        redis.unreachable = true;
 
         assertThat(node.poll().result()).isInstanceOf(Recovering.class);
         time.advance(TTL);
@@ -306,13 +306,13 @@ final class HiddenHolderTest {
     @Test
     void runThatDiedOnOneSideOfASplitIsReportedOnceBothStoresHaveRecovered() {
         LockStores both = anyOf(1, redis, mysql);
-        mysql.silent = true;
+        mysql.unreachable = true;
         new Contender("dead", time, both, job -> job.atMostOnce = true).granted();
-        mysql.silent = false;
-        redis.silent = true;
+        mysql.unreachable = false;
+        redis.unreachable = true;
         new Contender("web4", time, both).runOnce();
         time.advance(TTL);
-        redis.silent = false;
+        redis.unreachable = false;
         Contender node = pollingNode();
         node.memory.reconnects().connected("redis", time.now());
 
@@ -347,7 +347,7 @@ final class HiddenHolderTest {
     @Test
     void triggerDuringRecoveryCountsAsQueuedOnlyIfAMajorityHasIt() {
         Contender node = loseDataInBothStores(2);
-        redis.beforeWrite = write -> redis.silent = true;
+        redis.beforeWrite = write -> redis.unreachable = true;
 
         assertThat(node.trigger().result()).isInstanceOf(Unavailable.class);
     }

@@ -41,7 +41,7 @@ final class LeaseLossTest {
 
     private void replaceLockInRedis(String owner, Duration ttl) {
         redis.forget();
-        redis.held(JOB, owner, ttl);
+        redis.setLock(JOB, owner, ttl);
     }
 
     private void revoke(String owner) {
@@ -77,7 +77,7 @@ final class LeaseLossTest {
         time.advance(HEARTBEAT.plusSeconds(2));
         assertThat(web1.losses).isEmpty();
 
-        redis.held(JOB, OTHER_NODE, TTL);
+        redis.setLock(JOB, OTHER_NODE, TTL);
         time.advance(ofMillis(250));
 
         assertThat(web1.losses).containsExactly(Loss.TAKEN);
@@ -88,11 +88,11 @@ final class LeaseLossTest {
     void heartbeatThatAStoreAppliesAfterItsOutageShowsNoSecondHolder() {
         replaceLockInRedis(OTHER_NODE, TTL);
         time.advance(HEARTBEAT.plusSeconds(2));
-        redis.silent = true;
+        redis.unreachable = true;
         time.advance(ofSeconds(2));
 
-        redis.held(JOB, OTHER_NODE, TTL);
-        redis.silent = false;
+        redis.setLock(JOB, OTHER_NODE, TTL);
+        redis.unreachable = false;
         time.advance(HEARTBEAT);
 
         assertThat(web1.losses).isEmpty();
@@ -129,7 +129,7 @@ final class LeaseLossTest {
 
     @Test
     void anotherOwnersLockEndsTheLeaseIfTheOtherStoreLeavesNoTimeToStop() {
-        mysql.silent = true;
+        mysql.unreachable = true;
         time.advance(ofSeconds(44));
         lease.renewNow();
         time.advance(ofSeconds(1));
@@ -176,7 +176,7 @@ final class LeaseLossTest {
         LastRun ended = grant.run().ended(RunOutcome.SUCCEEDED, "", time.now().toMillis());
         lease.stop();
 
-        redis.remembers(
+        redis.setLedger(
                 JOB,
                 new JsonObject(Copy.NONE.textOf(Ledger.NONE.started(grant.run()).ended(ended, true))));
         time.advance(HEARTBEAT);
@@ -186,9 +186,9 @@ final class LeaseLossTest {
 
     @Test
     void laterRunInAStoreThatNoLongerHeldTheLeaseDoesNotEndIt() {
-        redis.silent = true;
+        redis.unreachable = true;
         time.advance(TTL);
-        redis.silent = false;
+        redis.unreachable = false;
         var unused = runUnnoticed(Duration.ZERO);
 
         time.advance(HEARTBEAT);
@@ -200,7 +200,7 @@ final class LeaseLossTest {
     @Test
     void refusalThatArrivesAfterTheLeaseHasEndedCountsAsExpiry() {
         replaceLockInRedis("script", TTL);
-        mysql.silent = true;
+        mysql.unreachable = true;
         Promise<Void> reply = delayReplies(redis);
         time.advance(HEARTBEAT);
         time.freeze(LEASE.minus(HEARTBEAT));

@@ -42,7 +42,7 @@ final class LeaseReleaseTest {
 
     private SilenceableStore publishingStore() {
         SilenceableStore store = Contender.store("redis", time);
-        store.announces = true;
+        store.publishesEvents = true;
         return store;
     }
 
@@ -51,8 +51,8 @@ final class LeaseReleaseTest {
     }
 
     private void setSilent(boolean silent) {
-        redis.silent = silent;
-        mysql.silent = silent;
+        redis.unreachable = silent;
+        mysql.unreachable = silent;
     }
 
     @Test
@@ -66,8 +66,8 @@ final class LeaseReleaseTest {
         assertThat(lease.isResultStored()).isTrue();
         assertThat(owners()).containsOnly("");
         assertThat(List.of(ledgerIn(redis), ledgerIn(mysql))).noneMatch(Ledger::hasPendingRun);
-        assertThat(redis.told).containsExactly("lock-won", "released");
-        assertThat(mysql.told).isEmpty();
+        assertThat(redis.publishedEvents).containsExactly("lock-won", "released");
+        assertThat(mysql.publishedEvents).isEmpty();
         assertThat(time.armed()).isZero();
     }
 
@@ -121,13 +121,13 @@ final class LeaseReleaseTest {
         Contender node = new Contender("web3", time, anyOf(2, redis, mysql));
         Grant grant = node.granted();
         Lease lease = node.lease(grant);
-        mysql.silent = true;
+        mysql.unreachable = true;
 
         Future<Boolean> released = node.complete(lease, grant);
         time.advance(TTL);
         assertThat(released.isComplete()).isFalse();
         assertThat(lease.isResultStored()).isFalse();
-        mysql.silent = false;
+        mysql.unreachable = false;
         time.advance(ofSeconds(1));
 
         assertThat(released.succeeded()).isTrue();
@@ -154,12 +154,12 @@ final class LeaseReleaseTest {
     void storeThatStillHasTheLockReceivesTheReleaseDespiteALaterRun() {
         Grant grant = web1.granted();
         Lease lease = web1.lease(grant);
-        mysql.silent = true;
+        mysql.unreachable = true;
         web1.complete(lease, grant);
         web1.runOnce();
 
         time.advance(ofSeconds(1));
-        mysql.silent = false;
+        mysql.unreachable = false;
         time.advance(ofSeconds(1));
 
         assertThat(mysql.owner(JOB)).isEmpty();
@@ -167,7 +167,7 @@ final class LeaseReleaseTest {
 
     @Test
     void releasesDoNotPileUpWhileAStoreIsDown() {
-        mysql.silent = true;
+        mysql.unreachable = true;
 
         for (int run = 0; run < 10; run++) {
             web1.runOnce();
@@ -178,13 +178,13 @@ final class LeaseReleaseTest {
 
     @Test
     void releaseIsNotPublishedBeforeTheGrant() {
-        redis.silent = true;
+        redis.unreachable = true;
         Grant grant = web1.granted();
-        redis.silent = false;
+        redis.unreachable = false;
 
         assertThat(web1.complete(web1.lease(grant), grant).result()).isFalse();
 
-        assertThat(redis.told).isEmpty();
+        assertThat(redis.publishedEvents).isEmpty();
     }
 
     @Test

@@ -62,7 +62,7 @@ final class LeaseTest {
         Future<RaceOutcome> outcome = web1.trigger();
         time.advance(ofSeconds(20));
         reply.complete();
-        mysql.silent = true;
+        mysql.unreachable = true;
 
         assertThat(web1.lease(grantOf(outcome)).validUntil()).isEqualTo(start.plus(LEASE));
         assertLostInTime(web1, start);
@@ -75,7 +75,7 @@ final class LeaseTest {
         Promise<Void> reply = delayReplies(mysql);
         time.advanceTo(sent.plusSeconds(20));
         reply.complete();
-        mysql.silent = true;
+        mysql.unreachable = true;
 
         assertThat(lease.validUntil()).isEqualTo(sent.plus(LEASE));
         assertThat(web1.deadlines).containsExactly(sent.plus(LEASE));
@@ -88,7 +88,7 @@ final class LeaseTest {
     void leaseEndsBeforeItsLockEvenIfTheStoresClockIsOnePercentFast() {
         SilenceableStore fast = new SilenceableStore("fast", () -> time.now().toNanos() / 1000 * 101 / 100);
         Lease lease = startRun(new Contender("web1", time, anyOf(1, fast)));
-        fast.silent = true;
+        fast.unreachable = true;
 
         time.advanceTo(lease.validUntil());
 
@@ -138,9 +138,9 @@ final class LeaseTest {
     @Test
     void failedHeartbeatIsRetriedBeforeTheNextOneIsDue() {
         Lease lease = startRun(web1);
-        mysql.silent = true;
+        mysql.unreachable = true;
         time.advance(HEARTBEAT);
-        mysql.silent = false;
+        mysql.unreachable = false;
 
         time.advance(ofMillis(250));
 
@@ -202,9 +202,9 @@ final class LeaseTest {
     @Test
     void lostLeaseIsReportedOnceAndKeepsItsLockWhileTheWorkStops() {
         startRun(web1);
-        mysql.silent = true;
+        mysql.unreachable = true;
         assertLostInTime(web1, start);
-        mysql.silent = false;
+        mysql.unreachable = false;
 
         time.advance(TTL.multipliedBy(2));
 
@@ -258,7 +258,7 @@ final class LeaseTest {
     void leaseIsLostIfARequiredStoreIsDown() {
         Contender node = new Contender("web1", time, withRequired(redis, mysql));
         startRun(node);
-        mysql.silent = true;
+        mysql.unreachable = true;
 
         assertLostInTime(node, start);
         assertThat(node.deadlines).containsOnly(start.plus(LEASE));
@@ -269,7 +269,7 @@ final class LeaseTest {
         Contender node =
                 new Contender("web1", time, anyOf(1, redis, mysql), job -> job.requiredStore = Optional.of("mysql"));
         startRun(node);
-        mysql.silent = true;
+        mysql.unreachable = true;
 
         assertLostInTime(node, start);
     }
@@ -279,10 +279,10 @@ final class LeaseTest {
         SilenceableStore third = Contender.store("third", time);
         Contender node = new Contender("web1", time, anyOf(2, redis, mysql, third));
         Lease lease = startRun(node);
-        third.silent = true;
+        third.unreachable = true;
         time.advance(TTL);
         assertThat(lease.heldIn()).containsExactly("redis", "mysql");
-        mysql.silent = true;
+        mysql.unreachable = true;
 
         assertLostInTime(node, start.plus(TTL));
     }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 @Tag("slow")
 class LedgerFuzzTest {
     @FuzzTest
-    void whatIsReadIsWrittenAlike(byte[] text) {
+    void ledgerReadFromAnyTextSurvivesARoundTrip(byte[] text) {
         Copy copy = Copy.of(new String(text, StandardCharsets.UTF_8));
         String written = LedgerText.write(copy.ledger(), copy.unknown());
         Copy reread = Copy.of(written);

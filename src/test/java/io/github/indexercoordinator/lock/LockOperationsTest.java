@@ -20,7 +20,7 @@ final class LockOperationsTest {
 
     private static LockStores.Member server(int index) {
         SilenceableStore store = new SilenceableStore("redis-" + index, () -> 1_000_000);
-        store.silent = index > 0;
+        store.unreachable = index > 0;
         return new LockStores.Member(store, false, Duration.ofSeconds(1));
     }
 

@@ -39,7 +39,7 @@ public abstract class LockStoreContract extends LockWriteContract {
 
     @Test
     void unknownJobHasAnEmptyLedgerAndFreeLocks() {
-        View view = look("price", "group.catalog");
+        View view = readView("price", "group.catalog");
         assertFalse(view.applied());
         assertEquals("", view.ledgerText());
         assertEquals(List.of(Lock.FREE, Lock.FREE), view.locks());
@@ -51,7 +51,7 @@ public abstract class LockStoreContract extends LockWriteContract {
         hold(NAMES, "", LEDGER, "a", TTL);
         free(List.of("stock"), "", "{}", "b", "");
 
-        List<View> views = lookEach("stock", "unknown", "price", "group.catalog");
+        List<View> views = readViews("stock", "unknown", "price", "group.catalog");
 
         assertThat(views).extracting(View::ledgerText).containsExactly("{}", "", LEDGER, "");
         assertThat(views)
@@ -70,8 +70,8 @@ public abstract class LockStoreContract extends LockWriteContract {
 
         assertThat(answer(new LockOperations(stores).expire(NAMES, "a"))).isTrue();
 
-        assertThat(owners(look("price", "group.catalog"))).containsExactly("", "b");
-        assertThat(look("price").ledgerText()).isEqualTo(LEDGER);
+        assertThat(owners(readView("price", "group.catalog"))).containsExactly("", "b");
+        assertThat(readView("price").ledgerText()).isEqualTo(LEDGER);
     }
 
     @Test
@@ -79,7 +79,7 @@ public abstract class LockStoreContract extends LockWriteContract {
         hold(List.of("job199"), "", LEDGER, "a", TTL);
 
         List<View> views =
-                lookEach(IntStream.range(0, 200).mapToObj(job -> "job" + job).toArray(String[]::new));
+                readViews(IntStream.range(0, 200).mapToObj(job -> "job" + job).toArray(String[]::new));
 
         assertThat(views.subList(0, 199)).allMatch(view -> view.ledgerText().isEmpty());
         assertThat(owners(views.get(199))).containsExactly("a");
@@ -89,22 +89,22 @@ public abstract class LockStoreContract extends LockWriteContract {
     void namedSocketLocksAreListedWithoutJobLocks() {
         hold(List.of("price", "app_lock:report"), "", "{}", "a", TTL);
         hold(List.of("app_lock:import"), "", "{}", "b", TTL);
-        assertEquals(Set.of("app_lock:report", "app_lock:import"), Set.copyOf(answer(store().applicationLocks())));
+        assertEquals(Set.of("app_lock:report", "app_lock:import"), Set.copyOf(answer(store().namedSocketLocks())));
         free(List.of("price", "app_lock:report"), "{}", "{}", "a", "");
-        assertEquals(List.of("app_lock:import"), answer(store().applicationLocks()));
+        assertEquals(List.of("app_lock:import"), answer(store().namedSocketLocks()));
     }
 
     @Test
     void namedSocketLockIsListedUntilItIsReleasedEvenIfRevoked() {
         List<String> names = List.of("app_lock:report", "app_lock:import");
         hold(names, "", "{}", "a", TTL);
-        assertThat(answer(store().applicationLocks())).containsExactlyInAnyOrderElementsOf(names);
+        assertThat(answer(store().namedSocketLocks())).containsExactlyInAnyOrderElementsOf(names);
 
         free(names, "{}", "{}", "a", "revoked:a");
-        assertThat(answer(store().applicationLocks())).containsExactlyInAnyOrderElementsOf(names);
+        assertThat(answer(store().namedSocketLocks())).containsExactlyInAnyOrderElementsOf(names);
 
         free(names, "{}", "{}", "revoked:a", "");
-        assertThat(answer(store().applicationLocks())).isEmpty();
+        assertThat(answer(store().namedSocketLocks())).isEmpty();
     }
 
     @Test
@@ -114,7 +114,7 @@ public abstract class LockStoreContract extends LockWriteContract {
         View reply = hold(NAMES, "", LEDGER, "a", TTL);
 
         assertThat(reply.applied()).isFalse();
-        for (View view : List.of(reply, look("price", "group.catalog"))) {
+        for (View view : List.of(reply, readView("price", "group.catalog"))) {
             assertThat(view.ledgerText()).isEmpty();
             assertThat(owners(view)).containsExactly("", "b");
         }
@@ -126,11 +126,11 @@ public abstract class LockStoreContract extends LockWriteContract {
 
         assertThat(hold(NAMES, "{}", LEDGER, "a", TTL).applied()).isFalse();
         assertThat(hold(NAMES, "", LEDGER, "a", TTL).applied()).isTrue();
-        assertThat(look("group.catalog").ledgerText()).isEqualTo("{}");
+        assertThat(readView("group.catalog").ledgerText()).isEqualTo("{}");
 
         assertThat(free(NAMES, "{}", "", "a", "").applied()).isFalse();
         assertThat(free(NAMES, LEDGER, "", "a", "").applied()).isTrue();
-        assertThat(look("group.catalog").ledgerText()).isEqualTo("{}");
+        assertThat(readView("group.catalog").ledgerText()).isEqualTo("{}");
     }
 
     @Test
@@ -138,7 +138,7 @@ public abstract class LockStoreContract extends LockWriteContract {
         hold(List.of("price"), "", LEDGER, "a", TTL);
         hold(List.of("stock"), "", LEDGER, "b", Duration.ofHours(1));
 
-        List<Lock> locks = look("price", "stock").locks();
+        List<Lock> locks = readView("price", "stock").locks();
 
         assertThat(locks.get(0).remainingTtl().orElseThrow()).isLessThanOrEqualTo(TTL);
         assertThat(locks.get(1).remainingTtl().orElseThrow()).isGreaterThan(TTL);
@@ -150,7 +150,7 @@ public abstract class LockStoreContract extends LockWriteContract {
         String token = "T".repeat(Limits.OWNER_CHARACTERS);
         hold(List.of("price"), "", ledger, token, TTL);
 
-        for (View view : List.of(look("price"), lookEach("price").get(0))) {
+        for (View view : List.of(readView("price"), readViews("price").get(0))) {
             assertThat(view.ledgerText()).isEqualTo(ledger);
             assertThat(owners(view)).containsExactly(token);
         }
@@ -188,7 +188,7 @@ public abstract class LockStoreContract extends LockWriteContract {
         }
         threads.shutdown();
         assertEquals(CLIENTS * ROUNDS, rounds);
-        assertEquals(Integer.toString(rounds), look("price").ledgerText());
+        assertEquals(Integer.toString(rounds), readView("price").ledgerText());
     }
 
     /**
@@ -224,7 +224,7 @@ public abstract class LockStoreContract extends LockWriteContract {
                     .get(0);
             while (!lock.owner().isEmpty()) {
                 assertThat(lock.remainingTtl()).isPresent();
-                lock = look(name).locks().get(0);
+                lock = readView(name).locks().get(0);
             }
         }
     }

@@ -52,13 +52,13 @@ public abstract class LockWriteContract {
         return answer(store().write(new Write(names, seen, next, token, owner, Duration.ZERO, Optional.empty())));
     }
 
-    protected View look(String... names) {
+    protected View readView(String... names) {
         return answer(store().read(List.of(names)));
     }
 
-    protected List<View> lookEach(String... names) {
+    protected List<View> readViews(String... names) {
         return store().readEach(List.of(names)).stream()
-                .map(look -> answer(look))
+                .map(reply -> answer(reply))
                 .toList();
     }
 
@@ -428,7 +428,7 @@ public abstract class LockWriteContract {
 
         /** Gives a group's lock a ledger of its own, which must not be compared with the job's. */
         void acquireOnly(String lock, String token) {
-            String seen = look(lock).ledgerText();
+            String seen = readView(lock).ledgerText();
             String next = lock.equals(names.get(0)) ? seen : "{}";
             assertThat(hold(List.of(lock), seen, next, token, SHORTER_TTL).applied())
                     .isTrue();
@@ -439,7 +439,7 @@ public abstract class LockWriteContract {
         }
 
         void transfer(String lock, String token, String newOwner) {
-            String ledger = look(lock).ledgerText();
+            String ledger = readView(lock).ledgerText();
             assertThat(owners(free(List.of(lock), ledger, ledger, token, newOwner)))
                     .containsExactly(newOwner);
         }

@@ -30,10 +30,10 @@ final class RaceTest {
 
     @Test
     void unknownFieldsComeFromTheNewestStoredCopyAndNotFromMemory() {
-        redis.remembers("price", JsonObject.of("pause", 1, "pausedUntil", Long.MAX_VALUE, "quota", 1, "removed", true));
-        mysql.remembers("price", new JsonObject(redis.ledger("price")));
+        redis.setLedger("price", JsonObject.of("pause", 1, "pausedUntil", Long.MAX_VALUE, "quota", 1, "removed", true));
+        mysql.setLedger("price", new JsonObject(redis.ledger("price")));
         assertInstanceOf(RaceOutcome.Refused.class, web1.trigger().result());
-        redis.remembers("price", JsonObject.of("pause", 2, "quota", 2));
+        redis.setLedger("price", JsonObject.of("pause", 2, "quota", 2));
 
         web1.granted();
 
@@ -45,8 +45,8 @@ final class RaceTest {
 
     @Test
     void aCorruptCopyIsRepairedEvenWhileTheJobIsPaused() {
-        mysql.remembers("price", JsonObject.of("pause", 1, "pausedUntil", Long.MAX_VALUE));
-        redis.remembers("price", JsonObject.of("pausedUntil", "garbage"));
+        mysql.setLedger("price", JsonObject.of("pause", 1, "pausedUntil", Long.MAX_VALUE));
+        redis.setLedger("price", JsonObject.of("pausedUntil", "garbage"));
 
         assertInstanceOf(RaceOutcome.Refused.class, web1.trigger().result());
 
@@ -57,7 +57,7 @@ final class RaceTest {
     void aNewerFormatBlocksNewRunsAndIsNeverOverwritten() {
         Grant grant = web1.granted();
         Lease lease = web1.lease(grant);
-        redis.remembers("price", JsonObject.of("format", 3));
+        redis.setLedger("price", JsonObject.of("format", 3));
         time.advance(TTL.multipliedBy(2));
         assertThat(web1.losses).isEmpty();
 
@@ -107,10 +107,10 @@ final class RaceTest {
 
     @Test
     void oneStoreSufficesAndTheOtherIsLockedWhenItReturns() {
-        redis.silent = true;
+        redis.unreachable = true;
         Grant grant = web1.granted();
         assertEquals("", redis.owner("price"));
-        redis.silent = false;
+        redis.unreachable = false;
         Lease lease = web1.lease(grant);
         time.advance(Duration.ofSeconds(1));
         assertEquals(grant.run().ownerToken(), redis.owner("price"));
@@ -127,18 +127,18 @@ final class RaceTest {
 
     @Test
     void publishedRunThatNeverStartedIsPublishedAsReleased() {
-        redis.announces = true;
+        redis.publishesEvents = true;
         redis.eventRepliesLost = true;
-        mysql.silent = true;
+        mysql.unreachable = true;
         assertInstanceOf(RaceOutcome.Unavailable.class, web1.trigger().result());
-        assertEquals(List.of("lock-won"), redis.told);
+        assertEquals(List.of("lock-won"), redis.publishedEvents);
         redis.eventRepliesLost = false;
         time.advance(TTL); // web1's lock expires, and web2 acquires it first
         web2.granted();
         Future<RaceOutcome> refused = web1.trigger();
         time.advance(Duration.ofSeconds(1));
         assertInstanceOf(RaceOutcome.Refused.class, refused.result());
-        assertEquals(List.of("lock-won", "lock-won", "released"), redis.told);
+        assertEquals(List.of("lock-won", "lock-won", "released"), redis.publishedEvents);
     }
 
     @Test
@@ -146,16 +146,16 @@ final class RaceTest {
         JsonObject last = new JsonObject().put("outcome", "succeeded").put("endedAt", 5);
         JsonObject before =
                 new JsonObject().put("fence", 7).put("run", "web9:1:0").put("last", last);
-        mysql.silent = true;
-        redis.announces = true;
-        redis.remembers("price", before);
+        mysql.unreachable = true;
+        redis.publishesEvents = true;
+        redis.setLedger("price", before);
         redis.eventRepliesLost = true;
         assertInstanceOf(RaceOutcome.Unavailable.class, web1.trigger().result());
         redis.eventRepliesLost = false;
         undoLastWrite();
-        var nobodyAsks = web1.poll();
+        var pollOutcome = web1.poll();
         time.advance(Duration.ofSeconds(1));
-        assertInstanceOf(RaceOutcome.Refused.class, nobodyAsks.result());
+        assertInstanceOf(RaceOutcome.Refused.class, pollOutcome.result());
         JsonObject shown = new JsonObject(redis.ledger("price"));
         assertTrue(shown.getLong("fence") > 7);
         assertEquals(last, shown.getJsonObject("last"));
@@ -166,21 +166,21 @@ final class RaceTest {
     private LockStore.Write undoLastWrite() {
         LockStore.Write last = redis.writes.get(redis.writes.size() - 1);
         redis.forget();
-        redis.remembers("price", new JsonObject(last.expectedLedger()));
+        redis.setLedger("price", new JsonObject(last.expectedLedger()));
         return last;
     }
 
     @Test
     void delayedWriteOfARetractedGrantIsRefused() {
-        mysql.silent = true;
-        redis.announces = true;
+        mysql.unreachable = true;
+        redis.publishesEvents = true;
         redis.eventRepliesLost = true;
         assertInstanceOf(RaceOutcome.Unavailable.class, web1.trigger().result());
         redis.eventRepliesLost = false;
         LockStore.Write late = undoLastWrite();
-        Future<RaceOutcome> nobodyAsks = web1.poll();
+        Future<RaceOutcome> pollOutcome = web1.poll();
         time.advance(Duration.ofSeconds(1));
-        assertInstanceOf(RaceOutcome.Refused.class, nobodyAsks.result());
+        assertInstanceOf(RaceOutcome.Refused.class, pollOutcome.result());
         assertFalse(redis.write(late).result().applied());
     }
 
@@ -201,14 +201,14 @@ final class RaceTest {
 
     @Test
     void laterRunThatNeverStartedDoesNotEndTheLease() {
-        mysql.silent = true;
+        mysql.unreachable = true;
         Grant grant = web1.granted();
         Lease lease = web1.lease(grant);
         JsonObject later = new JsonObject(redis.ledger("price"))
                 .put("fence", grant.run().fence() + 7)
                 .put("run", "web2:1:0123456789abcdef")
                 .put("tries", 0);
-        redis.remembers("price", later);
+        redis.setLedger("price", later);
         time.advance(TTL);
         assertEquals(List.of(), web1.losses);
         assertEquals(List.of("redis"), lease.heldIn());
@@ -237,7 +237,7 @@ final class RaceTest {
         redis.forget();
         mysql.forget();
         assertInstanceOf(RaceOutcome.Recovering.class, node.trigger().result(), "too early for a store to forget it");
-        time.advance(LockStore.APPLICATION_LEDGER_RETENTION);
+        time.advance(LockStore.SOCKET_LOCK_LEDGER_RETENTION);
         node.granted();
     }
 
@@ -245,20 +245,20 @@ final class RaceTest {
     void resultIsStoredAfterAnOutageOfSeveralTtls() {
         Grant grant = web1.granted();
         Lease lease = web1.lease(grant);
-        redis.silent = true;
-        mysql.silent = true;
+        redis.unreachable = true;
+        mysql.unreachable = true;
         Future<Boolean> released = lease.release(
                 ledger -> ledger.ended(grant.run().ended(RunOutcome.SUCCEEDED, "", 0), true),
                 web1.neverStarted(grant.run()));
         time.advance(TTL.multipliedBy(5));
         assertTrue(released.succeeded(), "the indexer goes on");
-        redis.silent = false;
-        mysql.silent = false;
+        redis.unreachable = false;
+        mysql.unreachable = false;
         time.advance(Duration.ofSeconds(1));
-        Future<RaceOutcome> look = web2.poll();
+        Future<RaceOutcome> pollOutcome = web2.poll();
         assertEquals(
                 Decision.Kind.SETTLED,
-                assertInstanceOf(RaceOutcome.Refused.class, look.result())
+                assertInstanceOf(RaceOutcome.Refused.class, pollOutcome.result())
                         .answer()
                         .kind());
     }
@@ -266,8 +266,8 @@ final class RaceTest {
     @Test
     void leaseIsLostIfNoStoreResponds() {
         Lease lease = web1.lease(web1.granted());
-        redis.silent = true;
-        mysql.silent = true;
+        redis.unreachable = true;
+        mysql.unreachable = true;
         Duration until = lease.validUntil();
         time.advance(TTL);
         assertEquals(List.of(Lease.Loss.STORES_SILENT), web1.losses);
@@ -284,29 +284,29 @@ final class RaceTest {
 
     @Test
     void newTriggerAfterALostReplyStartsItsRunUnderANewToken() {
-        mysql.silent = true;
-        redis.announces = true;
+        mysql.unreachable = true;
+        redis.publishesEvents = true;
         redis.eventRepliesLost = true;
         assertInstanceOf(RaceOutcome.Unavailable.class, web1.trigger().result());
         String published = redis.owner("price");
         redis.eventRepliesLost = false;
         time.advance(Duration.ofSeconds(1));
         assertThat(web1.granted().run().ownerToken()).isNotEqualTo(published).isEqualTo(redis.owner("price"));
-        assertThat(redis.told).containsExactly("lock-won", "released", "lock-won");
+        assertThat(redis.publishedEvents).containsExactly("lock-won", "released", "lock-won");
     }
 
     @Test
     void retractionReachesAStoreThatWasUnreachable() {
         Contender node = new Contender("web3", time, anyOf(2, redis, mysql));
-        redis.announces = true;
-        mysql.announces = true;
+        redis.publishesEvents = true;
+        mysql.publishesEvents = true;
         redis.eventRepliesLost = true;
         assertInstanceOf(RaceOutcome.Unavailable.class, node.trigger().result());
         assertThat(node.race.giveUp().succeeded()).isTrue();
-        redis.told.clear();
+        redis.publishedEvents.clear();
         redis.eventRepliesLost = false;
         time.advance(TTL);
-        assertThat(redis.told).containsExactly("released");
+        assertThat(redis.publishedEvents).containsExactly("released");
     }
 
     @Test
@@ -325,8 +325,8 @@ final class RaceTest {
 
     @Test
     void retractionDoesNotMakeTheCurrentHolderLookForeign() {
-        mysql.silent = true;
-        redis.announces = true;
+        mysql.unreachable = true;
+        redis.publishesEvents = true;
         redis.eventRepliesLost = true;
         time.advance(TTL);
         assertInstanceOf(RaceOutcome.Unavailable.class, web1.trigger().result());

@@ -40,7 +40,7 @@ final class SeveralStoresTest {
 
     /** The store takes the locks, and is down when the run is recorded. */
     private static void failInSecondRound(SilenceableStore store) {
-        store.beforeWrite = write -> store.silent |= recordsRun(write);
+        store.beforeWrite = write -> store.unreachable |= recordsRun(write);
     }
 
     private Future<RaceOutcome> afterRetries(Future<RaceOutcome> outcome) {
@@ -51,7 +51,7 @@ final class SeveralStoresTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void lockInEitherStoreBlocksTheRun(boolean inRedis) {
-        (inRedis ? redis : mysql).held(JOB, OTHER_NODE, TTL);
+        (inRedis ? redis : mysql).setLock(JOB, OTHER_NODE, TTL);
 
         assertThat(refusalOf(web1.trigger()).kind()).isEqualTo(Kind.WAITS);
 
@@ -61,7 +61,7 @@ final class SeveralStoresTest {
 
     @Test
     void raceThatIsLostInTheSecondStoreLeavesNeitherALockNorARunInTheFirst() {
-        redis.beforeWrite = write -> redis.held(JOB, OTHER_NODE, TTL);
+        redis.beforeWrite = write -> redis.setLock(JOB, OTHER_NODE, TTL);
 
         Future<RaceOutcome> outcome = web1.trigger();
 
@@ -72,7 +72,7 @@ final class SeveralStoresTest {
 
     @Test
     void raceThatIsLostInTheFirstStoreDoesNotWriteToTheSecond() {
-        mysql.beforeWrite = write -> mysql.held(JOB, OTHER_NODE, TTL);
+        mysql.beforeWrite = write -> mysql.setLock(JOB, OTHER_NODE, TTL);
 
         assertThat(web1.trigger().isComplete()).isFalse();
 
@@ -81,17 +81,17 @@ final class SeveralStoresTest {
 
     @Test
     void conflictInTheSecondRoundStartsNoRunAndPublishesNothing() {
-        redis.announces = true;
+        redis.publishesEvents = true;
         mysql.beforeWrite = write -> {
             if (recordsRun(write) && write.acquires()) {
                 mysql.forget();
-                mysql.held(JOB, OTHER_NODE, TTL);
+                mysql.setLock(JOB, OTHER_NODE, TTL);
             }
         };
 
         assertThat(refusalOf(afterRetries(web1.trigger())).kind()).isEqualTo(Kind.WAITS);
 
-        assertThat(redis.told).isEmpty();
+        assertThat(redis.publishedEvents).isEmpty();
         assertThat(redis.owner(JOB)).isEmpty();
     }
 
@@ -134,7 +134,7 @@ final class SeveralStoresTest {
         assertThat(refusalOf(web2.trigger()).kind()).isEqualTo(Kind.WAITS);
         time.advance(TTL);
 
-        mysql.held(JOB, OTHER_NODE, TTL);
+        mysql.setLock(JOB, OTHER_NODE, TTL);
 
         assertThat(refusalOf(web2.trigger()).kind()).isEqualTo(Kind.WAITS);
     }
@@ -148,7 +148,7 @@ final class SeveralStoresTest {
 
     @Test
     void requiredStoreThatIsDownPreventsAnyWrite() {
-        mysql.silent = true;
+        mysql.unreachable = true;
 
         assertThat(new Contender("web3", time, withRequired(redis, mysql))
                         .trigger()
@@ -160,7 +160,7 @@ final class SeveralStoresTest {
 
     @Test
     void requiredStoreThatFailsInTheSecondRoundStartsNoRunAndPublishesNothing() {
-        redis.announces = true;
+        redis.publishesEvents = true;
         failInSecondRound(mysql);
 
         assertThat(new Contender("web3", time, withRequired(redis, mysql))
@@ -168,7 +168,7 @@ final class SeveralStoresTest {
                         .result())
                 .isInstanceOf(Unavailable.class);
 
-        assertThat(redis.told).isEmpty();
+        assertThat(redis.publishedEvents).isEmpty();
     }
 
     @Test
@@ -192,7 +192,7 @@ final class SeveralStoresTest {
 
     @Test
     void locksAreFreedIfTheFirstRoundReachesOnlyAMinority() {
-        redis.beforeWrite = write -> redis.silent = true;
+        redis.beforeWrite = write -> redis.unreachable = true;
 
         assertThat(new Contender("web3", time, anyOf(2, redis, mysql)).trigger().result())
                 .isInstanceOf(Unavailable.class);
@@ -214,7 +214,7 @@ final class SeveralStoresTest {
     @Test
     void leftoverLockOfALostReplyIsFreedByTheNextRefusal() {
         mysql.answersLost = true;
-        redis.silent = true;
+        redis.unreachable = true;
         assertThat(web1.trigger().result()).isInstanceOf(Unavailable.class);
         assertThat(mysql.owner(JOB)).isNotEmpty();
         mysql.answersLost = false;
@@ -227,10 +227,10 @@ final class SeveralStoresTest {
     @Test
     void triggerCountsAsQueuedOnlyIfTheRequiredStoreHasIt() {
         web2.granted();
-        mysql.beforeWrite = write -> mysql.silent = true;
+        mysql.beforeWrite = write -> mysql.unreachable = true;
 
         assertThat(refusalOf(web1.trigger()).kind()).isEqualTo(Kind.WAITS);
-        mysql.silent = false;
+        mysql.unreachable = false;
 
         assertThat(new Contender("web3", time, withRequired(redis, mysql))
                         .trigger()
@@ -241,7 +241,7 @@ final class SeveralStoresTest {
     @Test
     void triggerCountsAsQueuedOnlyIfAMajorityHasIt() {
         web2.granted();
-        redis.beforeWrite = write -> redis.silent = true;
+        redis.beforeWrite = write -> redis.unreachable = true;
 
         assertThat(new Contender("web3", time, anyOf(2, redis, mysql)).trigger().result())
                 .isInstanceOf(Unavailable.class);
@@ -280,8 +280,8 @@ final class SeveralStoresTest {
     @Test
     void storeThatFailsInTheFirstRoundDoesNotEndItForTheRemainingStores() {
         SilenceableStore writtenFirst = Contender.store("third", time);
-        mysql.beforeWrite = write -> mysql.silent = true;
-        redis.beforeWrite = write -> redis.held(JOB, OTHER_NODE, TTL);
+        mysql.beforeWrite = write -> mysql.unreachable = true;
+        redis.beforeWrite = write -> redis.setLock(JOB, OTHER_NODE, TTL);
 
         Future<RaceOutcome> outcome = new Contender("web3", time, anyOf(2, redis, mysql, writtenFirst)).trigger();
 

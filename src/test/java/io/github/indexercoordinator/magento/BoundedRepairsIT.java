@@ -69,7 +69,7 @@ final class BoundedRepairsIT extends ManualReindexFixture {
     @Test
     void periodicRebuildOfASharedIndexCountsAsTheSameIndex() throws Exception {
         shop.set("shared-rules", "on");
-        shop.reindexDuringEachRebuild(TWIN);
+        shop.reindexDuringEachRebuild(SHARED_RULE_INDEXER);
         invalidate(RULE);
 
         assertThat(rebuildsUntilQuiet()).containsExactly(RULE, RULE, RULE, RULE, PRICE, PRICE, SEARCH);
@@ -240,14 +240,14 @@ final class BoundedRepairsIT extends ManualReindexFixture {
 
         assertThat(rebuildsUntilQuiet()).containsExactly(RULE, PRICE, SEARCH);
         assertThat(unrepaired()).isEmpty();
-        finish(0, reindexManually(TWIN));
+        finish(0, reindexManually(SHARED_RULE_INDEXER));
         assertThat(rebuildsUntilQuiet()).isEmpty();
     }
 
     @Test
     void sharedIndexRebuildThatOutlastsTheLastRepairIsReported() throws Exception {
         shop.set("shared-rules", "on");
-        shop.reindexDuringEachRebuild(TWIN);
+        shop.reindexDuringEachRebuild(SHARED_RULE_INDEXER);
         invalidate(RULE);
         for (int collision = 0; collision < 2; collision++) {
             rebuild();
@@ -261,7 +261,7 @@ final class BoundedRepairsIT extends ManualReindexFixture {
         resume(manual);
 
         assertThat(rebuildsUntilQuiet()).isEmpty();
-        assertThat(unrepaired()).singleElement().asString().startsWith(RULE).contains(TWIN);
+        assertThat(unrepaired()).singleElement().asString().startsWith(RULE).contains(SHARED_RULE_INDEXER);
     }
 
     @Test
@@ -290,7 +290,7 @@ final class BoundedRepairsIT extends ManualReindexFixture {
 
     private Paused twinOutlastsTheDueRebuild() throws Exception {
         Paused ours = oursAt(RULE);
-        Paused manual = manualAt(TWIN, TWIN);
+        Paused manual = manualAt(SHARED_RULE_INDEXER, SHARED_RULE_INDEXER);
         resume(ours);
         sql("UPDATE m2_mview_state SET status = 'idle'"); // Magento resumes the views of both indexers.
         return manual;
@@ -371,7 +371,7 @@ final class BoundedRepairsIT extends ManualReindexFixture {
 
     /** Each unrepaired index, followed by the foreign indexes that it names. */
     private List<String> unrepaired() throws Exception {
-        return shop.database().ask("""
+        return shop.database().query("""
                 SELECT CONCAT(SUBSTRING_INDEX(flag_code, 'unrepaired_', -1), ' ', JSON_EXTRACT(flag_data, '$.foreign'))
                 FROM m2_flag WHERE flag_code LIKE '%unrepaired%'""");
     }

@@ -189,7 +189,7 @@ final class CatalogRulesIT extends PhpScriptFixture {
         shop.change(RULE, 4);
 
         assertThat(scheduledRun()).contains(PRICE + ": invalidated", SEARCH + ": invalidated");
-        assertThat(shop.database().ask("SELECT indexer_id FROM m2_indexer_state WHERE status = 'invalid'"))
+        assertThat(shop.database().query("SELECT indexer_id FROM m2_indexer_state WHERE status = 'invalid'"))
                 .containsExactlyInAnyOrder(PRICE, SEARCH);
         assertThat(indexed(PRICE)).isEmpty();
     }
@@ -231,7 +231,7 @@ final class CatalogRulesIT extends PhpScriptFixture {
 
         sql("UPDATE m2_mview_state SET mode = 'enabled' WHERE view_id = 'catalogrule_rule'");
         assertThat(scheduledRun()).contains("dropped the leftover table " + LEFTOVER);
-        assertThat(shop.database().ask("SHOW TABLES LIKE '%temp%'"))
+        assertThat(shop.database().query("SHOW TABLES LIKE '%temp%'"))
                 .containsExactly("m2_catalogrule_product__temp_backup");
     }
 }

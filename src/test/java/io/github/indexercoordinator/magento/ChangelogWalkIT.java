@@ -31,7 +31,7 @@ final class ChangelogWalkIT extends PhpScriptFixture {
         assertThat(watchRun()).doesNotContain("postponed");
         assertThat(indexed(PRICE)).containsExactly(2);
 
-        slow.tell("COMMIT");
+        slow.query("COMMIT");
         watchRun();
         assertThat(indexed(PRICE)).containsExactly(2, 1);
     }
@@ -89,7 +89,7 @@ final class ChangelogWalkIT extends PhpScriptFixture {
         PhpRun php = new PhpRun(PhpScript.UPDATE_VIEWS.command(List.of("php"), List.of()), shop.root(), 1);
 
         assertThat(php.output()).contains("changes indexed");
-        assertThat(shop.database().ask("SELECT version_id FROM m2_mview_state WHERE view_id = '%s'".formatted(PRICE)))
+        assertThat(shop.database().query("SELECT version_id FROM m2_mview_state WHERE view_id = '%s'".formatted(PRICE)))
                 .containsExactly("1500");
     }
 

@@ -98,13 +98,13 @@ final class CollisionRepairIT extends ManualReindexFixture {
     @Test
     void manualRebuildOfASharedIndexCountsForBothIndexers() throws Exception {
         shop.set("shared-rules", "on");
-        invalidate(RULE, TWIN);
+        invalidate(RULE, SHARED_RULE_INDEXER);
         rebuild();
         assertThat(laterRebuilds()).isEmpty();
 
         invalidate(RULE);
         Paused ours = oursAt(RULE);
-        finish(0, reindexManually(TWIN));
+        finish(0, reindexManually(SHARED_RULE_INDEXER));
         resume(ours);
 
         assertThat(laterRebuilds()).containsExactly(ours(RULE), ours(PRICE), ours(SEARCH));
@@ -114,7 +114,7 @@ final class CollisionRepairIT extends ManualReindexFixture {
     @Test
     void manualRebuildOfASharedIndexThatEndsLastCannotCancelTheRepair() throws Exception {
         shop.set("shared-rules", "on");
-        Paused manual = manualAt(TWIN, TWIN);
+        Paused manual = manualAt(SHARED_RULE_INDEXER, SHARED_RULE_INDEXER);
         invalidate(RULE);
         rebuild();
         resume(manual);
@@ -127,11 +127,11 @@ final class CollisionRepairIT extends ManualReindexFixture {
     @ValueSource(ints = {1, 2})
     void manualRebuildOfASharedIndexCannotHideOurConcurrentFailure(int failures) throws Exception {
         shop.set("shared-rules", "on");
-        Paused manual = manualAt(TWIN, TWIN);
+        Paused manual = manualAt(SHARED_RULE_INDEXER, SHARED_RULE_INDEXER);
         invalidate(RULE);
         for (int attempt = 0; attempt < failures; attempt++) {
             failToRebuild(RULE);
-            invalidate(TWIN);
+            invalidate(SHARED_RULE_INDEXER);
             sql("UPDATE m2_mview_state SET status = 'idle'"); // Magento resumes the views of both indexers.
         }
         resume(manual);

@@ -31,7 +31,7 @@ final class ExtensionViewsIT extends PhpScriptFixture {
     }
 
     private List<String> waiting() throws Exception {
-        return shop.database().ask("SELECT flag_data FROM m2_flag WHERE flag_code LIKE '%waiting'");
+        return shop.database().query("SELECT flag_data FROM m2_flag WHERE flag_code LIKE '%waiting'");
     }
 
     private void assertFollows(String later, String earlier) throws Exception {
@@ -73,14 +73,14 @@ final class ExtensionViewsIT extends PhpScriptFixture {
     void aLockedChangelogPostponesOnlyItsView() throws Exception {
         shop.change(PRICE, 7);
         MysqlProbe writer = beginChange(FEED, 1);
-        writer.tell("LOCK TABLES m2_feed_view_cl WRITE");
+        writer.query("LOCK TABLES m2_feed_view_cl WRITE");
 
         assertThat(watchRun()).contains("feed_view: postponed");
         shop.change(PRICE, 8);
         watchRun();
         assertThat(indexed(PRICE)).hasSize(2);
 
-        writer.tell("UNLOCK TABLES");
+        writer.query("UNLOCK TABLES");
         scheduledRun();
         assertThat(indexed(FEED)).hasSize(1);
     }
@@ -239,10 +239,10 @@ final class ExtensionViewsIT extends PhpScriptFixture {
     @Test
     void rowThatCommitsLateDoesNotOvertakeItsPrice() throws Exception {
         MysqlProbe transaction = beginChange(PRICE, 8);
-        transaction.tell("INSERT INTO m2_feed_view_cl (entity_id) VALUES (8)");
+        transaction.query("INSERT INTO m2_feed_view_cl (entity_id) VALUES (8)");
         changeProduct(7);
         PhpRun php = holdAt(SEARCH, PhpScript.UPDATE_VIEWS);
-        transaction.tell("COMMIT");
+        transaction.query("COMMIT");
         release(php);
 
         assertThat(shop.trace()).containsSubsequence("index " + PRICE + " 8", "index feed_view 8");
@@ -254,7 +254,7 @@ final class ExtensionViewsIT extends PhpScriptFixture {
         MysqlProbe transaction = beginChange(FEED, 8);
         changeProduct(7);
         watchRun();
-        transaction.tell("COMMIT");
+        transaction.query("COMMIT");
 
         watchRun();
 

@@ -33,7 +33,7 @@ final class FailingViewsIT extends PhpScriptFixture {
 
         assertThat(indexed(STOCK)).hasSize(2);
         assertThat(shop.trace()).containsSubsequence("purge cat_p_7", "cron/index/indexer_clean_all_changelogs");
-        assertThat(shop.database().ask("SELECT DISTINCT status FROM m2_mview_state"))
+        assertThat(shop.database().query("SELECT DISTINCT status FROM m2_mview_state"))
                 .containsExactly("idle");
 
         continueAt(60);
@@ -121,7 +121,7 @@ final class FailingViewsIT extends PhpScriptFixture {
         scheduledRun();
         assertThat(indexed(PRICE)).containsExactlyInAnyOrder(2, 3);
         assertThat(purged()).contains("cat_p_2", "cat_p_3", "cat_c_3");
-        assertThat(shop.database().ask("SELECT flag_code FROM m2_flag"))
+        assertThat(shop.database().query("SELECT flag_code FROM m2_flag"))
                 .noneMatch(code -> code.matches(".*(failed|deaths).*"));
     }
 

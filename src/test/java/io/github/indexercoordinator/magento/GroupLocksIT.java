@@ -24,9 +24,9 @@ final class GroupLocksIT extends ManualReindexFixture {
 
     private List<String> locked() throws Exception {
         List<String> locked = new ArrayList<>();
-        for (String index : List.of(RULE, TWIN, STOCK, PRICE, SEARCH)) {
+        for (String index : List.of(RULE, SHARED_RULE_INDEXER, STOCK, PRICE, SEARCH)) {
             String sql = "SELECT '%1$s' FROM DUAL WHERE IS_USED_LOCK(CONCAT(DATABASE(), '|INDEXER%1$s'))";
-            locked.addAll(shop.database().ask(sql.formatted(index)));
+            locked.addAll(shop.database().query(sql.formatted(index)));
         }
         return locked;
     }
@@ -83,7 +83,7 @@ final class GroupLocksIT extends ManualReindexFixture {
         // The failed comparison has invalidated prices, which makes Magento unlock that indexer.
         Paused ours = pauseAt("purge", this::startRebuild);
         assertThat(shop.database().state(PRICE)).isEqualTo("invalid");
-        assertThat(locked()).containsExactly(RULE, TWIN, STOCK, PRICE, SEARCH);
+        assertThat(locked()).containsExactly(RULE, SHARED_RULE_INDEXER, STOCK, PRICE, SEARCH);
 
         resume(ours);
         assertThat(locked()).isEmpty();
@@ -92,12 +92,12 @@ final class GroupLocksIT extends ManualReindexFixture {
     @Test
     void manualRebuildOfASharedIndexDefersOurRebuild() throws Exception {
         shop.set("shared-rules", "on");
-        Paused manual = manualAt(TWIN, TWIN);
+        Paused manual = manualAt(SHARED_RULE_INDEXER, SHARED_RULE_INDEXER);
         invalidate(RULE);
 
-        assertThat(rebuild()).contains("application lock of " + TWIN);
+        assertThat(rebuild()).contains("application lock of " + SHARED_RULE_INDEXER);
         resume(manual);
-        assertThat(shop.rebuilds()).containsExactly(manual(TWIN));
+        assertThat(shop.rebuilds()).containsExactly(manual(SHARED_RULE_INDEXER));
     }
 
     @Test
@@ -161,7 +161,7 @@ final class GroupLocksIT extends ManualReindexFixture {
     @Test
     void viewWhoseLockIsHeldIsSkippedUntilTheLockIsFree() throws Exception {
         MysqlProbe vanished = openSession();
-        vanished.tell("SELECT GET_LOCK(CONCAT(DATABASE(), '|MVIEW" + PRICE + "'), 0)");
+        vanished.query("SELECT GET_LOCK(CONCAT(DATABASE(), '|MVIEW" + PRICE + "'), 0)");
         shop.change(PRICE, 1);
         shop.change(GRID, 7);
 
@@ -169,11 +169,11 @@ final class GroupLocksIT extends ManualReindexFixture {
         assertThat(indexed(GRID)).containsExactly(7);
         assertThat(indexed(PRICE)).isEmpty();
 
-        vanished.tell("SELECT RELEASE_ALL_LOCKS()");
+        vanished.query("SELECT RELEASE_ALL_LOCKS()");
         scheduledRun();
         assertThat(indexed(PRICE)).containsExactly(1);
         assertThat(indexed(SEARCH)).contains(1);
-        assertThat(shop.database().ask("SELECT 1 FROM m2_flag WHERE flag_code LIKE '%locked_views'"))
+        assertThat(shop.database().query("SELECT 1 FROM m2_flag WHERE flag_code LIKE '%locked_views'"))
                 .isEmpty();
     }
 }

@@ -13,13 +13,14 @@ final class LargeBacklogIT extends PhpScriptFixture {
         shop.set("walker", "standard");
         shop.addStorefront();
         shop.set("discard", "on");
-        shop.database().tell("UPDATE m2_mview_state SET status = 'suspended' WHERE view_id = '" + SEARCH + "'");
+        shop.database().execute("UPDATE m2_mview_state SET status = 'suspended' WHERE view_id = '" + SEARCH + "'");
         // Magento itself needs the rest of 256 MB.
         memoryLimit = "170M";
-        shop.database().tell("INSERT INTO m2_%s_cl (entity_id) SELECT seq * 3 FROM seq_1_to_1000000".formatted(PRICE));
+        shop.database()
+                .execute("INSERT INTO m2_%s_cl (entity_id) SELECT seq * 3 FROM seq_1_to_1000000".formatted(PRICE));
 
         assertThat(watchRun()).contains(PRICE + ": 20000 changes indexed");
-        assertThat(shop.database().ask("SELECT COUNT(*) FROM m2_" + SEARCH + "_cl"))
+        assertThat(shop.database().query("SELECT COUNT(*) FROM m2_" + SEARCH + "_cl"))
                 .containsExactly("1000000");
     }
 }

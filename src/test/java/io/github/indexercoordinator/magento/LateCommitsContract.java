@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 abstract class LateCommitsContract extends PhpScriptFixture {
     private void setGlobal(String assignment) throws Exception {
-        shop.database().tell("SET GLOBAL " + assignment);
+        shop.database().execute("SET GLOBAL " + assignment);
     }
 
     @AfterEach
@@ -27,7 +27,7 @@ abstract class LateCommitsContract extends PhpScriptFixture {
     }
 
     private List<String> changelog() throws Exception {
-        return shop.database().ask("SELECT entity_id FROM m2_catalog_product_price_cl");
+        return shop.database().query("SELECT entity_id FROM m2_catalog_product_price_cl");
     }
 
     /** Leaves an uncommitted change of product 1 whose version is below the view's version. */
@@ -48,7 +48,7 @@ abstract class LateCommitsContract extends PhpScriptFixture {
         shop.change(PRICE, 4);
         assertThat(watchRun() + scheduledRun()).doesNotContain("late", "postponed");
 
-        slow.tell("COMMIT");
+        slow.query("COMMIT");
 
         assertThat(scheduledRun()).contains(PRICE + ": 1 late change recovered");
         assertThat(scheduledRun()).isEmpty();
@@ -62,7 +62,7 @@ abstract class LateCommitsContract extends PhpScriptFixture {
         MysqlProbe slow = beginChange(PRICE, 1);
         shop.change(PRICE, 2);
         PhpRun update = holdAt(PRICE, PhpScript.UPDATE_VIEWS);
-        slow.tell("COMMIT");
+        slow.query("COMMIT");
         release(update);
         watchRun();
         assertThat(indexed(PRICE)).containsExactly(2, 1);
@@ -75,7 +75,7 @@ abstract class LateCommitsContract extends PhpScriptFixture {
         MysqlProbe slow = beginChange(PRICE, 2);
         shop.change(PRICE, 3);
         release(update);
-        slow.tell("COMMIT");
+        slow.query("COMMIT");
         scheduledRun();
         assertThat(indexed(PRICE)).contains(1, 2, 3);
     }
@@ -83,7 +83,7 @@ abstract class LateCommitsContract extends PhpScriptFixture {
     @ParameterizedTest
     @ValueSource(strings = {"before-" + PRICE, PRICE, "after-" + PRICE, "purge"})
     void lateRowSurvivesAKilledRun(String point) throws Exception {
-        overtakenChange().tell("COMMIT");
+        overtakenChange().query("COMMIT");
         shop.set("fault-" + point, "kill");
         run(KILLED, PhpScript.UPDATE_VIEWS);
         scheduledRun();
@@ -93,13 +93,13 @@ abstract class LateCommitsContract extends PhpScriptFixture {
 
     @Test
     void rebuildCoversOnlyTheRowsThatWereCommittedBeforeIt() throws Exception {
-        overtakenChange().tell("COMMIT");
+        overtakenChange().query("COMMIT");
         MysqlProbe slow = beginChange(PRICE, 3);
         shop.change(PRICE, 4);
         shop.change(PRICE, 5);
         shop.setStatus(PRICE, "invalid");
         PhpRun rebuild = holdAt("rebuild-" + PRICE, PhpScript.REINDEX_INVALID, PRICE);
-        slow.tell("COMMIT");
+        slow.query("COMMIT");
         scheduledRun();
         release(rebuild);
 
@@ -122,11 +122,12 @@ abstract class LateCommitsContract extends PhpScriptFixture {
 
     @Test
     void furtherColumnsOfALateRowKeepTheirValues() throws Exception {
-        shop.database().tell("ALTER TABLE m2_catalog_product_price_cl ADD store_id INT, ADD attribute_id VARCHAR(9)");
+        shop.database()
+                .execute("ALTER TABLE m2_catalog_product_price_cl ADD store_id INT, ADD attribute_id VARCHAR(9)");
         MysqlProbe slow = overtakenChange();
-        slow.tell("UPDATE m2_catalog_product_price_cl SET store_id = 7 WHERE version_id = 1; COMMIT");
+        slow.query("UPDATE m2_catalog_product_price_cl SET store_id = 7 WHERE version_id = 1; COMMIT");
         scheduledRun();
-        assertThat(shop.database().ask("SELECT * FROM m2_catalog_product_price_cl"))
+        assertThat(shop.database().query("SELECT * FROM m2_catalog_product_price_cl"))
                 .containsExactly("3\t1\t7\tNULL");
     }
 
@@ -136,17 +137,17 @@ abstract class LateCommitsContract extends PhpScriptFixture {
         MysqlProbe slow = beginChange(PRICE, 9999);
         // Depending on the batch size, the server may choose a table scan, which would wait for the uncommitted row.
         for (int size : new int[] {2, 30, 700, 3}) {
-            beginChange(PRICE, 8888).tell("ROLLBACK");
+            beginChange(PRICE, 8888).query("ROLLBACK");
             changeMany(PRICE, size);
             assertThat(watchRun()).doesNotContain("late", "postponed");
         }
-        slow.tell("COMMIT");
+        slow.query("COMMIT");
         scheduledRun();
         assertThat(indexed(PRICE)).containsOnlyOnce(9999).doesNotContain(8888);
         assertThat(changelog()).hasSize(1);
         assertThat(
                         shop.database()
-                                .ask(
+                                .query(
                                         "SELECT flag_code FROM m2_flag WHERE LENGTH(flag_data) > 250 AND flag_code NOT LIKE '%report'"))
                 .isEmpty();
     }

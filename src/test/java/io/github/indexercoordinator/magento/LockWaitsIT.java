@@ -31,7 +31,7 @@ final class LockWaitsIT extends PhpScriptFixture {
         assertThat(scheduledRun()).containsSubsequence("grid_view: 1 change indexed", POSTPONED);
         assertThat(indexed(GRID)).containsExactly(1, 2, 3);
 
-        slow.tell("COMMIT");
+        slow.query("COMMIT");
         scheduledRun();
         shop.change(PRICE, 3);
         watchRun();

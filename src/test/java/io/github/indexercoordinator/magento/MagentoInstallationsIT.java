@@ -228,11 +228,11 @@ final class MagentoInstallationsIT {
     void magentoIsAskedAgainOnlyWhenItsModulesHaveChanged() throws Exception {
         read(true);
         assertEquals(3, read(true).groups().size());
-        assertEquals(1, asked());
+        assertEquals(1, discoveryCalls());
         tree.write(
                 "app/etc/config.php", "<?php return ['modules' => ['A_Search' => 1, 'A_Price' => 1, 'A_Off' => 1]];");
         read(true);
-        assertEquals(2, asked());
+        assertEquals(2, discoveryCalls());
     }
 
     @Test
@@ -260,7 +260,7 @@ final class MagentoInstallationsIT {
         assertThat(read(false).views()).isEqualTo(Map.of("feed", "feed_view"));
     }
 
-    private long asked() throws Exception {
+    private long discoveryCalls() throws Exception {
         return Files.readString(tree.root().resolve("asked")).lines().count();
     }
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
  * Pauses the coordinator's rebuilds and manual rebuilds at chosen indexes, so that a test can put them in any order.
  */
 abstract class ManualReindexFixture extends PhpScriptFixture {
-    static final String TWIN = "catalogrule_product";
+    static final String SHARED_RULE_INDEXER = "catalogrule_product";
 
     /** A process that waits inside a rebuild. */
     record Paused(PhpRun php, String point) {}
@@ -96,13 +96,13 @@ abstract class ManualReindexFixture extends PhpScriptFixture {
     void assertSettled() throws Exception {
         assertThat(statuses()).containsOnly("valid");
         assertThat(shop.database()
-                        .ask("SELECT flag_code FROM m2_flag WHERE flag_code REGEXP 'outdated_|pending_|due_'"))
+                        .query("SELECT flag_code FROM m2_flag WHERE flag_code REGEXP 'outdated_|pending_|due_'"))
                 .isEmpty();
     }
 
     List<String> statuses() throws Exception {
         return shop.database()
-                .ask("SELECT status FROM m2_indexer_state WHERE indexer_id IN ('%s', '%s', '%s', '%s')"
+                .query("SELECT status FROM m2_indexer_state WHERE indexer_id IN ('%s', '%s', '%s', '%s')"
                         .formatted(RULE, STOCK, PRICE, SEARCH));
     }
 }

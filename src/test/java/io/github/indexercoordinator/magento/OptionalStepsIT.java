@@ -89,7 +89,7 @@ final class OptionalStepsIT extends PhpScriptFixture {
                 .contains("salable again of " + PRICE + ": error: skipped repair")
                 .contains("deleted products of " + PRICE + ": error: skipped repair");
         assertThat(shop.database()
-                        .ask("SELECT flag_data FROM m2_flag WHERE flag_code = 'indexer_coordinator_skipped_repairs'"))
+                        .query("SELECT flag_data FROM m2_flag WHERE flag_code = 'indexer_coordinator_skipped_repairs'"))
                 .singleElement()
                 .asString()
                 .contains("deleted products")
@@ -97,7 +97,7 @@ final class OptionalStepsIT extends PhpScriptFixture {
 
         breakMethod("");
         scheduledRun();
-        assertThat(shop.database().ask("SELECT flag_code FROM m2_flag WHERE flag_code LIKE '%skipped%'"))
+        assertThat(shop.database().query("SELECT flag_code FROM m2_flag WHERE flag_code LIKE '%skipped%'"))
                 .isEmpty();
     }
 

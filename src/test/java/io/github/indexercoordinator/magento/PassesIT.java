@@ -216,7 +216,7 @@ final class PassesIT extends PhpScriptFixture {
         assertThat(done).isPositive();
         assertThat(
                         shop.database()
-                                .ask(
+                                .query(
                                         "SELECT JSON_VALUE(flag_data, '$.requeued') FROM m2_flag WHERE flag_code LIKE '%view_grid_view'"))
                 .containsExactly(Long.toString(1700 - done));
     }

@@ -162,13 +162,13 @@ abstract class PhpScriptFixture {
     /** Writes a changelog row in a transaction that stays open. */
     MysqlProbe beginChange(String view, int entity) throws Exception {
         MysqlProbe session = openSession();
-        session.tell("BEGIN; INSERT INTO m2_%s_cl (entity_id) VALUES (%d)".formatted(view, entity));
+        session.query("BEGIN; INSERT INTO m2_%s_cl (entity_id) VALUES (%d)".formatted(view, entity));
         return session;
     }
 
     /** Changes the entities from 1 to {@code count}, which is at most 40,000, in descending order. */
     void changeMany(String view, int count) throws Exception {
-        shop.database().tell("""
+        shop.database().execute("""
                 INSERT INTO m2_%s_cl (entity_id)
                 SELECT id FROM (SELECT (a.entity_id - 1) * 200 + b.entity_id AS id
                   FROM m2_catalog_product_entity a, m2_catalog_product_entity b) ids
@@ -176,12 +176,12 @@ abstract class PhpScriptFixture {
     }
 
     void sql(String statements) throws Exception {
-        shop.database().tell(statements);
+        shop.database().execute(statements);
     }
 
     void sellOut(int product) throws Exception {
         shop.database()
-                .tell("UPDATE m2_cataloginventory_stock_status SET source_status = 0 WHERE product_id = " + product);
+                .execute("UPDATE m2_cataloginventory_stock_status SET source_status = 0 WHERE product_id = " + product);
         shop.change(STOCK, product);
     }
 
@@ -189,7 +189,7 @@ abstract class PhpScriptFixture {
     JsonObject report() throws Exception {
         // The database client doubles each backslash.
         return new JsonObject(shop.database()
-                .ask("SELECT flag_data FROM m2_flag WHERE flag_code LIKE '%report'")
+                .query("SELECT flag_data FROM m2_flag WHERE flag_code LIKE '%report'")
                 .get(0)
                 .replace("\\\\", "\\"));
     }

@@ -51,7 +51,7 @@ final class PhpScriptIT extends PhpScriptFixture {
                         "index catalog_product_price 7",
                         "PURGE",
                         "purge cat_p_7");
-        assertThat(shop.database().ask("SELECT * FROM m2_flag")).noneMatch(flag -> flag.contains("cat_p_7"));
+        assertThat(shop.database().query("SELECT * FROM m2_flag")).noneMatch(flag -> flag.contains("cat_p_7"));
     }
 
     @ParameterizedTest
@@ -62,7 +62,7 @@ final class PhpScriptIT extends PhpScriptFixture {
         shop.set("fault-" + PRICE, fault);
         assertThat(watchRun()).contains(PRICE + ": error: injected");
         assertThat(shop.trace()).containsSubsequence("index grid_view 2", "purge cat_c_3", "purge grid_2");
-        assertThat(shop.database().ask("SELECT DISTINCT status FROM m2_mview_state"))
+        assertThat(shop.database().query("SELECT DISTINCT status FROM m2_mview_state"))
                 .containsExactly("idle");
     }
 
@@ -115,7 +115,7 @@ final class PhpScriptIT extends PhpScriptFixture {
     void priceDimensionsRequeueOnlyProductsWhoseAvailabilityChanged() throws Exception {
         sellOut(1);
         shop.change(STOCK, 2);
-        shop.database().tell("DELETE FROM m2_price_ws1 WHERE entity_id = 3");
+        shop.database().execute("DELETE FROM m2_price_ws1 WHERE entity_id = 3");
         shop.change(STOCK, 3);
         run(0, PhpScript.UPDATE_VIEWS);
         assertThat(indexed(PRICE)).containsExactlyInAnyOrder(1, 3);
@@ -137,7 +137,7 @@ final class PhpScriptIT extends PhpScriptFixture {
 
     @Test
     void failedRebuildBlocksOnlyItsDependents() throws Exception {
-        shop.database().tell("UPDATE m2_indexer_state SET status = 'invalid'");
+        shop.database().execute("UPDATE m2_indexer_state SET status = 'invalid'");
         shop.set("fault-rebuild-" + RULE, "throw");
         assertThat(run(1, PhpScript.REINDEX_INVALID, PRICE, RULE, STOCK))
                 .contains(PRICE + ": skipped, because the rebuild of an earlier index did not succeed");
@@ -202,7 +202,7 @@ final class PhpScriptIT extends PhpScriptFixture {
     void workThatAnEarlierReleaseLeftInTheFlagTableIsCompleted(String release) throws Exception {
         restoreFlags(release);
         shop.change("grid_view", 2);
-        shop.database().tell("UPDATE m2_mview_state SET version_id = 1 WHERE view_id = 'grid_view'");
+        shop.database().execute("UPDATE m2_mview_state SET version_id = 1 WHERE view_id = 'grid_view'");
         shop.set("schedule-first", "* * * * *");
         shop.set("time", "3660");
 
@@ -232,36 +232,36 @@ final class PhpScriptIT extends PhpScriptFixture {
     }
 
     private void restoreFlags(String release) throws Exception {
-        shop.database().tell(Files.readString(Path.of("src/test/releases", release, "magento-flags.sql")));
+        shop.database().execute(Files.readString(Path.of("src/test/releases", release, "magento-flags.sql")));
     }
 
     @Test
     void backlogOfSeveralBatchesIsIndexedCompletely() throws Exception {
         changeMany(GRID, 2500);
-        shop.database().tell("INSERT INTO m2_grid_view_cl VALUES (9000, 2501)");
+        shop.database().execute("INSERT INTO m2_grid_view_cl VALUES (9000, 2501)");
         scheduledRun();
         assertThat(Set.copyOf(indexed(GRID))).hasSize(2501);
     }
 
     @Test
     void onlyTheWalkerTablesOfTheKilledUpdateAreDropped() throws Exception {
-        shop.database().tell("CREATE TABLE m2_grid_view_cl__tmp_earlier (id INT)");
+        shop.database().execute("CREATE TABLE m2_grid_view_cl__tmp_earlier (id INT)");
         shop.change(GRID, 1);
         PhpRun update = holdAt(GRID, PhpScript.UPDATE_VIEWS);
-        shop.database().tell("CREATE TABLE m2_grid_view_cl__tmp676c1a2b3c4d5e_12345678 (id INT)");
-        shop.database().tell("CREATE TABLE m2_catalog_product_price_cl__tmp_other (id INT)");
+        shop.database().execute("CREATE TABLE m2_grid_view_cl__tmp676c1a2b3c4d5e_12345678 (id INT)");
+        shop.database().execute("CREATE TABLE m2_catalog_product_price_cl__tmp_other (id INT)");
         update.kill();
         assertThat(update.exitCode()).isEqualTo(KILLED);
 
         assertThat(scheduledRun()).contains("dropped the leftover table");
-        assertThat(shop.database().ask("SHOW TABLES LIKE '%tmp%'"))
+        assertThat(shop.database().query("SHOW TABLES LIKE '%tmp%'"))
                 .containsExactlyInAnyOrder("m2_grid_view_cl__tmp_earlier", "m2_catalog_product_price_cl__tmp_other");
     }
 
     @Test
     void magentoDecidesWhichIndexersAreInvalid() throws Exception {
         shop.setStatus(PRICE, "working");
-        shop.database().tell("DELETE FROM m2_indexer_state WHERE indexer_id = 'customer_grid'");
+        shop.database().execute("DELETE FROM m2_indexer_state WHERE indexer_id = 'customer_grid'");
         run(0, PhpScript.UPDATE_VIEWS);
         assertThat(shop.database().state("customer_grid")).isEqualTo("invalid");
         assertThat(shop.database().state(PRICE)).isEqualTo("working");

@@ -27,13 +27,13 @@ final class ReadOnlyShopIT extends PhpScriptFixture {
     void readOnlyDatabaseKeepsItsFlagsAndChangelogsUnchanged() throws Exception {
         shop.change(PRICE, 1);
         shop.change(PRICE, 2);
-        shop.database().tell("GRANT ALL ON *.* TO shop@localhost; SET GLOBAL read_only = 1");
-        List<String> before = shop.database().ask(ROW_COUNTS);
+        shop.database().execute("GRANT ALL ON *.* TO shop@localhost; SET GLOBAL read_only = 1");
+        List<String> before = shop.database().query(ROW_COUNTS);
 
         assertThat(run(255, PhpScript.UPDATE_VIEWS, "--views-only")).contains("read_only");
-        assertThat(shop.database().ask(ROW_COUNTS)).isEqualTo(before);
+        assertThat(shop.database().query(ROW_COUNTS)).isEqualTo(before);
 
-        shop.database().tell("SET GLOBAL read_only = 0");
+        shop.database().execute("SET GLOBAL read_only = 0");
         watchRun();
         assertThat(indexed(PRICE)).contains(1, 2);
     }

@@ -32,7 +32,7 @@ final class RebuildRecoveryIT extends PhpScriptFixture {
 
     /** Leaves the same traces as {@code bin/magento indexer:reindex}. */
     private void reindexPricesByHand() throws Exception {
-        shop.database().tell("""
+        shop.database().execute("""
                 UPDATE m2_mview_state SET version_id = (SELECT MAX(version_id) FROM m2_catalog_product_price_cl),
                   updated = UTC_TIMESTAMP() WHERE view_id = '%1$s';
                 UPDATE m2_indexer_state SET status = 'valid', updated = UTC_TIMESTAMP() WHERE indexer_id = '%1$s'
@@ -40,7 +40,7 @@ final class RebuildRecoveryIT extends PhpScriptFixture {
     }
 
     private void setView(String view, String status) throws Exception {
-        shop.database().tell("UPDATE m2_mview_state SET status = '%s' WHERE view_id = '%s'".formatted(status, view));
+        shop.database().execute("UPDATE m2_mview_state SET status = '%s' WHERE view_id = '%s'".formatted(status, view));
     }
 
     /** The grid indexes product 1 while its price cannot be indexed. */
@@ -90,7 +90,7 @@ final class RebuildRecoveryIT extends PhpScriptFixture {
         shop.change(PRICE, 1);
         shop.change(GRID, 1);
         rebuild("customer_grid");
-        shop.database().tell("UPDATE m2_indexer_state SET updated = updated - INTERVAL 1 MINUTE");
+        shop.database().execute("UPDATE m2_indexer_state SET updated = updated - INTERVAL 1 MINUTE");
         rebuild(PRICE);
         scheduledRun();
         assertThat(indexed(GRID)).containsExactly(1);
@@ -136,7 +136,7 @@ final class RebuildRecoveryIT extends PhpScriptFixture {
         scheduledRun();
         assertThat(
                         shop.database()
-                                .ask(
+                                .query(
                                         "SELECT flag_code FROM m2_flag WHERE LENGTH(flag_data) > 250 AND flag_code NOT LIKE '%report'"))
                 .isEmpty();
         rebuild(PRICE);
@@ -162,11 +162,11 @@ final class RebuildRecoveryIT extends PhpScriptFixture {
         MysqlProbe slow = beginChange(PRICE, 1);
         shop.change(PRICE, 2);
         PhpRun update = holdAt(PRICE, PhpScript.UPDATE_VIEWS);
-        slow.tell("COMMIT");
+        slow.query("COMMIT");
         run(0, PhpScript.BEFORE_REINDEX, PRICE);
         release(update);
         // Saving a product can touch the indexer's state.
-        shop.database().tell("UPDATE m2_indexer_state SET updated = UTC_TIMESTAMP()");
+        shop.database().execute("UPDATE m2_indexer_state SET updated = UTC_TIMESTAMP()");
         scheduledRun();
         assertThat(indexed(PRICE)).containsExactly(2, 1);
     }
@@ -204,14 +204,14 @@ final class RebuildRecoveryIT extends PhpScriptFixture {
         shop.change(PRICE, 1);
         scheduledRun();
         // In newer Magento versions, switching to "Update on Save" and back has this effect.
-        shop.database().tell("""
+        shop.database().execute("""
                 TRUNCATE m2_catalog_product_price_cl;
                 UPDATE m2_mview_state SET version_id = 0 WHERE view_id = 'catalog_product_price'
                 """);
         MysqlProbe slow = beginChange(PRICE, 2);
         shop.change(PRICE, 3);
         PhpRun update = holdAt(PRICE, PhpScript.UPDATE_VIEWS);
-        slow.tell("COMMIT");
+        slow.query("COMMIT");
         release(update);
         scheduledRun();
         assertThat(indexed(PRICE)).containsExactly(1, 3, 2);

@@ -125,7 +125,7 @@ final class SalableAgainIT extends PhpScriptFixture {
                 + " WHERE table_schema = DATABASE() AND table_name = 'm2_inventory_stock_2'";
         eventually(
                 "a new table gets a later time",
-                () -> shop.database().ask(created).contains("1"));
+                () -> shop.database().query(created).contains("1"));
 
         sql("""
                 CREATE TABLE replica LIKE m2_inventory_stock_2;
@@ -483,7 +483,7 @@ final class SalableAgainIT extends PhpScriptFixture {
 
         run(1, PhpScript.UPDATE_VIEWS, "--views-only");
 
-        assertThat(shop.database().ask("SELECT flag_code FROM m2_flag WHERE flag_code LIKE '%skipped%'"))
+        assertThat(shop.database().query("SELECT flag_code FROM m2_flag WHERE flag_code LIKE '%skipped%'"))
                 .containsExactly("indexer_coordinator_skipped_stock_rules");
     }
 
@@ -698,7 +698,7 @@ final class SalableAgainIT extends PhpScriptFixture {
         shop.setSalable(2, 7, false);
         markRebuilt("2030-01-01");
         MysqlProbe checkout = openSession();
-        checkout.tell("""
+        checkout.query("""
                 BEGIN; UPDATE m2_inventory_stock_2 SET quantity = 4; UPDATE m2_cataloginventory_stock_status SET qty = 4;
                 UPDATE m2_catalog_product_entity SET is_enabled = is_enabled""");
 
@@ -801,7 +801,7 @@ final class SalableAgainIT extends PhpScriptFixture {
     }
 
     private List<Integer> discounted(int website) throws Exception {
-        return shop.database().ask("SELECT entity_id FROM m2_discount WHERE website_id = " + website).stream()
+        return shop.database().query("SELECT entity_id FROM m2_discount WHERE website_id = " + website).stream()
                 .map(Integer::valueOf)
                 .toList();
     }
@@ -818,7 +818,7 @@ final class SalableAgainIT extends PhpScriptFixture {
     }
 
     private List<Integer> writtenBytes() throws Exception {
-        return shop.database().ask("SELECT bytes FROM written WHERE code LIKE '%unsalable%'").stream()
+        return shop.database().query("SELECT bytes FROM written WHERE code LIKE '%unsalable%'").stream()
                 .map(Integer::valueOf)
                 .toList();
     }

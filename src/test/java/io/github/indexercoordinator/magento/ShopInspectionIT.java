@@ -53,7 +53,7 @@ final class ShopInspectionIT extends PhpScriptFixture {
 
         assertThat(check(INDEX_CRON)).contains("changelog: " + GRID, "search writes is inactive", "cannot clear these");
 
-        assertThat(shop.database().ask("SELECT 1 FROM m2_flag UNION SELECT 1 FROM m2_indexer_state"))
+        assertThat(shop.database().query("SELECT 1 FROM m2_flag UNION SELECT 1 FROM m2_indexer_state"))
                 .isEmpty();
     }
 

@@ -35,7 +35,7 @@ final class SlicesIT extends PhpScriptFixture {
     private List<Integer> pending(String view) throws Exception {
         String sql = "SELECT entity_id FROM m2_%1$s_cl l JOIN m2_mview_state v"
                 + " ON view_id = '%1$s' AND l.version_id > COALESCE(v.version_id, 0)";
-        return shop.database().ask(sql.formatted(view)).stream()
+        return shop.database().query(sql.formatted(view)).stream()
                 .map(Integer::valueOf)
                 .toList();
     }
@@ -62,9 +62,9 @@ final class SlicesIT extends PhpScriptFixture {
                         "index %s 750".formatted(PRICE));
         assertThat(output)
                 .containsPattern("slice 1: 500 indexed in .* s; remaining: %s 1000, %s 1000".formatted(PRICE, SEARCH));
-        assertThat(shop.database().ask("SELECT 1 FROM m2_%s_cl".formatted(PRICE)))
+        assertThat(shop.database().query("SELECT 1 FROM m2_%s_cl".formatted(PRICE)))
                 .hasSize(1);
-        assertThat(shop.database().ask("SELECT 1 FROM m2_flag WHERE flag_code LIKE '%progress'"))
+        assertThat(shop.database().query("SELECT 1 FROM m2_flag WHERE flag_code LIKE '%progress'"))
                 .isEmpty();
         assertThat(watchRun()).isEmpty();
     }
@@ -145,13 +145,13 @@ final class SlicesIT extends PhpScriptFixture {
                 WHERE NEW.view_id = '%1$s' AND version_id > OLD.version_id AND version_id <= NEW.version_id""".formatted(PRICE));
         PhpRun php = holdAt("after-" + PRICE, PhpScript.UPDATE_VIEWS, "--views-only");
 
-        assertThat(shop.database().ask("SELECT entity_id FROM m2_skipped").stream()
+        assertThat(shop.database().query("SELECT entity_id FROM m2_skipped").stream()
                         .map(Integer::valueOf))
                 .hasSize(250)
                 .isSubsetOf(indexed(PRICE));
         release(php);
         assertThat(shop.database()
-                        .ask("SELECT AUTO_INCREMENT FROM information_schema.TABLES"
+                        .query("SELECT AUTO_INCREMENT FROM information_schema.TABLES"
                                 + " WHERE TABLE_SCHEMA = DATABASE() AND TABLE_NAME = 'm2_%s_cl'".formatted(PRICE)))
                 .as("no row was moved")
                 .allMatch(next -> Integer.parseInt(next) <= 2048);
@@ -162,7 +162,7 @@ final class SlicesIT extends PhpScriptFixture {
         MysqlProbe slow = beginChange(PRICE, URGENT);
         changePrices();
         PhpRun php = holdAt(SEARCH, PhpScript.UPDATE_VIEWS, "--views-only");
-        slow.tell("COMMIT");
+        slow.query("COMMIT");
         release(php);
 
         assertThat(indexed(PRICE)).containsOnlyOnce(URGENT);

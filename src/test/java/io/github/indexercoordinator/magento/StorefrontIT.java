@@ -89,7 +89,7 @@ final class StorefrontIT extends PhpScriptFixture {
         watchRun();
         assertThat(indexed(PRICE)).isEmpty();
 
-        shop.database().tell(disagreement);
+        shop.database().execute(disagreement);
         shop.change("inventory", 501);
         watchRun();
 
@@ -236,12 +236,12 @@ final class StorefrontIT extends PhpScriptFixture {
         for (String document : List.of("missing", "unreadable")) {
             shop.set("document-1", document);
             scheduledRun();
-            assertThat(shop.database().ask(list)).singleElement().asString().contains("sku-1", "mapper_parsing");
+            assertThat(shop.database().query(list)).singleElement().asString().contains("sku-1", "mapper_parsing");
         }
 
         shop.set("document-1", "");
         scheduledRun();
-        assertThat(shop.database().ask(list)).isEmpty();
+        assertThat(shop.database().query(list)).isEmpty();
     }
 
     @ParameterizedTest
@@ -249,7 +249,7 @@ final class StorefrontIT extends PhpScriptFixture {
     void rejectedProductThatExceedsTheListIsFoundByOneRebuild(boolean rebuilt, String state) throws Exception {
         JsonObject full = new JsonObject();
         IntStream.rangeClosed(2, 1001).forEach(id -> full.put(String.valueOf(id), JsonObject.of()));
-        shop.database().tell("INSERT INTO m2_flag VALUES ('indexer_coordinator_rejected', '%s')".formatted(full));
+        shop.database().execute("INSERT INTO m2_flag VALUES ('indexer_coordinator_rejected', '%s')".formatted(full));
         shop.set("search", "400 mapper_parsing_exception");
         shop.change(SEARCH, 1);
         watchRun();

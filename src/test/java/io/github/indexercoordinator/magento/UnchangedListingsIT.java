@@ -239,7 +239,7 @@ final class UnchangedListingsIT extends PhpScriptFixture {
         var unused = holdAt("before-" + SEARCH, PhpScript.UPDATE_VIEWS, KEEP);
 
         assertThat(shop.database()
-                        .ask("SELECT JSON_EXTRACT(flag_data, '$.tags') FROM m2_flag WHERE flag_code LIKE '%purge'"))
+                        .query("SELECT JSON_EXTRACT(flag_data, '$.tags') FROM m2_flag WHERE flag_code LIKE '%purge'"))
                 .singleElement()
                 .asString()
                 .contains("cat_c_3");

@@ -34,7 +34,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
 
     @Test
     void endedImportReachesEveryViewOnce() throws Exception {
-        check(100);
+        storeImportRows(100);
         assertThat(pricedAt(1)).isEmpty();
 
         sql("UPDATE m2_importexport_importdata SET is_processed = 1");
@@ -49,7 +49,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void importIsFoundAfterItsRowsWereDeleted(boolean seenRunning) throws Exception {
-        check(7);
+        storeImportRows(7);
         save(7);
         if (seenRunning) {
             assertThat(pricedAt(50)).isEmpty();
@@ -61,7 +61,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
 
     @Test
     void unfinishedImportIsQueuedOnlyIfItHasAdvanced() throws Exception {
-        check(7);
+        storeImportRows(7);
         assertThat(pricedAt(60)).as("only checked").isEmpty();
         save(7);
         assertThat(pricedAt(120)).containsExactly(7);
@@ -73,7 +73,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
 
     @Test
     void childThatAnImportHasReplacedIsIndexed() throws Exception {
-        check(100);
+        storeImportRows(100);
         sql(
                 "UPDATE m2_catalog_product_relation SET child_id = 2; UPDATE m2_importexport_importdata SET is_processed = 1");
         assertThat(pricedAt(60)).containsExactlyInAnyOrder(1, 2, 100);
@@ -81,7 +81,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
 
     @Test
     void lastChildThatAnImportHasUnlinkedIsIndexed() throws Exception {
-        check(100);
+        storeImportRows(100);
         sql("""
                 UPDATE m2_catalog_product_entity SET type_id = 'configurable' WHERE entity_id = 100;
                 DELETE FROM m2_catalog_product_relation;
@@ -92,7 +92,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
     @Test
     void killedImportOfAnOldFileIsFoundAfterItsRowsWereDeleted() throws Exception {
         int hour = 3600;
-        check(7);
+        storeImportRows(7);
         assertThat(pricedAt(17 * hour)).isEmpty();
         save(7, 20 * hour);
         assertThat(pricedAt(25 * hour)).as("not due").isEmpty();
@@ -115,7 +115,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
             """)
     void importIsRepeatedOnlyForColumnsThatFireNoTrigger(String columns, boolean repeated) throws Exception {
         addStockAndPrices();
-        check(1, columns);
+        storeImportRows(1, columns);
         endImport();
 
         assertThat(pricedAt(60)).isEqualTo(repeated ? List.of(1) : List.of());
@@ -132,7 +132,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
             """)
     void columnThatOnlyOneViewMissesIsRepeatedThere(int product, String columns, String indexed) throws Exception {
         addStockAndPrices();
-        check(product, columns);
+        storeImportRows(product, columns);
         endImport();
 
         assertThat(pricedAt(60)).isEmpty();
@@ -141,7 +141,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
 
     @Test
     void newProductIsRepeatedWhateverItsColumns() throws Exception {
-        check(7, "");
+        storeImportRows(7, "");
         sql("UPDATE m2_catalog_product_entity SET created_at = FROM_UNIXTIME(%d) WHERE entity_id = 7".formatted(START));
         endImport();
         pricedAt(60);
@@ -152,7 +152,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
     @Test
     void stockThatAnImportHasOverwrittenInTheIndexIsIndexedAgain() throws Exception {
         addStockAndPrices();
-        check(1, "");
+        storeImportRows(1, "");
         sql("UPDATE m2_cataloginventory_stock_status SET stock_status = 0 WHERE product_id = 1");
         endImport();
         pricedAt(60);
@@ -163,7 +163,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
     @Test
     void parentThatAnUnchangedImportMarksAsInStockIsCorrected() throws Exception {
         addStockAndPrices();
-        check(1, "");
+        storeImportRows(1, "");
         sql("""
                 UPDATE m2_cataloginventory_stock_item SET is_in_stock = 0;
                 UPDATE m2_cataloginventory_stock_status SET stock_status = 0 WHERE product_id = 1""");
@@ -199,7 +199,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
         shop.change("inventory", 501);
 
         assertThat(watchRun()).contains(STOCK + ": invalidated", RULE + ": invalidated", SEARCH + ": invalidated");
-        assertThat(shop.database().ask("SELECT 1 FROM m2_flag WHERE flag_code LIKE '%restocked'"))
+        assertThat(shop.database().query("SELECT 1 FROM m2_flag WHERE flag_code LIKE '%restocked'"))
                 .isEmpty();
     }
 
@@ -232,7 +232,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
         shop.setStatus(STOCK, "valid");
         assertThat(scheduledRun()).contains(STOCK + ": invalidated");
 
-        assertThat(shop.database().ask("SELECT flag_code FROM m2_before NATURAL JOIN m2_flag"))
+        assertThat(shop.database().query("SELECT flag_code FROM m2_before NATURAL JOIN m2_flag"))
                 .singleElement()
                 .asString()
                 .endsWith(SEARCH);
@@ -261,7 +261,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
         shop.change(STOCK, 8);
 
         assertThat(pricedAt(180)).containsExactly(8);
-        assertThat(shop.database().ask("SELECT flag_data FROM m2_flag WHERE flag_code LIKE '%sold_out'"))
+        assertThat(shop.database().query("SELECT flag_data FROM m2_flag WHERE flag_code LIKE '%sold_out'"))
                 .containsExactly("{\"overflow\":true}");
     }
 
@@ -281,7 +281,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
         watchRun();
         watchRun();
 
-        assertThat(shop.database().ask("SELECT 1 FROM m2_inventory_stock_2 WHERE sku = 'sku-100' AND NOT is_salable"))
+        assertThat(shop.database().query("SELECT 1 FROM m2_inventory_stock_2 WHERE sku = 'sku-100' AND NOT is_salable"))
                 .hasSize(added);
         assertThat(indexed(SEARCH)).hasSize(1 + added);
     }
@@ -369,7 +369,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
     @Test
     void recordsOfVersion050AreContinued() throws Exception {
         addConfigurableProduct();
-        check(7);
+        storeImportRows(7);
         save(7);
         sql("""
                 DELETE FROM m2_importexport_importdata;
@@ -386,7 +386,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
 
     @Test
     void importTableOfAnOlderMagentoFailsNoRun() throws Exception {
-        check(7);
+        storeImportRows(7);
         sql("ALTER TABLE m2_importexport_importdata DROP is_processed, DROP updated_at");
         assertThat(pricedAt(60)).isEmpty();
     }
@@ -413,7 +413,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
                 INSERT INTO m2_catalog_product_entity (entity_id, sku, price) VALUES
                   (100001, 'sku-100001', 1), (100100, 'sku-100100', 1);
                 INSERT INTO m2_catalog_product_relation VALUES (100100, 100001)""");
-        check(100100);
+        storeImportRows(100100);
         sql("UPDATE m2_importexport_importdata SET is_processed = 1");
         assertThat(pricedAt(60)).containsExactlyInAnyOrder(100001, 100100);
 
@@ -429,7 +429,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
                 CREATE TABLE m2_sequence_product (sequence_value INT);
                 ALTER TABLE m2_catalog_product_entity ADD row_id INT AS (entity_id + 9000);
                 UPDATE m2_catalog_product_relation SET parent_id = 9100""");
-        check(7);
+        storeImportRows(7);
         save(7);
         assertThat(pricedAt(60)).containsExactly(7);
         sql("INSERT INTO m2_catalog_product_relation VALUES (9007, 8)");
@@ -529,15 +529,15 @@ final class UnloggedChangesIT extends PhpScriptFixture {
         sql(fromFirstChild);
         shop.change(view, entity);
         watchRun();
-        assertThat(shop.database().ask(salable)).hasSize(corrected ? 1 : 0);
+        assertThat(shop.database().query(salable)).hasSize(corrected ? 1 : 0);
 
         sql(fromFirstChild);
         assertThat(pricedAt(60)).as("the saving process wrote last").isEqualTo(corrected ? List.of(100) : List.of());
-        assertThat(shop.database().ask(salable)).hasSize(corrected ? 1 : 0);
+        assertThat(shop.database().query(salable)).hasSize(corrected ? 1 : 0);
 
         sql("UPDATE m2_inventory_stock_2 SET quantity = 1 WHERE sku = 'sku-100'");
         assertThat(pricedAt(120)).as("only the quantity was wrong").isEmpty();
-        assertThat(shop.database().ask(salable)).hasSize(corrected ? 1 : 0);
+        assertThat(shop.database().query(salable)).hasSize(corrected ? 1 : 0);
     }
 
     @Test
@@ -701,7 +701,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
 
     private boolean parentIsInStock() throws Exception {
         return !shop.database()
-                .ask("SELECT 1 FROM m2_cataloginventory_stock_status WHERE product_id = 100 AND stock_status")
+                .query("SELECT 1 FROM m2_cataloginventory_stock_status WHERE product_id = 100 AND stock_status")
                 .isEmpty();
     }
 
@@ -754,12 +754,12 @@ final class UnloggedChangesIT extends PhpScriptFixture {
     }
 
     /** Stores the rows of an import file, as Magento does before the import. */
-    private void check(int product) throws Exception {
-        check(product, ", \"custom_options\": null");
+    private void storeImportRows(int product) throws Exception {
+        storeImportRows(product, ", \"custom_options\": null");
     }
 
     /** @param columns JSON fields that follow the SKU */
-    private void check(int product, String columns) throws Exception {
+    private void storeImportRows(int product, String columns) throws Exception {
         sql("""
                 INSERT INTO m2_importexport_importdata VALUES
                   (NULL, 'catalog_product', '{"3": {"sku": "sku-%d"%s}, "4": {"sku": "it''s {new}?"}}', 0, FROM_UNIXTIME(%d))

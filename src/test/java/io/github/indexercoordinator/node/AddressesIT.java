@@ -28,7 +28,7 @@ class AddressesIT {
                 .setAddressResolverOptions(
                         new AddressResolverOptions().setHostsValue(Buffer.buffer("127.0.0.1 shop_store_1"))));
         try (RedisProcess redis = new RedisProcess().start()) {
-            assertThat(redis.ask("acl", "setuser", "u", "on", ">Zk3+9/w==", "~*", "&*", "+@all"))
+            assertThat(redis.command("acl", "setuser", "u", "on", ">Zk3+9/w==", "~*", "&*", "+@all"))
                     .contains("OK");
             String mysql = MariadbProcess.shared().uri("mysql").replace("127.0.0.1", "shop_store_1");
             Path file = Files.writeString(folder.resolve("c.yaml"), """
@@ -42,7 +42,7 @@ class AddressesIT {
 
             assertThat(servers.stores().health().error("mysql")).isEmpty();
             assertThat(servers.stores().health().error("redis")).isEmpty();
-            assertThat(redis.ask("client", "list")).contains("user=u ");
+            assertThat(redis.command("client", "list")).contains("user=u ");
             servers.close().await(10, TimeUnit.SECONDS);
         } finally {
             vertx.close().await(10, TimeUnit.SECONDS);

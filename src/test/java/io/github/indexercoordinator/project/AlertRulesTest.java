@@ -26,8 +26,8 @@ class AlertRulesTest {
         Process check = new ProcessBuilder("promtool", "test", "rules", "src/test/resources/prometheus-rules-test.yml")
                 .redirectErrorStream(true)
                 .start();
-        String said = new String(check.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertEquals(0, check.waitFor(), said);
+        String output = new String(check.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertEquals(0, check.waitFor(), output);
     }
 
     @Test

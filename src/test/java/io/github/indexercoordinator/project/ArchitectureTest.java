@@ -128,15 +128,15 @@ final class ArchitectureTest {
     static final ArchRule noCycles = slices().matching(ROOT + ".(**)").should().beFreeOfCycles();
 
     @ArchTest
-    static final ArchRule packagesSayWhatTheyAreFor =
+    static final ArchRule noGenericPackageNames =
             noClasses().should().resideInAnyPackage("..util..", "..utils..", "..common..", "..impl..", "..helper..");
 
     @ArchTest
-    static final ArchRule classesSayWhatTheyAre =
+    static final ArchRule noGenericClassNames =
             noClasses().should().haveNameMatching(".*(Manager|Helper|Util|Utils|Impl|Common)(\\$.*)?");
 
     @ArchTest
-    static final ArchRule clientsAreNobodysGlobal = noFields()
+    static final ArchRule noStaticVertxOrRedisClients = noFields()
             .that()
             .areStatic()
             .should()
@@ -155,7 +155,7 @@ final class ArchitectureTest {
             .because("MysqlClient installs the guard against file requests");
 
     @ArchTest
-    static final ArchRule oneWayOfRepeating = noClasses()
+    static final ArchRule periodicTasksUseRepeatingTimer = noClasses()
             .should()
             .callMethodWhere(target(nameMatching("setPeriodic|scheduleAtFixedRate|scheduleWithFixedDelay")))
             .because("RepeatingTimer logs a failed tick and continues");
@@ -183,7 +183,7 @@ final class ArchitectureTest {
 
     /** {@code LogLine} is exempt, because it prints an entry to the terminal if logging fails. */
     @ArchTest
-    static final ArchRule onlyCommandsSpeakToTheTerminal = noClasses()
+    static final ArchRule onlyCommandsUseStandardStreams = noClasses()
             .that(not(resideInAPackage(ROOT + ".cli..")))
             .and()
             .doNotHaveFullyQualifiedName(ROOT + ".event.LogLine")

@@ -85,7 +85,7 @@ final class EventBusExampleIT {
 
         assertExits(143, example);
         assertThat(reactions()).hasSize(1);
-        assertThat(redis.ask("XRANGE", "prices:indexer:history", "-", "+"))
+        assertThat(redis.command("XRANGE", "prices:indexer:history", "-", "+"))
                 .containsSubsequence("lock-won", "released", reactions().get(0), "succeeded");
     }
 
@@ -117,7 +117,8 @@ final class EventBusExampleIT {
                 "the example's trigger is decided", () -> !printed("decision: ").isEmpty());
         eventually(
                 "both nodes have subscribed",
-                () -> redis.ask("PUBSUB", "NUMSUB", "prices:indexer:trigger").contains("2"));
+                () -> redis.command("PUBSUB", "NUMSUB", "prices:indexer:trigger")
+                        .contains("2"));
         answer(worker.trigger("price"));
         firstRun.fail("no prices");
         eventually("the shared run has ended", () -> releases.size() == 2);
@@ -144,7 +145,7 @@ final class EventBusExampleIT {
 
     private void publish(JsonObject released) throws Exception {
         String channel = "prices:indexer:events:released:" + released.getString("indexer");
-        assertThat(redis.ask("PUBLISH", channel, released.encode())).isNotEqualTo("0");
+        assertThat(redis.command("PUBLISH", channel, released.encode())).isNotEqualTo("0");
     }
 
     private List<String> reactions() {

@@ -78,7 +78,7 @@ final class OutboundTlsIT {
         mariadb = new MariadbProcess("--ssl-cert=" + genuine.certificate(), "--ssl-key=" + genuine.key()).start();
         Vertx vertx = Vertx.vertx();
         try (MysqlProbe database = new MysqlProbe(vertx, mariadb.uri("shop"))) {
-            database.tell("DO 0");
+            database.query("DO 0");
         } finally {
             answer(vertx.close());
         }

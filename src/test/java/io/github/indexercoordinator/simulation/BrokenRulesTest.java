@@ -34,12 +34,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("slow")
 @Tag("mutation")
 final class BrokenRulesTest {
-    private static final String HOUSE = "io.github.indexercoordinator.";
+    private static final String PROJECT_PACKAGE = "io.github.indexercoordinator.";
     private static final int SCHEDULES = 2_000;
     private static final long BATCH = 25;
     private static final long HISTORY_BATCH = 5;
     private static final Pattern BAD = Pattern.compile("overlap|lost|fence|twice|without|lock for");
-    private static final Map<String, Map<String, Long>> USUAL = new ConcurrentHashMap<>();
+    private static final Map<String, Map<String, Long>> BASELINE_COUNTS = new ConcurrentHashMap<>();
 
     @TempDir
     private Path classes;
@@ -56,7 +56,7 @@ final class BrokenRulesTest {
                 "only a run that begins after a trigger will do ~ lock.Decision ~ received <= fence && fence <= locks.clockMicros() ~ fence > 0 ~ redis,queue",
                 "a fencing token is not in the future ~ lock.Decision ~ Math.min(received, locks.earliestClockMicros()) ~ received ~ redis+mysql,queue,calm,instant",
                 "a guessed clock settles no trigger ~ lock.Attempt ~ answer.perTrigger().contains(Kind.SETTLED) ~ false ~ redis,queue,calm,instant",
-                "a skipped trigger is no duplicate of itself ~ lock.CoveredTriggers ~ obstacles.indexerTaken() ~ false ~ redis+mysql,calm,instant",
+                "a skipped trigger is no duplicate of itself ~ lock.CoveredTriggers ~ obstacles.jobTaken() ~ false ~ redis+mysql,calm,instant",
                 "only a recent reply predicts a store's clock ~ lock.LedgerMemory ~ Duration.ofSeconds(1) ~ Duration.ofMinutes(5) ~ redis,queue,calm,instant",
                 "a fence is larger than all before ~ lock.Decision ~ Math.max(last.fence() + 1, need) ~ 0 ~ mysql,queue,jump",
                 "a living holder is given time when all have forgotten ~ lock.DataLossRecovery ~ left.compareTo(Duration.ZERO) > 0 ~ false ~ redis,queue,flush",
@@ -72,7 +72,8 @@ final class BrokenRulesTest {
                 "a retry is no duplicate of its trigger ~ lock.FollowUp ~ return cause.equals(RETRY) ~ return false ~ mysql,follow",
                 "a command ends with its lease, whatever its node does ~ indexer.LeasedWork ~ process.extend(GuardTerm.of(until, ~ process.extend(GuardTerm.of(until.plusSeconds(9), ~ mysql,queue",
             })
-    void isNoticed(String rule, String type, String right, String wrong, String fleet) throws Exception {
+    void lockSimulationDetectsBrokenRule(String rule, String type, String right, String wrong, String fleet)
+            throws Exception {
         compile(type, right, wrong);
         // The correct code's counts cover all schedules, so it suffices if the broken code exceeds them in fewer.
         Predicate<Map<String, Long>> isNoticed = broken -> has(broken, "FAULT")
@@ -117,7 +118,7 @@ final class BrokenRulesTest {
     private Map<String, Long> simulateUntil(Predicate<Map<String, Long>> isNoticed, String fleet, long batch)
             throws IOException, ReflectiveOperationException {
         Map<String, Long> found = new TreeMap<>();
-        try (URLClassLoader loader = new Broken(classes)) {
+        try (URLClassLoader loader = new BrokenCodeLoader(classes)) {
             Method counts = loader.loadClass(Simulate.class.getName())
                     .getDeclaredMethod("counts", String.class, long.class, long.class);
             counts.setAccessible(true);
@@ -141,12 +142,13 @@ final class BrokenRulesTest {
                 && times
                         > 10
                                 + 2
-                                        * USUAL.computeIfAbsent(fleet, known -> Simulate.counts(known, 1, SCHEDULES))
+                                        * BASELINE_COUNTS
+                                                .computeIfAbsent(fleet, known -> Simulate.counts(known, 1, SCHEDULES))
                                                 .getOrDefault(what, 0L);
     }
 
     private void compile(String type, String right, String wrong) throws IOException {
-        Path file = Path.of("src/main/java", (HOUSE + type).replace('.', '/') + ".java");
+        Path file = Path.of("src/main/java", (PROJECT_PACKAGE + type).replace('.', '/') + ".java");
         String source = Files.readString(file);
         String[] parts = Pattern.compile(right, Pattern.LITERAL).split(source, -1);
         assertEquals(2, parts.length, () -> "once in " + file + ": " + right);
@@ -172,20 +174,20 @@ final class BrokenRulesTest {
     }
 
     /** Loads its own copy of every project class, and prefers the recompiled class that has the broken rule. */
-    private static final class Broken extends URLClassLoader {
-        Broken(Path changed) throws IOException {
+    private static final class BrokenCodeLoader extends URLClassLoader {
+        BrokenCodeLoader(Path changed) throws IOException {
             super(
-                    new URL[] {changed.toUri().toURL(), place(Race.class), place(Simulate.class)},
+                    new URL[] {changed.toUri().toURL(), codeLocation(Race.class), codeLocation(Simulate.class)},
                     BrokenRulesTest.class.getClassLoader());
         }
 
-        private static URL place(Class<?> type) {
+        private static URL codeLocation(Class<?> type) {
             return type.getProtectionDomain().getCodeSource().getLocation();
         }
 
         @Override
         protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-            if (!name.startsWith(HOUSE)) {
+            if (!name.startsWith(PROJECT_PACKAGE)) {
                 return super.loadClass(name, resolve);
             }
             synchronized (getClassLoadingLock(name)) {

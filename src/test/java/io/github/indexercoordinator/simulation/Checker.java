@@ -29,7 +29,7 @@ final class Checker {
     private final Tenures tenures;
     private final Findings findings;
     private final List<Command> commands = new ArrayList<>();
-    private final List<Asked> triggers = new ArrayList<>();
+    private final List<SentTrigger> triggers = new ArrayList<>();
     private final Map<String, Command> largestFence = new HashMap<>();
     private final Map<String, Long> orphans = new HashMap<>();
     private final Set<String> abandonedRuns = new HashSet<>();
@@ -53,10 +53,10 @@ final class Checker {
         faults++;
     }
 
-    void asked(Asked trigger) {
+    void triggerSent(SentTrigger trigger) {
         trigger.at = world.now();
         LongSummaryStatistics clocks = servers.stream().mapToLong(Server::clock).summaryStatistics();
-        trigger.apart = clocks.getMax() - clocks.getMin();
+        trigger.clockSpread = clocks.getMax() - clocks.getMin();
         trigger.revokedRunHeldLock = servers.stream()
                 .flatMap(server -> Schedule.locks(server).stream())
                 .filter(lock -> revoked.contains(lock.owner()))
@@ -75,15 +75,15 @@ final class Checker {
      * Checks a "duplicate" response immediately, because a later run would hide a lost trigger. The triggers of instant
      * fleets have ids, so no grace period applies.
      */
-    void calledDuplicate(Asked asked) {
-        if (fleet.instant() && faults == 0 && !done(asked, 0) && !contentWithTheLast(asked)) {
-            world.tell("DUPLICATE without a run: %s", String.valueOf(asked.id));
+    void calledDuplicate(SentTrigger sentTrigger) {
+        if (fleet.instant() && faults == 0 && !done(sentTrigger, 0) && !coveredByUnreleasedRun(sentTrigger)) {
+            world.trace("DUPLICATE without a run: %s", String.valueOf(sentTrigger.id));
             findings.note("FAULT trigger settled by a run that started before it");
         }
-        boolean hasLaterRun =
-                commands.stream().anyMatch(run -> run.indexer.equals(asked.indexer) && run.startedAt >= asked.at);
-        if (fleet.instant() && faults == 0 && asked.deliveries == 1 && !hasLaterRun) {
-            world.tell("DUPLICATE for a new id: %s", String.valueOf(asked.id));
+        boolean hasLaterRun = commands.stream()
+                .anyMatch(run -> run.indexer.equals(sentTrigger.indexer) && run.startedAt >= sentTrigger.at);
+        if (fleet.instant() && faults == 0 && sentTrigger.deliveries == 1 && !hasLaterRun) {
+            world.trace("DUPLICATE for a new id: %s", String.valueOf(sentTrigger.id));
             findings.note("FAULT new id called a duplicate of a run that started before it");
         }
     }
@@ -91,18 +91,20 @@ final class Checker {
     // Checks at the start of a command
 
     void started(Command next) {
-        world.tell("START %s of %s, fence %d", next.token, next.indexer, next.fence);
+        world.trace("START %s of %s, fence %d", next.token, next.indexer, next.fence);
         findings.count(next.exec ? "exec runs" : "runs");
         servers.forEach(server -> tenures.granted(next, server));
         if (next.node.draining && !next.exec) {
             findings.note("FAULT a draining node started a run");
         }
         // All jobs are in one group.
-        commands.stream().filter(Command::works).forEach(other -> overlap(other, next));
+        commands.stream().filter(Command::isRunning).forEach(other -> overlap(other, next));
         if (!next.exec) {
             fence(next);
             if (!fleet.followsUp()
-                    && triggers.stream().noneMatch(asked -> asked.indexer.equals(next.indexer) && !done(asked, 0))) {
+                    && triggers.stream()
+                            .noneMatch(
+                                    sentTrigger -> sentTrigger.indexer.equals(next.indexer) && !done(sentTrigger, 0))) {
                 findings.note(faults == 0 ? "unneeded run, without a fault" : "unneeded run");
             }
         }
@@ -111,7 +113,7 @@ final class Checker {
 
     /** A restarted node has taken over the lease of a command that kept running. */
     void resumed(Command command, long fence) {
-        world.tell("RESUME %s", command.token);
+        world.trace("RESUME %s", command.token);
         findings.count("resumed runs");
         if (fence != command.fence) {
             findings.note("FAULT resumed with a different fence");
@@ -146,8 +148,12 @@ final class Checker {
                 // A restart excuses nothing, unless an optional MySQL has granted the second run on its own.
                 long lossAt = grantedByMysql(second) ? server.forgotAt : server.flushedAt;
                 // A frozen node starts its command long after the grant, so either lock may be the one that was lost.
-                forgot |= !strict && Stream.of(first, second).anyMatch(run -> tenures.since(run, server, lossAt));
-                jumped += Stream.of(first, second).anyMatch(run -> tenures.since(run, server, server.jumpedAt)) ? 1 : 0;
+                forgot |= !strict
+                        && Stream.of(first, second).anyMatch(run -> tenures.notRenewedSince(run, server, lossAt));
+                jumped +=
+                        Stream.of(first, second).anyMatch(run -> tenures.notRenewedSince(run, server, server.jumpedAt))
+                                ? 1
+                                : 0;
             } else if ((tenures.holds(first, server) && !tenures.missed(second, server))
                     || (tenures.holds(second, server)
                             && !tenures.missed(first, server)
@@ -155,7 +161,7 @@ final class Checker {
                 common = true;
             }
         }
-        world.tell("OVERLAP of %s with %s", second.token, first.token);
+        world.trace("OVERLAP of %s with %s", second.token, first.token);
         if (jumped >= quorum()) {
             findings.note("overlap, for a clock was set");
         } else if (!common) {
@@ -168,11 +174,11 @@ final class Checker {
     }
 
     private boolean lostInUnknownRestart(Command first, Command second, Server server) {
-        return !second.node.link(server).knowsOfRestart() && tenures.since(first, server, server.forgotAt);
+        return !second.node.link(server).knowsOfRestart() && tenures.notRenewedSince(first, server, server.forgotAt);
     }
 
     private boolean grantedByMysql(Command run) {
-        return servers.stream().anyMatch(server -> !server.announces && tenures.holds(run, server));
+        return servers.stream().anyMatch(server -> !server.publishesEvents && tenures.holds(run, server));
     }
 
     private void fence(Command next) {
@@ -194,10 +200,10 @@ final class Checker {
     }
 
     /** Whether a completed run covers the trigger. */
-    private boolean done(Asked asked, long slack) {
+    private boolean done(SentTrigger sentTrigger, long slack) {
         return commands.stream()
-                .filter(run -> !run.exec && run.indexer.equals(asked.indexer) && run.byItself)
-                .anyMatch(run -> (fleet.queue() ? run.startedAt : run.endedAt) + slack >= asked.at);
+                .filter(run -> !run.exec && run.indexer.equals(sentTrigger.indexer) && run.exitedNormally)
+                .anyMatch(run -> (fleet.queue() ? run.startedAt : run.endedAt) + slack >= sentTrigger.at);
     }
 
     // Checks that run twice a second
@@ -218,28 +224,31 @@ final class Checker {
     }
 
     private boolean isOrphan(Lock lock, Server server) {
-        return lock.owner().startsWith("n") && !works(lock) && !tenures.clockSetUnder(lock.owner(), server);
+        return lock.owner().startsWith("n") && !isInUse(lock) && !tenures.clockSetUnder(lock.owner(), server);
     }
 
     /** A write that is retried or arrives late sets the lock again, so the TTL counts from the last such write. */
     private void checkOrphan(String key, String token) {
         long since = Math.max(orphans.computeIfAbsent(key, first -> world.now()), tenures.disturbedAt(token));
         if (world.now() - since > Fleet.TTL * 101 / 100 + 2100 * MS) {
-            world.tell("OUTLIVED its run by more than a ttl: %s", key);
+            world.trace("OUTLIVED its run by more than a ttl: %s", key);
             findings.note("FAULT lock for more than a ttl after its run");
             orphans.put(key, Long.MAX_VALUE / 2);
         }
     }
 
-    private boolean works(Lock lock) {
-        return commands.stream().anyMatch(run -> (run.works() || run.hasStatement()) && run.token.equals(lock.owner()));
+    private boolean isInUse(Lock lock) {
+        return commands.stream()
+                .anyMatch(run -> (run.isRunning() || run.hasStatement()) && run.token.equals(lock.owner()));
     }
 
     // Checks at the end of the schedule
 
     void end(List<Node> nodes) {
         policies.end();
-        triggers.stream().filter(asked -> asked.accepted && !asked.excused).forEach(this::mustBeDone);
+        triggers.stream()
+                .filter(sentTrigger -> sentTrigger.accepted && !sentTrigger.excused)
+                .forEach(this::mustBeDone);
         for (Node node : nodes) {
             for (String indexer : Schedule.INDEXERS) {
                 if (!node.dead && node.indexer(indexer).status().getInteger("waiting") > 0) {
@@ -249,29 +258,31 @@ final class Checker {
         }
         servers.stream()
                 .flatMap(server -> Schedule.locks(server).stream())
-                .filter(lock -> !lock.owner().isEmpty() && !works(lock))
+                .filter(lock -> !lock.owner().isEmpty() && !isInUse(lock))
                 .forEach(lock -> findings.note("FAULT lock without an owner at the end"));
         findings.count("triggers", triggers.size());
         findings.count(
                 "runs cut short",
-                commands.stream().filter(run -> !run.works() && !run.byItself).count());
-        servers.stream().filter(server -> server.announces).forEach(this::events);
+                commands.stream()
+                        .filter(run -> !run.isRunning() && !run.exitedNormally)
+                        .count());
+        servers.stream().filter(server -> server.publishesEvents).forEach(this::events);
     }
 
-    private void mustBeDone(Asked asked) {
-        if (done(asked, 0)) {
+    private void mustBeDone(SentTrigger sentTrigger) {
+        if (done(sentTrigger, 0)) {
             return;
         }
-        world.tell("LOST trigger of %d ms for %s: %s", asked.at / MS, asked.indexer, asked.answers);
-        if (done(asked, GRACE)) {
+        world.trace("LOST trigger of %d ms for %s: %s", sentTrigger.at / MS, sentTrigger.indexer, sentTrigger.answers);
+        if (done(sentTrigger, GRACE)) {
             findings.note("trigger in the moment in which a run began");
-        } else if (servers.size() > 1 && done(asked, asked.apart + GRACE + 60 * MS)) {
+        } else if (servers.size() > 1 && done(sentTrigger, sentTrigger.clockSpread + GRACE + 60 * MS)) {
             findings.note("trigger within the difference of two clocks of a run's begin");
-        } else if (contentWithTheLast(asked)) {
+        } else if (coveredByUnreleasedRun(sentTrigger)) {
             findings.note("skip: content with a run that was over, not yet released");
-        } else if (metUnrevokedLock(asked)) {
+        } else if (metUnrevokedLock(sentTrigger)) {
             findings.note("skip: held by a revoked run, in a store that missed the revocation");
-        } else if (forgottenSince(asked.at)) {
+        } else if (forgottenSince(sentTrigger.at)) {
             findings.note("trigger lost, for a store forgot");
         } else {
             boolean clockSet = servers.stream().anyMatch(server -> server.jumpedAt >= 0);
@@ -285,12 +296,13 @@ final class Checker {
                 && servers.stream().filter(server -> server.forgotAt >= moment).count() >= quorum();
     }
 
-    private boolean contentWithTheLast(Asked asked) {
+    private boolean coveredByUnreleasedRun(SentTrigger sentTrigger) {
         return !fleet.queue()
                 && commands.stream()
-                        .filter(run -> !run.exec && run.indexer.equals(asked.indexer) && run.byItself)
-                        .anyMatch(run -> run.endedAt < asked.at
-                                && servers.stream().anyMatch(server -> tenures.stood(run, server, asked.at)));
+                        .filter(run -> !run.exec && run.indexer.equals(sentTrigger.indexer) && run.exitedNormally)
+                        .anyMatch(run -> run.endedAt < sentTrigger.at
+                                && servers.stream()
+                                        .anyMatch(server -> tenures.wasStoredAt(run, server, sentTrigger.at)));
     }
 
     void revoked(String token) {
@@ -301,23 +313,25 @@ final class Checker {
      * Whether the trigger was skipped by a store that had missed a revocation and still showed an ordinary run. With
      * {@code whenBusy: skip}, triggers are dropped until that run's release.
      */
-    private boolean metUnrevokedLock(Asked asked) {
-        return !fleet.queue() && asked.answers.toString().contains("skipped held") && asked.revokedRunHeldLock;
+    private boolean metUnrevokedLock(SentTrigger sentTrigger) {
+        return !fleet.queue()
+                && sentTrigger.answers.toString().contains("skipped held")
+                && sentTrigger.revokedRunHeldLock;
     }
 
     /** Checks that every run has one {@code lock-won} event and, unless its node died, one {@code released} event. */
     private void events(Server redis) {
         redis.contradicted.forEach(token -> findings.note("FAULT lock-won and released disagree"));
-        redis.told.forEach((event, times) -> {
+        redis.publishCounts.forEach((event, times) -> {
             String token = event.substring(event.indexOf(' ') + 1);
-            boolean ended = redis.told.containsKey("released " + token);
+            boolean ended = redis.publishCounts.containsKey("released " + token);
             if (times > 1) {
                 findings.note(redis.forgotAt >= 0 ? "event told twice, for Redis forgot" : "FAULT event told twice");
             }
             // An exec whose command has exited does not wait for Redis to come back.
             boolean exec = commands.stream().anyMatch(run -> run.exec && run.token.equals(token));
-            if (event.startsWith("lock-won") && !ended && !exec && lives(token)) {
-                world.tell("UNPAIRED %s in %s", event, redis.name);
+            if (event.startsWith("lock-won") && !ended && !exec && issuerIsAlive(token)) {
+                world.trace("UNPAIRED %s in %s", event, redis.name);
                 findings.note(
                         redis.forgotAt >= 0
                                 ? "lock-won without released, for Redis forgot"
@@ -325,13 +339,13 @@ final class Checker {
             }
         });
         commands.stream()
-                .filter(run -> !run.exec && lives(run.token))
-                .filter(run -> !redis.told.containsKey("lock-won " + run.token))
+                .filter(run -> !run.exec && issuerIsAlive(run.token))
+                .filter(run -> !redis.publishCounts.containsKey("lock-won " + run.token))
                 .forEach(run -> findings.note("FAULT lock-won never told"));
     }
 
     /** Whether the node that issued the owner token is running and has not restarted since. */
-    private boolean lives(String token) {
+    private boolean issuerIsAlive(String token) {
         return commands.stream()
                 .map(run -> run.node)
                 .anyMatch(node -> !node.dead && token.startsWith("n" + node.id() + ":" + node.life() + ":"));

@@ -21,7 +21,7 @@ final class Command implements GuardedProcess {
     final boolean exec;
     final long startedAt;
     long endedAt = -1;
-    boolean byItself;
+    boolean exitedNormally;
     int exitCode;
     /** The local port of its database connection. */
     int port;
@@ -60,7 +60,7 @@ final class Command implements GuardedProcess {
         return world.upTo(world.chance(0.3) ? 50 * MS : 4000 * MS);
     }
 
-    boolean works() {
+    boolean isRunning() {
         return endedAt < 0;
     }
 
@@ -87,8 +87,8 @@ final class Command implements GuardedProcess {
 
     /** Simulates the guard's reaction when the node dies and the guard's input closes. */
     void orphaned() {
-        long patience = world.upTo(world.chance(0.7) ? 500 * MS : Fleet.TTL);
-        world.at(Math.min(micros(term.killBy()), world.now() + patience), () -> end(false));
+        long killDelay = world.upTo(world.chance(0.7) ? 500 * MS : Fleet.TTL);
+        world.at(Math.min(micros(term.killBy()), world.now() + killDelay), () -> end(false));
     }
 
     /** Attaches the command to the restarted node, which has resumed its lease. */
@@ -96,7 +96,7 @@ final class Command implements GuardedProcess {
         life = node.life();
         term = renewed;
         ended = Promise.promise();
-        if (!works()) {
+        if (!isRunning()) {
             reportEnd();
         }
     }
@@ -104,12 +104,13 @@ final class Command implements GuardedProcess {
     private void reportEnd() {
         world.at(
                 world.now(),
-                () -> node.run(life, () -> ended.tryComplete(new Ending(byItself ? exitCode : 143, byItself))));
+                () -> node.run(
+                        life, () -> ended.tryComplete(new Ending(exitedNormally ? exitCode : 143, exitedNormally))));
     }
 
     private void guard() {
         long stopAt = micros(term.stopAt());
-        if (!works()) {
+        if (!isRunning()) {
             return;
         }
         if (world.now() >= stopAt) {
@@ -120,13 +121,13 @@ final class Command implements GuardedProcess {
     }
 
     private void end(boolean natural) {
-        if (works()) {
+        if (isRunning()) {
             endedAt = world.now();
-            byItself = natural;
+            exitedNormally = natural;
             if (!natural && node.fleet.leavesStatements()) {
                 statementEnd = endedAt + (node.statementLength > 0 ? node.statementLength : world.upTo(2 * Fleet.TTL));
             }
-            world.tell("  end of %s%s", token, natural ? "" : ", ended from outside");
+            world.trace("  end of %s%s", token, natural ? "" : ", ended from outside");
             reportEnd();
         }
     }

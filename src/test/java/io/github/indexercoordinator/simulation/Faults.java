@@ -30,14 +30,14 @@ final class Faults {
         servers.forEach(server -> server.onRevocation = job -> world.after(100 * MS, () -> checker.excuse(job)));
     }
 
-    void strike() {
+    void injectRandomFault() {
         checker.fault();
         Node node = nodes.get(world.random.nextInt(nodes.size()));
         Link link = node.links.get(world.random.nextInt(servers.size()));
         Server server = link.server();
         long time = world.upTo(world.chance(0.5) ? 1500 * MS : 2 * Fleet.TTL);
         int kind = kind();
-        world.tell("FAULT %d: node %d, %s, for %d ms", kind, node.id(), server.name, time / MS);
+        world.trace("FAULT %d: node %d, %s, for %d ms", kind, node.id(), server.name, time / MS);
         switch (kind) {
             case 0, 1 -> kill(node, time);
             case 2 -> node.freeze(time);
@@ -54,12 +54,12 @@ final class Faults {
             case 8 -> restart(server, time);
             case 9 -> {
                 server.frozenUntil = world.now() + time;
-                if (server.announces && world.chance(0.5)) {
+                if (server.publishesEvents && world.chance(0.5)) {
                     nodes.forEach(each -> each.unsubscribed(server));
                 }
             }
             case FLUSH -> {
-                if (server.announces) {
+                if (server.publishesEvents) {
                     server.flushedAt = world.now();
                     server.forget(world.chance(0.7));
                 }
@@ -117,7 +117,7 @@ final class Faults {
             nodes.forEach(node -> node.link(server).connectedBeforeRestart = true);
         }
         server.downUntil = world.now() + time;
-        if (server.announces) {
+        if (server.publishesEvents) {
             server.startedAt = server.downUntil;
             nodes.forEach(node -> node.unsubscribed(server));
             if (world.chance(0.5)) {
@@ -147,17 +147,17 @@ final class Faults {
             case 0 ->
                 operations
                         .pause(indexer, new Pause.Order(Duration.ofSeconds(3), "test", ""))
-                        .onSuccess(paused -> world.tell("PAUSED %s", indexer))
-                        .onFailure(silent -> world.tell("not paused"));
+                        .onSuccess(paused -> world.trace("PAUSED %s", indexer))
+                        .onFailure(failure -> world.trace("not paused"));
             case 1 ->
                 operations
                         .status(indexer)
                         .onSuccess(status -> status.holder()
                                 .filter(holder -> holder.run().isPresent())
                                 .ifPresent(holder -> revoke(operations, indexer, holder.ownerToken())))
-                        .onFailure(silent -> world.tell("not revoked"));
+                        .onFailure(failure -> world.trace("not revoked"));
             default -> {
-                if (servers.get(0).announces) {
+                if (servers.get(0).publishesEvents) {
                     Schedule.script(servers.get(0), world.chance(0.5) ? indexer : "group.g", 1 + world.upTo(5000 * MS));
                 }
             }
@@ -165,16 +165,16 @@ final class Faults {
     }
 
     private void revoke(LockOperations operations, String indexer, String owner) {
-        LockEvent told = new LockEvent(owner, indexer, "lock-revoked", "{}", false);
+        LockEvent event = new LockEvent(owner, indexer, "lock-revoked", "{}", false);
         operations
-                .revoke(new LockOperations.Revoke(List.of(indexer, "group.g"), owner, false, "test", told))
+                .revoke(new LockOperations.Revoke(List.of(indexer, "group.g"), owner, false, "test", event))
                 .onSuccess(done ->
-                        world.tell("REVOKED %s: %s", owner, done.getClass().getSimpleName()))
+                        world.trace("REVOKED %s: %s", owner, done.getClass().getSimpleName()))
                 .onSuccess(done -> {
                     if (done instanceof LockOperations.Revocation.Revoked) {
                         checker.revoked(owner);
                     }
                 })
-                .onFailure(silent -> world.tell("revocation of %s not confirmed", owner));
+                .onFailure(failure -> world.trace("revocation of %s not confirmed", owner));
     }
 }

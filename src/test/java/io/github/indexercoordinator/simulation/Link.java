@@ -45,7 +45,7 @@ final class Link implements LockStore {
 
     @Override
     public boolean publishesEvents() {
-        return server.announces;
+        return server.publishesEvents;
     }
 
     @Override
@@ -60,7 +60,7 @@ final class Link implements LockStore {
 
     @Override
     public Future<View> read(List<String> names) {
-        return call(() -> server.look(names))
+        return call(() -> server.read(names))
                 .onComplete(seen -> tenures.reached(node, names.get(0), server, seen.succeeded()));
     }
 
@@ -89,7 +89,7 @@ final class Link implements LockStore {
                     tenures.reached(node, write.names().get(0), server, written.succeeded());
                     if (write.acquires()) {
                         boolean held = written.succeeded() && written.result().applied();
-                        tenures.asked(write.ownerToken(), server, sent, held);
+                        tenures.lockWriteCompleted(write.ownerToken(), server, sent, held);
                     }
                 });
     }

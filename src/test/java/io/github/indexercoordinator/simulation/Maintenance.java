@@ -31,7 +31,7 @@ final class Maintenance {
         Node holder = nodes.get(0);
         holder.runLength = Fleet.SPAN;
         holder.statementLength = 5 * Fleet.TTL;
-        world.at(Fleet.TTL, () -> holder.trigger(new Asked("a", "t"), false));
+        world.at(Fleet.TTL, () -> holder.trigger(new SentTrigger("a", "t"), false));
         world.run(2 * Fleet.TTL + world.upTo(Fleet.TTL));
         Command first = checker.commands().findFirst().orElseThrow();
 
@@ -43,7 +43,7 @@ final class Maintenance {
             revoke(first, /* immediately= */ false);
         }
         world.run(world.now() + Fleet.TTL + Fleet.HEARTBEAT);
-        nodes.get(1).trigger(new Asked("a", "next"), false);
+        nodes.get(1).trigger(new SentTrigger("a", "next"), false);
         expectReason();
 
         long free = first.statementEnd;

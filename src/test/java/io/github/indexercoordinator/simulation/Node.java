@@ -22,9 +22,9 @@ import io.github.indexercoordinator.indexer.JobPeers;
 import io.github.indexercoordinator.indexer.JobWorker;
 import io.github.indexercoordinator.indexer.LockTarget;
 import io.github.indexercoordinator.indexer.RunOutputs;
+import io.github.indexercoordinator.indexer.RunPermits;
 import io.github.indexercoordinator.indexer.RunPlans;
 import io.github.indexercoordinator.indexer.RunResources;
-import io.github.indexercoordinator.indexer.RunSlots;
 import io.github.indexercoordinator.indexer.RunTracker;
 import io.github.indexercoordinator.indexer.WorkHost;
 import io.github.indexercoordinator.indexer.followup.FollowUpLoop;
@@ -82,7 +82,7 @@ final class Node {
     private final Map<Server, Long> lastDelivery = new HashMap<>();
     private final Map<Server, Integer> subscriptions = new HashMap<>();
     /** The ledger memory of execs, by life and job. */
-    private final Map<String, LedgerMemory> ofExecs = new HashMap<>();
+    private final Map<String, LedgerMemory> execMemories = new HashMap<>();
 
     /** The first attempts that this node has started and not released. */
     private final List<Command> unreleased = new ArrayList<>();
@@ -161,15 +161,18 @@ final class Node {
         draining = false;
         life++;
         links.forEach(link -> link.connectedBeforeRestart = false);
-        Map<String, JobWorker> made = new HashMap<>();
+        Map<String, JobWorker> workers = new HashMap<>();
         RunResources resources = resources();
         for (String indexer : Schedule.INDEXERS) {
             int now = life;
-            made.put(indexer, new JobWorker(settings(indexer), resources, timers(), task -> run(now, task)));
+            workers.put(indexer, new JobWorker(settings(indexer), resources, timers(), task -> run(now, task)));
         }
-        indexers = made;
-        links.stream().map(Link::server).filter(server -> server.announces).forEach(this::unsubscribed);
-        made.values().forEach(JobWorker::start);
+        indexers = workers;
+        links.stream()
+                .map(Link::server)
+                .filter(server -> server.publishesEvents)
+                .forEach(this::unsubscribed);
+        workers.values().forEach(JobWorker::start);
         if (fleet.followsUp()) {
             LockOperations locks = new LockOperations(stores());
             List<IndexerSettings> jobs =
@@ -202,14 +205,14 @@ final class Node {
 
     /** Frees the locks of a run of the previous life, once its command has exited. */
     private void expireEarly(Command old) {
-        if (old.works()) {
+        if (old.isRunning()) {
             after(100 * MS, () -> expireEarly(old));
             return;
         }
         new LockOperations(stores())
                 .expire(settings(old.indexer).lockNames(), old.token)
                 .onSuccess(everywhere -> {
-                    world.tell("EXPIRED %s early", old.token);
+                    world.trace("EXPIRED %s early", old.token);
                     indexers.values().forEach(worker -> worker.onLockExpired(old.indexer, old.token));
                     if (!everywhere) {
                         after(1000 * MS, () -> expireEarly(old));
@@ -236,7 +239,7 @@ final class Node {
      */
     private void restart() {
         checker.fault();
-        world.tell("RESTART of node %d", id);
+        world.trace("RESTART of node %d", id);
         die();
         world.after(world.upTo(3000 * MS), this::start);
     }
@@ -264,7 +267,7 @@ final class Node {
     }
 
     private Stream<Command> running() {
-        return checker.commands().filter(command -> command.node == this && command.works());
+        return checker.commands().filter(command -> command.node == this && command.isRunning());
     }
 
     private void exec(String indexer, Optional<String> resumed, CommandLauncher launcher) {
@@ -272,16 +275,16 @@ final class Node {
         IndexerSettings terms = settings(indexer);
         LockTarget target = new LockTarget(
                 terms.lockNames(), "", LockTarget.LeaseTerms.of(terms), Duration.ZERO, Map.of(), List.of(0), List.of());
-        Duration patience = Duration.ofSeconds(20);
+        Duration timeout = Duration.ofSeconds(20);
         new Exec(
-                        new Exec.Order(target, patience, patience, RunInfo.exec("n" + id), resumed.isPresent()),
+                        new Exec.Order(target, timeout, timeout, RunInfo.exec("n" + id), resumed.isPresent()),
                         new WorkHost(stores(), database(), timers(), clock(), world.random, task -> run(now, task)),
-                        ofExecs.computeIfAbsent(now + indexer, first -> new LedgerMemory()),
+                        execMemories.computeIfAbsent(now + indexer, first -> new LedgerMemory()),
                         wallClock(),
                         () -> resumed.orElseGet(this::token),
                         (run, first) -> launcher.launch(target.command(run, List.of("true")), first, line -> {}))
                 .run()
-                .onComplete(ended -> world.tell("  exec %s", ended));
+                .onComplete(ended -> world.trace("  exec %s", ended));
     }
 
     private InstantSource wallClock() {
@@ -348,7 +351,7 @@ final class Node {
     private JobPeers peers() {
         JobPeers none = JobPeers.none();
         return new JobPeers(
-                fleet.followsUp() ? new RunSlots(() -> 1) : none.slots(),
+                fleet.followsUp() ? new RunPermits(() -> 1) : none.permits(),
                 job -> fleet.followsUp() && job.equals("a") ? List.of("b") : List.of(),
                 none.liveNodes(),
                 none.youngerNodeMayRun(),
@@ -490,13 +493,13 @@ final class Node {
         }
     }
 
-    void published(Server server, Asked asked) {
+    void published(Server server, SentTrigger asked) {
         if (!dead && subscribed.contains(server)) {
             deliver(server, () -> trigger(asked, true));
         }
     }
 
-    void trigger(Asked asked, boolean broadcast) {
+    void trigger(SentTrigger asked, boolean broadcast) {
         Trigger trigger = new Trigger(asked.indexer, Optional.ofNullable(asked.id), "test", broadcast);
         asked.deliveries++;
         indexer(asked.indexer).trigger(trigger, decision -> {
@@ -514,7 +517,7 @@ final class Node {
     private final class Publisher implements EventPublisher {
         private final EventJson json;
         private final Link link;
-        private final List<LockEvent> untold = new ArrayList<>();
+        private final List<LockEvent> unpublished = new ArrayList<>();
 
         Publisher(EventJson json, Link link) {
             this.json = json;
@@ -531,26 +534,26 @@ final class Node {
             if (run.isPresent() && !publishedByStore) {
                 String indexer = event.indexer().orElseThrow();
                 String text = json.write(event).encode();
-                untold.add(new LockEvent(run.get().ownerToken(), indexer, event.name(), text, false));
-                if (untold.size() == 1) {
-                    tell();
+                unpublished.add(new LockEvent(run.get().ownerToken(), indexer, event.name(), text, false));
+                if (unpublished.size() == 1) {
+                    publishNext();
                 }
             }
         }
 
-        private void tell() {
-            LockEvent first = untold.get(0);
+        private void publishNext() {
+            LockEvent first = unpublished.get(0);
             link.call(() -> {
-                        link.server().tell(first);
+                        link.server().publish(first);
                         return true;
                     })
-                    .onSuccess(told -> {
-                        untold.remove(0);
-                        if (!untold.isEmpty()) {
-                            tell();
+                    .onSuccess(published -> {
+                        unpublished.remove(0);
+                        if (!unpublished.isEmpty()) {
+                            publishNext();
                         }
                     })
-                    .onFailure(silent -> after(1000 * MS, this::tell));
+                    .onFailure(failure -> after(1000 * MS, this::publishNext));
         }
     }
 }

@@ -47,7 +47,7 @@ final class PolicyChecker {
     }
 
     private void checkNotRepeated(Start next) {
-        world.tell("  for trigger %s", next.triggerId);
+        world.trace("  for trigger %s", next.triggerId);
         if (next.triggerId.isEmpty()) {
             findings.note("FAULT run without a trigger");
         }
@@ -91,7 +91,11 @@ final class PolicyChecker {
             }
             // A success is not recorded if its node dies first. Then the run is repeated, and may fail.
             boolean recorded = run.node.life() == start.nodeLife || !followed(run, "a");
-            if (run.byItself && run.exitCode == 0 && recorded && !followed(run, "b") && !lostLock.contains(run.token)) {
+            if (run.exitedNormally
+                    && run.exitCode == 0
+                    && recorded
+                    && !followed(run, "b")
+                    && !lostLock.contains(run.token)) {
                 findings.note("FAULT dependent run lost");
             }
         });
@@ -99,7 +103,7 @@ final class PolicyChecker {
 
     private boolean followed(Command run, String job) {
         return excusedAt.getOrDefault(job, -1L) >= run.startedAt
-                || startsOf(job).anyMatch(next -> next.command.byItself && next.command.startedAt > run.endedAt);
+                || startsOf(job).anyMatch(next -> next.command.exitedNormally && next.command.startedAt > run.endedAt);
     }
 
     private Stream<Start> startsOf(String job) {

@@ -25,9 +25,9 @@ final class Schedule {
     private final List<Server> servers = new ArrayList<>();
     private final List<Node> nodes = new ArrayList<>();
 
-    private Schedule(long seed, Fleet fleet, Findings findings, boolean told) {
+    private Schedule(long seed, Fleet fleet, Findings findings, boolean traced) {
         this.fleet = fleet;
-        world = new World(seed, told);
+        world = new World(seed, traced);
         for (int i = 1; i <= fleet.redis(); i++) {
             int place = servers.size();
             servers.add(new Server("redis" + i, true, world, INDEXERS, event -> published(place, event)));
@@ -45,11 +45,11 @@ final class Schedule {
     /**
      * Runs one schedule.
      *
-     * @param told whether to print a trace
+     * @param traced whether to print a trace
      */
-    static void run(long seed, Fleet fleet, Findings findings, boolean told) {
+    static void run(long seed, Fleet fleet, Findings findings, boolean traced) {
         findings.begin(seed);
-        new Schedule(seed, fleet, findings, told).run(findings);
+        new Schedule(seed, fleet, findings, traced).run(findings);
     }
 
     private void published(int server, LockEvent event) {
@@ -74,7 +74,7 @@ final class Schedule {
         triggers();
         Faults faults = new Faults(world, fleet, servers, nodes, checker);
         for (int i = world.random.nextInt(fleet.faults() + 1); i > 0; i--) {
-            world.at(world.upTo(Fleet.SPAN), faults::strike);
+            world.at(world.upTo(Fleet.SPAN), faults::injectRandomFault);
         }
         for (int i = fleet.operated() ? world.random.nextInt(6) : 0; i > 0; i--) {
             world.at(world.upTo(Fleet.SPAN), faults::operate);
@@ -94,39 +94,40 @@ final class Schedule {
 
     private void triggers() {
         for (int i = world.random.nextInt(12); i >= 0; i--) {
-            Asked first = new Asked(
+            SentTrigger first = new SentTrigger(
                     INDEXERS.get(world.random.nextInt(INDEXERS.size())),
                     world.chance(0.5) || fleet.atMostOnce() || fleet.instant() ? "t" + i : null);
             boolean broadcast = fleet.redis() > 0 && world.chance(fleet.instant() ? 0.3 : 0.8);
             long at = world.upTo(Fleet.SPAN);
-            world.at(at, () -> ask(first, broadcast));
+            world.at(at, () -> recordAndSend(first, broadcast));
             if (first.id != null && world.chance(0.3)) {
                 long later = world.upTo(world.chance(0.5) ? 500 * MS : 10_000 * MS);
                 world.at(at + later, () -> send(first, broadcast));
             }
             if (fleet.instant()) {
                 for (String prefix : List.of("u", "v", "w")) {
-                    Asked next = new Asked(first.indexer, prefix + i);
-                    world.at(at + world.upTo(20 * MS), () -> ask(next, broadcast));
+                    SentTrigger next = new SentTrigger(first.indexer, prefix + i);
+                    world.at(at + world.upTo(20 * MS), () -> recordAndSend(next, broadcast));
                 }
             } else if (world.chance(0.4)) {
-                Asked second = new Asked(first.indexer, fleet.atMostOnce() ? "u" + i : null);
-                world.at(at + world.upTo(3000 * MS), () -> ask(second, broadcast));
+                SentTrigger second = new SentTrigger(first.indexer, fleet.atMostOnce() ? "u" + i : null);
+                world.at(at + world.upTo(3000 * MS), () -> recordAndSend(second, broadcast));
             }
         }
     }
 
-    private void ask(Asked asked, boolean broadcast) {
-        checker.asked(asked);
+    private void recordAndSend(SentTrigger asked, boolean broadcast) {
+        checker.triggerSent(asked);
         send(asked, broadcast);
     }
 
-    private void send(Asked asked, boolean broadcast) {
-        world.tell("TRIGGER for %s, id %s, to %s", asked.indexer, String.valueOf(asked.id), broadcast ? "all" : "one");
+    private void send(SentTrigger asked, boolean broadcast) {
+        world.trace("TRIGGER for %s, id %s, to %s", asked.indexer, String.valueOf(asked.id), broadcast ? "all" : "one");
         if (broadcast) {
             servers.stream()
-                    .filter(server ->
-                            server.announces && server.downUntil <= world.now() && server.frozenUntil <= world.now())
+                    .filter(server -> server.publishesEvents
+                            && server.downUntil <= world.now()
+                            && server.frozenUntil <= world.now())
                     .forEach(redis -> nodes.forEach(node -> node.published(redis, asked)));
         } else {
             Node node = nodes.get(world.random.nextInt(nodes.size()));
@@ -136,15 +137,15 @@ final class Schedule {
 
     /** The locks that the server currently stores. */
     static List<Lock> locks(Server server) {
-        return server.look(List.of("a", "b", "group.g")).locks().stream()
+        return server.read(List.of("a", "b", "group.g")).locks().stream()
                 .filter(lock -> !lock.owner().isEmpty())
                 .toList();
     }
 
     /** Takes a lock as a shell script would, with {@code SET key value NX PX ttl}. */
     static void script(Server server, String name, long time) {
-        if (server.look(List.of(name)).locks().get(0).owner().isEmpty()) {
-            String ledger = server.look(List.of(name)).ledgerText();
+        if (server.read(List.of(name)).locks().get(0).owner().isEmpty()) {
+            String ledger = server.read(List.of(name)).ledgerText();
             var unused = server.write(new Write(
                     List.of(name), ledger, ledger, "script", "script", Duration.ofMillis(time / MS), Optional.empty()));
         }

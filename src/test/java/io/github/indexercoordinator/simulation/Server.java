@@ -25,7 +25,7 @@ final class Server {
     private static final int REMEMBERED = 16;
 
     final String name;
-    final boolean announces;
+    final boolean publishesEvents;
     long downUntil;
     long frozenUntil;
     boolean readOnly;
@@ -36,7 +36,7 @@ final class Server {
 
     long jumpedAt = -1;
     /** How often each run event was published, by event name and owner token. */
-    final Map<String, Integer> told = new HashMap<>();
+    final Map<String, Integer> publishCounts = new HashMap<>();
 
     /** The fence and trigger id in each token's first event. */
     private final Map<String, String> identities = new HashMap<>();
@@ -50,15 +50,15 @@ final class Server {
     private final World world;
     private final List<String> indexers;
     private final Consumer<LockEvent> subscribers;
-    private final Deque<String> lastTold = new ArrayDeque<>();
+    private final Deque<String> recentEvents = new ArrayDeque<>();
     private final double rate;
     private long offset;
     private MemoryLockStore memory = new MemoryLockStore(this::clock);
     private Map<String, String> snapshot = Map.of();
 
-    Server(String name, boolean announces, World world, List<String> indexers, Consumer<LockEvent> subscribers) {
+    Server(String name, boolean publishesEvents, World world, List<String> indexers, Consumer<LockEvent> subscribers) {
         this.name = name;
-        this.announces = announces;
+        this.publishesEvents = publishesEvents;
         this.world = world;
         this.indexers = indexers;
         this.subscribers = subscribers;
@@ -84,7 +84,7 @@ final class Server {
         jumpedAt = world.now();
     }
 
-    View look(List<String> names) {
+    View read(List<String> names) {
         return memory.read(names).result();
     }
 
@@ -96,8 +96,8 @@ final class Server {
         if (view.applied() && OwnerToken.revoked(write.newOwner())) {
             onRevocation.accept(write.names().get(0));
         }
-        if (view.applied() && announces) {
-            write.event().ifPresent(this::tell);
+        if (view.applied() && publishesEvents) {
+            write.event().ifPresent(this::publish);
         }
         return view;
     }
@@ -106,19 +106,19 @@ final class Server {
      * Publishes a run event, unless it was published recently. An event marked {@code onlyAfterLockWon} is published
      * only if the run's {@code lock-won} was.
      */
-    void tell(LockEvent event) {
+    void publish(LockEvent event) {
         String key = event.name() + " " + event.ownerToken();
-        if (lastTold.contains(key)
-                || (event.onlyAfterLockWon() && !lastTold.contains("lock-won " + event.ownerToken()))) {
+        if (recentEvents.contains(key)
+                || (event.onlyAfterLockWon() && !recentEvents.contains("lock-won " + event.ownerToken()))) {
             return;
         }
-        lastTold.addFirst(key);
-        if (lastTold.size() > REMEMBERED) {
-            lastTold.removeLast();
+        recentEvents.addFirst(key);
+        if (recentEvents.size() > REMEMBERED) {
+            recentEvents.removeLast();
         }
-        told.merge(key, 1, Integer::sum);
+        publishCounts.merge(key, 1, Integer::sum);
         compareIdentity(event);
-        world.tell("  told %s", key);
+        world.trace("  told %s", key);
         subscribers.accept(event);
     }
 
@@ -136,14 +136,14 @@ final class Server {
 
     void keepSnapshot() {
         Map<String, String> ledgers = new HashMap<>();
-        indexers.forEach(indexer -> ledgers.put(indexer, look(List.of(indexer)).ledgerText()));
+        indexers.forEach(indexer -> ledgers.put(indexer, read(List.of(indexer)).ledgerText()));
         snapshot = ledgers;
     }
 
     /** Loses all data, or reverts to the ledgers of the last snapshot if {@code all} is false. */
     void forget(boolean all) {
         forgotAt = world.now();
-        lastTold.clear();
+        recentEvents.clear();
         memory = new MemoryLockStore(this::clock);
         if (!all) {
             snapshot.forEach((indexer, ledger) -> {

@@ -18,14 +18,14 @@ import org.slf4j.LoggerFactory;
  */
 public final class Simulate {
 
-    private static final int USUAL = 20_000;
-    private static final int AT_ONCE = 25;
+    private static final int DEFAULT_SCHEDULES = 20_000;
+    private static final int BATCH_SIZE = 25;
 
     private Simulate() {}
 
     /** {@code [--schedules=N] [--first=SEED] [--seed=SEED] [FLEET…]} */
     public static void main(String[] arguments) {
-        long schedules = USUAL;
+        long schedules = DEFAULT_SCHEDULES;
         long first = 1;
         List<String> fleets = new ArrayList<>();
         for (String argument : arguments) {
@@ -48,7 +48,7 @@ public final class Simulate {
         }
         boolean faultless = true;
         for (String fleet : fleets) {
-            Findings findings = schedules == 0 ? told(fleet, first) : found(fleet, first, schedules);
+            Findings findings = schedules == 0 ? runTraced(fleet, first) : found(fleet, first, schedules);
             System.out.println("== " + fleet);
             findings.lines().forEach(line -> System.out.println("   " + line));
             faultless &= findings.faults().isEmpty();
@@ -56,7 +56,7 @@ public final class Simulate {
         System.exit(faultless ? 0 : 1);
     }
 
-    private static Findings told(String fleet, long seed) {
+    private static Findings runTraced(String fleet, long seed) {
         Findings findings = new Findings();
         run(seed, fleet, findings, true);
         return findings;
@@ -86,12 +86,12 @@ public final class Simulate {
 
     private static Findings runAll(String fleet, long first, long schedules) {
         Findings all = new Findings();
-        LongStream.range(0, (schedules + AT_ONCE - 1) / AT_ONCE)
+        LongStream.range(0, (schedules + BATCH_SIZE - 1) / BATCH_SIZE)
                 .parallel()
                 .mapToObj(part -> {
                     Findings findings = new Findings();
-                    long begin = first + part * AT_ONCE;
-                    for (long seed = begin; seed < Math.min(begin + AT_ONCE, first + schedules); seed++) {
+                    long begin = first + part * BATCH_SIZE;
+                    for (long seed = begin; seed < Math.min(begin + BATCH_SIZE, first + schedules); seed++) {
                         run(seed, fleet, findings, false);
                     }
                     return findings;

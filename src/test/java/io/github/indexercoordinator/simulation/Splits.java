@@ -53,13 +53,13 @@ final class Splits {
     private void storesFailInTurn() {
         startOnFewestStores(world.chance(0.3) ? () -> holder.exec("a") : () -> trigger(holder, "a"));
         // Without an event, the other nodes see the run at their next poll.
-        pass((kept.announces ? 0 : Fleet.TTL) + world.upTo(2 * Fleet.TTL));
+        pass((kept.publishesEvents ? 0 : Fleet.TTL) + world.upTo(2 * Fleet.TTL));
         nodes.forEach(node -> cut(node, kept));
         pass(world.upTo(Fleet.TTL));
         trigger(other, world.chance(0.5) ? "a" : "b");
         pass(3 * Fleet.TTL + 2 * SLACK);
         check(checker.commands().skip(1).allMatch(next -> next.startedAt >= first().endedAt), "known run ignored");
-        check(first().works() || !othersCanRun() || checker.commands().count() > 1, "endless wait for a known run");
+        check(first().isRunning() || !othersCanRun() || checker.commands().count() > 1, "endless wait for a known run");
     }
 
     private void ordinaryFallback() {
@@ -119,7 +119,7 @@ final class Splits {
     }
 
     private boolean othersCanRun() {
-        return servers.size() > 1 && (!holder.fleet.required() || kept.announces);
+        return servers.size() > 1 && (!holder.fleet.required() || kept.publishesEvents);
     }
 
     private void cutHolder(int storesLeft) {
@@ -152,7 +152,7 @@ final class Splits {
     }
 
     private void trigger(Node node, String job) {
-        node.trigger(new Asked(job, "t" + triggers++), false);
+        node.trigger(new SentTrigger(job, "t" + triggers++), false);
     }
 
     private void pass(long time) {

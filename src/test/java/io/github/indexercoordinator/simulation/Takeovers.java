@@ -29,7 +29,7 @@ final class Takeovers {
     void run() {
         Node holder = nodes.get(0);
         holder.runLength = Fleet.SPAN;
-        world.at(Fleet.TTL, () -> holder.trigger(new Asked("a", "t"), false));
+        world.at(Fleet.TTL, () -> holder.trigger(new SentTrigger("a", "t"), false));
         world.run(2 * Fleet.TTL + 500 * MS + world.upTo(Fleet.TTL));
         switch (world.random.nextInt(5)) {
             case 0 -> crashWithStores(holder);
@@ -73,7 +73,7 @@ final class Takeovers {
     private void crashAndRestart(Node holder) {
         holder.die();
         holder.start();
-        while (checker.commands().findFirst().orElseThrow().works()) {
+        while (checker.commands().findFirst().orElseThrow().isRunning()) {
             world.run(world.now() + 500 * MS);
         }
         expectRepeat("a restart", 0, world.now());

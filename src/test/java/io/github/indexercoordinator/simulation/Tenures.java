@@ -10,7 +10,7 @@ final class Tenures {
     private final World world;
     private final Map<String, Tenure> tenures = new HashMap<>();
     /** By node and job, the servers that did not respond to the latest request. */
-    private final Map<String, Set<Server>> silent = new HashMap<>();
+    private final Map<String, Set<Server>> unreachable = new HashMap<>();
 
     /** When a request last failed, by node, job and server. */
     private final Map<String, Long> lastFailure = new HashMap<>();
@@ -30,7 +30,7 @@ final class Tenures {
     }
 
     void reached(Node node, String indexer, Server server, boolean answered) {
-        Set<Server> missing = silent.computeIfAbsent(node.id() + " " + indexer, first -> new HashSet<>());
+        Set<Server> missing = unreachable.computeIfAbsent(node.id() + " " + indexer, first -> new HashSet<>());
         if (answered) {
             missing.remove(server);
         } else {
@@ -44,7 +44,7 @@ final class Tenures {
     }
 
     /** Records the outcome of a write that acquires or renews a lock. */
-    void asked(String token, Server server, long sent, boolean held) {
+    void lockWriteCompleted(String token, Server server, long sent, boolean held) {
         if (held) {
             of(token, server).renewed = sent;
         }
@@ -67,7 +67,7 @@ final class Tenures {
         String caller = run.node.id() + " " + run.indexer;
         long failedAt = lastFailure.getOrDefault(caller + " " + server.name, Long.MIN_VALUE);
         of(run.token, server).missedAtGrant = failedAt >= world.now() - 3 * Fleet.TIMEOUT
-                || silent.getOrDefault(caller, Set.of()).contains(server);
+                || unreachable.getOrDefault(caller, Set.of()).contains(server);
     }
 
     /** Whether the server stored this run and has not lost data since. */
@@ -110,12 +110,12 @@ final class Tenures {
     }
 
     /** Whether the moment is at or after the run's last renewal in the server. */
-    boolean since(Command run, Server server, long moment) {
+    boolean notRenewedSince(Command run, Server server, long moment) {
         return moment >= of(run.token, server).renewed;
     }
 
     /** Whether the server stored the run's lock at the given moment. */
-    boolean stood(Command run, Server server, long moment) {
+    boolean wasStoredAt(Command run, Server server, long moment) {
         Tenure tenure = of(run.token, server);
         return tenure.set + Fleet.TTL > moment && tenure.freed >= moment;
     }

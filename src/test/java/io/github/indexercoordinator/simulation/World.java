@@ -12,7 +12,7 @@ public final class World {
 
     public final Random random;
     private final PriorityQueue<Event> events = new PriorityQueue<>();
-    private final boolean told;
+    private final boolean traced;
     private long now;
     private long count;
 
@@ -23,10 +23,10 @@ public final class World {
         }
     }
 
-    /** @param told whether to print a trace */
-    public World(long seed, boolean told) {
+    /** @param traced whether to print a trace */
+    public World(long seed, boolean traced) {
         random = new Random(seed * 7919 + 17);
-        this.told = told;
+        this.traced = traced;
     }
 
     public long now() {
@@ -58,8 +58,8 @@ public final class World {
     }
 
     @FormatMethod
-    public void tell(String what, Object... details) {
-        if (told) {
+    public void trace(String what, Object... details) {
+        if (traced) {
             System.out.printf("%9.3f %s%n", now / 1e6, what.formatted(details));
         }
     }

@@ -81,7 +81,7 @@ final class LedgerCacheTest {
     }
 
     private void lockPrice() {
-        redis.held("price", "a-script", Duration.ofMinutes(5));
+        redis.setLock("price", "a-script", Duration.ofMinutes(5));
     }
 
     @Test
@@ -93,7 +93,7 @@ final class LedgerCacheTest {
         Entry cached = readPrice(cache);
         assertThat(state(cached)).isEqualTo(LockStatus.State.IDLE);
         assertThat(cache.age(cached)).isEqualTo(MAX_AGE.minusSeconds(1));
-        assertThat(redis.asked).hasValue(1);
+        assertThat(redis.requests).hasValue(1);
 
         time.advance(Duration.ofSeconds(1));
         assertThat(state(readPrice(cache))).isEqualTo(LockStatus.State.RUNNING);
@@ -106,7 +106,7 @@ final class LedgerCacheTest {
 
         assertThat(state(price(cache.refresh(PRICE)))).isEqualTo(LockStatus.State.RUNNING);
         assertThat(state(readPrice(cache))).isEqualTo(LockStatus.State.RUNNING);
-        assertThat(redis.asked).hasValue(2);
+        assertThat(redis.requests).hasValue(2);
     }
 
     @Test
@@ -117,7 +117,7 @@ final class LedgerCacheTest {
         List<Integer> requestsBeforeBatch = new ArrayList<>();
 
         Future<Map<String, Entry>> read = cache.read(jobs, status -> MAX_AGE, () -> {
-            requestsBeforeBatch.add(redis.asked.get());
+            requestsBeforeBatch.add(redis.requests.get());
             return Future.failedFuture("must not end the read");
         });
 
@@ -131,19 +131,19 @@ final class LedgerCacheTest {
     @Test
     void failedReadReplacesTheEntryAndIsNotReused() {
         readPrice(cache);
-        redis.silent = true;
+        redis.unreachable = true;
 
         assertThat(price(cache.refresh(PRICE)).status().cause()).hasMessage("no answer");
         assertThat(readPrice(cache).status().failed()).isTrue();
 
-        redis.silent = false;
+        redis.unreachable = false;
         assertThat(state(readPrice(cache))).isEqualTo(LockStatus.State.IDLE);
     }
 
     @Test
     void storeThatIsDownIsNamedAndTheOtherIsUsed() {
         SilenceableStore mysql = store("mysql");
-        mysql.silent = true;
+        mysql.unreachable = true;
         lockPrice();
 
         LockStatus status = readPrice(cacheOf(redis, mysql)).status().result();
@@ -189,7 +189,7 @@ final class LedgerCacheTest {
     /** Each parse or merge would produce a new object. */
     @Test
     void unchangedLedgerIsParsedOnceWhileItsLockStaysCurrent() {
-        redis.remembers("price", JsonObject.of("fence", 7));
+        redis.setLedger("price", JsonObject.of("fence", 7));
         LockStatus first = refreshPrice(cache);
         lockPrice();
         time.advance(MAX_AGE);
@@ -205,10 +205,10 @@ final class LedgerCacheTest {
     void onlyTheChangedCopyOfALedgerIsParsedAgain() {
         SilenceableStore mysql = store("mysql");
         LedgerCache both = cacheOf(redis, mysql);
-        redis.remembers("price", JsonObject.of("fence", 5));
-        mysql.remembers("price", JsonObject.of("fence", 7));
+        redis.setLedger("price", JsonObject.of("fence", 5));
+        mysql.setLedger("price", JsonObject.of("fence", 7));
         LockStatus first = refreshPrice(both);
-        mysql.remembers("price", JsonObject.of("fence", 6));
+        mysql.setLedger("price", JsonObject.of("fence", 6));
 
         LockStatus restored = refreshPrice(both);
 
@@ -221,13 +221,13 @@ final class LedgerCacheTest {
     void ledgerCopyCountsOnlyWhileItsStoreResponds() {
         SilenceableStore mysql = store("mysql");
         LedgerCache both = cacheOf(redis, mysql);
-        mysql.remembers("price", JsonObject.of("fence", 7));
+        mysql.setLedger("price", JsonObject.of("fence", 7));
         assertThat(refreshPrice(both).ledger().fence()).isEqualTo(7);
 
-        mysql.silent = true;
+        mysql.unreachable = true;
         assertThat(refreshPrice(both).ledger().fence()).isZero();
 
-        mysql.silent = false;
+        mysql.unreachable = false;
         assertThat(refreshPrice(both).ledger().fence()).isEqualTo(7);
     }
 }

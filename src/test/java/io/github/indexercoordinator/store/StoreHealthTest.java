@@ -16,16 +16,16 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class StoreHealthTest {
-    private final List<String> told = new ArrayList<>();
+    private final List<String> changes = new ArrayList<>();
     private final StoreHealth health = new StoreHealth(() -> Instant.EPOCH, new StoreHealth.Listener() {
         @Override
         public void up(String store) {
-            told.add(store + " up");
+            changes.add(store + " up");
         }
 
         @Override
         public void down(String store, String error) {
-            told.add(store + " down: " + error);
+            changes.add(store + " down: " + error);
         }
     });
 
@@ -44,13 +44,13 @@ class StoreHealthTest {
         refuse("redis");
         health.listenerFor("redis").up();
         health.listenerFor("redis").up();
-        assertEquals(List.of("redis down: refused", "redis up"), told);
+        assertEquals(List.of("redis down: refused", "redis up"), changes);
     }
 
     @Test
     void storeThatIsDownFromTheStartIsReported() {
         refuse("redis");
-        assertEquals(List.of("redis down: refused"), told);
+        assertEquals(List.of("redis down: refused"), changes);
         assertEquals(Optional.of("refused"), health.error("redis"));
         assertTrue(health.firstAttempt("redis").failed());
     }

@@ -44,8 +44,8 @@ public final class DisguisedRedis implements AutoCloseable {
         String nodes = folder.resolve("nodes.conf").toString();
         RedisProcess server = new RedisProcess("--cluster-enabled", "yes", "--cluster-config-file", nodes).start();
         Stream<String> slots = IntStream.range(0, SLOTS).mapToObj(Integer::toString);
-        server.ask(Stream.concat(Stream.of("CLUSTER", "ADDSLOTS"), slots).toArray(String[]::new));
-        eventually("the cluster is up", () -> server.ask("CLUSTER", "INFO").contains("cluster_state:ok"));
+        server.command(Stream.concat(Stream.of("CLUSTER", "ADDSLOTS"), slots).toArray(String[]::new));
+        eventually("the cluster is up", () -> server.command("CLUSTER", "INFO").contains("cluster_state:ok"));
         return server;
     }
 

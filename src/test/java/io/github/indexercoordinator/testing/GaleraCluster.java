@@ -32,7 +32,7 @@ public final class GaleraCluster extends ServerProcess {
         startMember(seedPort, "", 1);
         startMember(Ports.free(), "127.0.0.1:" + seedPort, 2);
 
-        runs(new ProcessBuilder(
+        setProcess(new ProcessBuilder(
                         haproxy.get().toString(),
                         "-db",
                         "-f",

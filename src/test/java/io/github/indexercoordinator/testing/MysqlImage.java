@@ -33,7 +33,7 @@ public final class MysqlImage {
 
     private static boolean serves(Vertx vertx, GenericContainer<?> container) {
         try (MysqlProbe probe = new MysqlProbe(vertx, uri(container, "root", "test"))) {
-            return probe.tell("SELECT 1").equals("1");
+            return probe.query("SELECT 1").equals("1");
         } catch (Exception notYet) {
             return false;
         }

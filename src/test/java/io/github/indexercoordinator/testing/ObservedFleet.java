@@ -192,7 +192,7 @@ public final class ObservedFleet {
         private ExecProcess(Exec.Order order) {
             LockTarget target = order.target();
             ScriptedLauncher launcher = new ScriptedLauncher();
-            launcher.working(command -> {
+            launcher.onStart(command -> {
                 commands.add(command);
                 command.stopped().onSuccess(stopped -> command.ended(143));
             });
@@ -215,7 +215,7 @@ public final class ObservedFleet {
                                 }
 
                                 @Override
-                                public void happened(CoordinatorEvent event) {
+                                public void onRunEvent(CoordinatorEvent event) {
                                     events.add(event);
                                 }
                             })

@@ -29,8 +29,9 @@ public record PhpShop(StandInShop database, Path root) {
                 "needs php with pdo_mysql");
         StandInShop database = StandInShop.open(server, name, "m2_", 1);
         PhpShop shop = new PhpShop(database, database.deploy(root).root());
-        database.tell(Files.readString(APPLICATION.resolve("setup.sql")));
-        database.tell("CREATE USER IF NOT EXISTS shop@localhost; GRANT ALL ON %s.* TO shop@localhost".formatted(name));
+        database.execute(Files.readString(APPLICATION.resolve("setup.sql")));
+        database.execute(
+                "CREATE USER IF NOT EXISTS shop@localhost; GRANT ALL ON %s.* TO shop@localhost".formatted(name));
         shop.replace("app/etc/env.php", "'" + server.user() + "'", "'shop'");
         Files.createSymbolicLink(root.resolve("app/bootstrap.php"), APPLICATION.resolve("bootstrap.php"));
         shop.replace(
@@ -43,13 +44,13 @@ public record PhpShop(StandInShop database, Path root) {
     /** Makes a shop on the shared server connect over TCP, so that a node can see its sessions. */
     public void useTcp() throws Exception {
         MariadbProcess server = MariadbProcess.shared();
-        database.tell("CREATE USER IF NOT EXISTS shop@'127.0.0.1'; GRANT ALL ON * TO shop@'127.0.0.1'");
+        database.execute("CREATE USER IF NOT EXISTS shop@'127.0.0.1'; GRANT ALL ON * TO shop@'127.0.0.1'");
         replace("app/etc/env.php", server.socket().toString(), "127.0.0.1:" + server.port());
     }
 
     /** Adds the views of search, product rules and multi-source inventory. */
     public void addStorefront() throws Exception {
-        database.tell(Files.readString(APPLICATION.resolve("storefront.sql")));
+        database.execute(Files.readString(APPLICATION.resolve("storefront.sql")));
         set("storefront", "on");
     }
 
@@ -57,7 +58,7 @@ public record PhpShop(StandInShop database, Path root) {
     public void addAvailability() throws Exception {
         set("walker", "standard");
         addStorefront();
-        database.tell("""
+        database.execute("""
                 ALTER TABLE m2_catalog_product_entity ADD is_enabled BOOL DEFAULT 1;
                 CREATE TABLE m2_document SELECT * FROM m2_price_ws1;
                 CREATE TABLE m2_discount SELECT * FROM m2_price_ws1;
@@ -73,12 +74,12 @@ public record PhpShop(StandInShop database, Path root) {
                 ? "UPDATE m2_cataloginventory_stock_status SET stock_status = %1$b, source_status = %1$b"
                         + " WHERE product_id = %2$d"
                 : "UPDATE m2_inventory_stock_2 SET is_salable = %b WHERE sku = 'sku-%d'";
-        database.tell(statement.formatted(isSalable, product));
+        database.execute(statement.formatted(isSalable, product));
     }
 
     /** Lists "document" and "price", if the product has them on this website. */
     public List<String> indexRows(int website, int product) throws Exception {
-        return database.ask("""
+        return database.query("""
                 SELECT 'document' FROM m2_document WHERE website_id = %1$d AND entity_id = %2$d
                 UNION SELECT 'price' FROM m2_price_ws1 WHERE website_id = %1$d AND entity_id = %2$d
                 ORDER BY 1""".formatted(website, product));
@@ -86,7 +87,7 @@ public record PhpShop(StandInShop database, Path root) {
 
     /** Adds a page cache to the storefront, and warms it. Product N costs 10 N, and category 3 lists the cheapest. */
     public void addPages() throws Exception {
-        database.tell("""
+        database.execute("""
                 INSERT INTO m2_catalog_category_entity VALUES (2, '1/2'), (3, '1/2/3'), (4, '1/2/4');
                 UPDATE m2_catalog_product_entity SET price = 10 * entity_id WHERE entity_id <= 9;
                 DELETE FROM m2_catalog_product_price_cl;
@@ -117,7 +118,7 @@ public record PhpShop(StandInShop database, Path root) {
     /** Adds the indexer {@code feed} after all others. It has the view {@code feed_view}, and no dependency. */
     public void addExtension() throws Exception {
         set("extension", "last");
-        database.tell("""
+        database.execute("""
                 CREATE TABLE m2_feed_view_cl LIKE m2_catalog_product_price_cl;
                 INSERT INTO m2_indexer_state (indexer_id, status) VALUES ('feed', 'valid');
                 INSERT INTO m2_mview_state (view_id, mode, status, version_id) VALUES ('feed_view', 'enabled', 'idle', 0)
@@ -171,10 +172,11 @@ public record PhpShop(StandInShop database, Path root) {
     }
 
     public void change(String view, int entity) throws Exception {
-        database.tell("INSERT INTO m2_%s_cl (entity_id) VALUES (%d)".formatted(view, entity));
+        database.execute("INSERT INTO m2_%s_cl (entity_id) VALUES (%d)".formatted(view, entity));
     }
 
     public void setStatus(String indexer, String status) throws Exception {
-        database.tell("UPDATE m2_indexer_state SET status = '%s' WHERE indexer_id = '%s'".formatted(status, indexer));
+        database.execute(
+                "UPDATE m2_indexer_state SET status = '%s' WHERE indexer_id = '%s'".formatted(status, indexer));
     }
 }

@@ -22,19 +22,19 @@ public final class RedisProbe {
     }
 
     /** Sends a command and returns its reply, or null for nil. */
-    public @Nullable Response ask(String command, Object... arguments) throws Exception {
+    public @Nullable Response rawCommand(String command, Object... arguments) throws Exception {
         return redis.send(Request.cmd(Command.create(command), arguments)).await(10, TimeUnit.SECONDS);
     }
 
     /** Sends a command and returns its reply as text, or the string {@code "null"} for nil. */
     @CanIgnoreReturnValue
-    public String tell(String command, Object... arguments) throws Exception {
-        return String.valueOf(ask(command, arguments));
+    public String command(String command, Object... arguments) throws Exception {
+        return String.valueOf(rawCommand(command, arguments));
     }
 
     /** Sends a command and returns the elements of its array reply as text. */
     public List<String> list(String command, Object... arguments) throws Exception {
-        Response answer = ask(command, arguments);
+        Response answer = rawCommand(command, arguments);
         return answer == null
                 ? List.of()
                 : answer.stream().map(Response::toString).toList();
@@ -42,17 +42,17 @@ public final class RedisProbe {
 
     /** A job's ledger, or an empty object if it has none. */
     public JsonObject ledger(String indexer) throws Exception {
-        Response text = ask("hget", "{indexer_lock:" + indexer + "}:ledger", "ledger");
+        Response text = rawCommand("hget", "{indexer_lock:" + indexer + "}:ledger", "ledger");
         return text == null ? new JsonObject() : new JsonObject(text.toString());
     }
 
     /** Overwrites a job's ledger. */
-    public void remember(String indexer, JsonObject ledger) throws Exception {
-        tell("hset", "{indexer_lock:" + indexer + "}:ledger", "ledger", ledger.encode());
+    public void setLedger(String indexer, JsonObject ledger) throws Exception {
+        command("hset", "{indexer_lock:" + indexer + "}:ledger", "ledger", ledger.encode());
     }
 
     /** Whether the job's ledger has a pending run. */
-    public boolean owes(String indexer) throws Exception {
+    public boolean hasPendingRun(String indexer) throws Exception {
         JsonObject ledger = ledger(indexer);
         return ledger.getLong("wanted", 0L) > ledger.getLong("settled", 0L);
     }
@@ -64,13 +64,14 @@ public final class RedisProbe {
 
     /** How often the server has run a command since its statistics were reset. */
     public int calls(String command) throws Exception {
-        Matcher calls = Pattern.compile("cmdstat_" + command + ":calls=(\\d+)").matcher(tell("info", "commandstats"));
+        Matcher calls =
+                Pattern.compile("cmdstat_" + command + ":calls=(\\d+)").matcher(command("info", "commandstats"));
         return calls.find() ? Integer.parseInt(calls.group(1)) : 0;
     }
 
     /** The number of connections whose client name starts with this text. */
     public long connections(String name) throws Exception {
-        return tell("client", "list")
+        return command("client", "list")
                 .lines()
                 .filter(line -> line.contains("name=" + name))
                 .count();

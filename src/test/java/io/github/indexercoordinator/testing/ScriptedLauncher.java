@@ -29,17 +29,17 @@ public final class ScriptedLauncher implements CommandLauncher {
     private volatile Consumer<Command> work = command -> {};
 
     /** Sets an action to run for each command that starts from now on. */
-    public void working(Consumer<Command> what) {
+    public void onStart(Consumer<Command> what) {
         work = what;
     }
 
     /** Makes every further start fail with this reason. */
-    public void refuse(String reason) {
+    public void refuseStarts(String reason) {
         refusal = reason;
     }
 
     /** Makes the next start throw this error. */
-    public void breakOnce(Error error) {
+    public void throwOnNextStart(Error error) {
         fault = error;
     }
 
@@ -153,7 +153,7 @@ public final class ScriptedLauncher implements CommandLauncher {
         }
 
         /** Simulates the loss of the guard, which leaves no proof that the command's processes have exited. */
-        public void vanish() {
+        public void endUnproven() {
             end.fail(new UnprovenEndException("the guard is gone and processes are left"));
         }
 

@@ -20,7 +20,7 @@ public final class SilenceableStore implements LockStore {
     private volatile MemoryLockStore store;
 
     /** Whether every read and write fails, as if the store were unreachable. */
-    public volatile boolean silent;
+    public volatile boolean unreachable;
     /** Whether writes are applied but their replies are lost. */
     public volatile boolean answersLost;
     /** Like {@link #answersLost}, but only for writes that carry an event, such as a grant. */
@@ -35,22 +35,22 @@ public final class SilenceableStore implements LockStore {
     public final List<String> releasedSessionLocks = new CopyOnWriteArrayList<>();
 
     /** Whether the store claims to publish events. */
-    public volatile boolean announces;
+    public volatile boolean publishesEvents;
     /** The names of the events that applied writes have carried, in order. */
-    public final List<String> told = new CopyOnWriteArrayList<>();
+    public final List<String> publishedEvents = new CopyOnWriteArrayList<>();
     /** All requested writes, in order, including those that failed. */
     public final List<Write> writes = new CopyOnWriteArrayList<>();
     /** Whether locks are reported without a TTL, as if a script had set them without one. */
-    public volatile boolean endless;
+    public volatile boolean locksHaveNoTtl;
     /** The time since the store last lost data. */
     public volatile Duration age = FOREVER;
     /** Counts reads and writes, including those that failed. */
-    public final AtomicInteger asked = new AtomicInteger();
+    public final AtomicInteger requests = new AtomicInteger();
     /** Counts the requests to delete expired application locks. */
     public final AtomicInteger sweeps = new AtomicInteger();
 
     @Override
-    public Future<Void> deleteExpiredApplicationLocks() {
+    public Future<Void> deleteExpiredSocketLocks() {
         sweeps.incrementAndGet();
         return Future.succeededFuture();
     }
@@ -68,17 +68,17 @@ public final class SilenceableStore implements LockStore {
     }
 
     /** Stores a lock for this owner token, without recording a run in the ledger. */
-    public void held(String lock, String token, Duration left) {
+    public void setLock(String lock, String token, Duration left) {
         write(lock, ledger(lock), token, left);
     }
 
     /**
      * Stores a lock, and a ledger that records its run.
      *
-     * @param into how long ago the run started
+     * @param elapsed how long ago the run started
      */
-    public void running(String lock, String token, Duration into, Duration left) {
-        long fence = clock.getAsLong() - into.toNanos() / 1000;
+    public void running(String lock, String token, Duration elapsed, Duration left) {
+        long fence = clock.getAsLong() - elapsed.toNanos() / 1000;
         JsonObject info = new JsonObject()
                 .put("node", token.substring(0, token.indexOf(':')))
                 .put("startedAt", fence / 1000);
@@ -97,7 +97,7 @@ public final class SilenceableStore implements LockStore {
     }
 
     /** Overwrites a job's ledger with this JSON, which has the stored format. */
-    public void remembers(String lock, JsonObject ledger) {
+    public void setLedger(String lock, JsonObject ledger) {
         var unused = store.write(
                 new Write(List.of(lock), ledger(lock), ledger.encode(), "-", "", Duration.ZERO, Optional.empty()));
     }
@@ -121,13 +121,13 @@ public final class SilenceableStore implements LockStore {
         return store.read(List.of(lock)).result().locks().get(0).owner();
     }
 
-    private Future<View> unlessSilent(Supplier<Future<View>> answer) {
-        asked.incrementAndGet();
-        return silent ? Future.failedFuture("no answer") : answer.get().map(this::shown);
+    private Future<View> unlessUnreachable(Supplier<Future<View>> answer) {
+        requests.incrementAndGet();
+        return unreachable ? Future.failedFuture("no answer") : answer.get().map(this::shown);
     }
 
     private View shown(View view) {
-        return endless
+        return locksHaveNoTtl
                 ? new View(
                         view.applied(),
                         view.clockMicros(),
@@ -145,15 +145,15 @@ public final class SilenceableStore implements LockStore {
 
     @Override
     public Future<View> read(List<String> names) {
-        return unlessSilent(() -> store.read(names));
+        return unlessUnreachable(() -> store.read(names));
     }
 
     /** Counts as one request, as in the real stores. */
     @Override
     public List<Future<View>> readEach(List<String> names) {
-        asked.incrementAndGet();
+        requests.incrementAndGet();
         return store.readEach(names).stream()
-                .map(look -> silent ? Future.<View>failedFuture("no answer") : look.map(this::shown))
+                .map(view -> unreachable ? Future.<View>failedFuture("no answer") : view.map(this::shown))
                 .toList();
     }
 
@@ -161,8 +161,8 @@ public final class SilenceableStore implements LockStore {
     public Future<View> write(Write write) {
         writes.add(write);
         beforeWrite.accept(write);
-        return unlessSilent(() -> store.write(write).compose(view -> {
-            write.event().filter(event -> view.applied()).ifPresent(event -> told.add(event.name()));
+        return unlessUnreachable(() -> store.write(write).compose(view -> {
+            write.event().filter(event -> view.applied()).ifPresent(event -> publishedEvents.add(event.name()));
             boolean lost = answersLost || (eventRepliesLost && write.event().isPresent());
             return lost ? Future.failedFuture("no answer") : writeReplies.map(view);
         }));
@@ -170,7 +170,7 @@ public final class SilenceableStore implements LockStore {
 
     @Override
     public boolean publishesEvents() {
-        return announces;
+        return publishesEvents;
     }
 
     @Override

@@ -26,11 +26,12 @@ public final class SlowTable {
         mysql.runSlow(
                 "SET myisam_sort_buffer_size = 64000000; ALTER TABLE big ADD KEY (a), ADD KEY (n, a), ADD KEY (a, n)");
         // Without a deleted row, OPTIMIZE has nothing to do.
-        mysql.tell("DELETE FROM big LIMIT 1; SET GLOBAL myisam_max_sort_file_size = 0, GLOBAL key_buffer_size = 16384");
+        mysql.query(
+                "DELETE FROM big LIMIT 1; SET GLOBAL myisam_max_sort_file_size = 0, GLOBAL key_buffer_size = 16384");
     }
 
     public boolean isRebuilding() throws Exception {
-        return !mysql.tell(REBUILDS).equals("0");
+        return !mysql.query(REBUILDS).equals("0");
     }
 
     public void awaitRebuild() throws Exception {
@@ -40,6 +41,6 @@ public final class SlowTable {
     /** Waits for the rebuild to finish, and asserts that the table has all its rows. */
     public void assertIntact() throws Exception {
         eventually("the rebuild has ended", Duration.ofMinutes(2), () -> !isRebuilding());
-        assertThat(mysql.tell("SELECT COUNT(*) FROM big WHERE n >= 0")).isEqualTo(Integer.toString(rows));
+        assertThat(mysql.query("SELECT COUNT(*) FROM big WHERE n >= 0")).isEqualTo(Integer.toString(rows));
     }
 }

@@ -96,7 +96,7 @@ public final class VirtualFleet {
         this.installations = installations;
         this.plans = plans;
         this.folder = folder;
-        launcher.working(commands::add);
+        launcher.onStart(commands::add);
     }
 
     /** Gives the nodes that start from now on this database server. */
@@ -195,7 +195,7 @@ public final class VirtualFleet {
 
     /** Calls this for each command that starts from now on. */
     public void onStart(Consumer<ScriptedLauncher.Command> work) {
-        launcher.working(work);
+        launcher.onStart(work);
     }
 
     /** Passes the events of the node with this name to the listener, which replaces an earlier one. */
@@ -217,7 +217,7 @@ public final class VirtualFleet {
         Ledger held = Decision.exec(status.ledger(), free, info, token).ledger();
         Ledger released =
                 held.ended(held.last().execEnded(RunOutcome.SUCCEEDED, wallClock.millis()), /* completed= */ false);
-        store.remembers(job, LedgerJson.of(released));
+        store.setLedger(job, LedgerJson.of(released));
     }
 
     /** The value of a field in each event of this name. */
@@ -318,7 +318,7 @@ public final class VirtualFleet {
                     (event, publishedByStore) -> {
                         if (!(event instanceof CoordinatorEvent.Heartbeat)) {
                             events.add(json.write(event));
-                            listeners.getOrDefault(node, unheard -> {}).accept(event);
+                            listeners.getOrDefault(node, ignored -> {}).accept(event);
                         }
                     },
                     json,

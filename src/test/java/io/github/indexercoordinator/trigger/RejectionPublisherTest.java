@@ -12,19 +12,19 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class RejectionPublisherTest {
-    private final List<CoordinatorEvent> told = new ArrayList<>();
+    private final List<CoordinatorEvent> published = new ArrayList<>();
     private Instant now = Instant.parse("2026-11-30T16:05:00Z");
     private final RejectionPublisher rejections =
-            new RejectionPublisher((event, publishedByStore) -> told.add(event), () -> now);
+            new RejectionPublisher((event, publishedByStore) -> published.add(event), () -> now);
 
     @Test
     void rejectionsOfOneCauseAreLimitedToTenEventsPerSecond() {
         flood();
-        assertEquals(RejectionPublisher.MAX_PER_WINDOW, told.size());
+        assertEquals(RejectionPublisher.MAX_PER_WINDOW, published.size());
         rejectAfter(Duration.ofMillis(999), Cause.MALFORMED);
-        assertEquals(RejectionPublisher.MAX_PER_WINDOW, told.size());
+        assertEquals(RejectionPublisher.MAX_PER_WINDOW, published.size());
         rejectAfter(Duration.ofMillis(1), Cause.MALFORMED);
-        assertEquals(RejectionPublisher.MAX_PER_WINDOW + 1, told.size());
+        assertEquals(RejectionPublisher.MAX_PER_WINDOW + 1, published.size());
     }
 
     @Test
@@ -32,7 +32,7 @@ class RejectionPublisherTest {
         flood();
         rejectAfter(Duration.ZERO, Cause.UNKNOWN_INDEXER);
 
-        assertEquals(RejectionPublisher.MAX_PER_WINDOW + 1, told.size());
+        assertEquals(RejectionPublisher.MAX_PER_WINDOW + 1, published.size());
     }
 
     @Test
@@ -40,7 +40,7 @@ class RejectionPublisherTest {
         flood();
         rejectAfter(Duration.ofHours(-1), Cause.MALFORMED);
 
-        assertEquals(RejectionPublisher.MAX_PER_WINDOW + 1, told.size());
+        assertEquals(RejectionPublisher.MAX_PER_WINDOW + 1, published.size());
     }
 
     @Test
@@ -49,15 +49,15 @@ class RejectionPublisherTest {
         flood();
 
         assertEquals("no", rejections.reject(rejection, "redis").error());
-        assertEquals(RejectionPublisher.MAX_PER_WINDOW, told.size());
+        assertEquals(RejectionPublisher.MAX_PER_WINDOW, published.size());
     }
 
     @Test
     void suppressedRejectionDoesNotBuildItsMessage() {
-        List<String> worded = new ArrayList<>();
+        List<String> builtMessages = new ArrayList<>();
         TriggerRejection rejection =
                 new TriggerRejection(Cause.UNKNOWN_INDEXER, Optional.empty(), Optional.empty(), () -> {
-                    worded.add("did you mean …?");
+                    builtMessages.add("did you mean …?");
                     return "unknown";
                 });
 
@@ -65,8 +65,8 @@ class RejectionPublisherTest {
             rejections.publish(rejection, "redis");
         }
 
-        assertEquals(RejectionPublisher.MAX_PER_WINDOW, told.size());
-        assertEquals(RejectionPublisher.MAX_PER_WINDOW, worded.size());
+        assertEquals(RejectionPublisher.MAX_PER_WINDOW, published.size());
+        assertEquals(RejectionPublisher.MAX_PER_WINDOW, builtMessages.size());
     }
 
     private void flood() {

@@ -11,7 +11,7 @@ class TriggerFuzzTest {
     private final TriggerParser parser = new TriggerParser(new KnownJobs(List.of("price", "stock")));
 
     @FuzzTest
-    void whatIsPublishedIsReadOrRejected(byte[] message) {
+    void anyNonBlankMessageIsParsedOrRejected(byte[] message) {
         ParsedTriggers parsed = parser.parse(new String(message, StandardCharsets.UTF_8), "redis");
         if (parsed.triggers().isEmpty()
                 && parsed.rejections().isEmpty()

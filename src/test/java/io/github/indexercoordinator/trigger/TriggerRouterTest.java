@@ -26,7 +26,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 @ExtendWith(VertxExtension.class)
 class TriggerRouterTest {
-    private final BlockingQueue<Message<JsonObject>> asked = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Message<JsonObject>> received = new LinkedBlockingQueue<>();
     private Context context;
     private TriggerRouter router;
 
@@ -34,8 +34,8 @@ class TriggerRouterTest {
     void listen(Vertx vertx) {
         context = vertx.getOrCreateContext();
         router = new TriggerRouter(vertx.eventBus(), Duration.ofSeconds(60));
-        vertx.eventBus().<JsonObject>consumer(TriggerRouter.address("stock"), asked::add);
-        vertx.eventBus().<JsonObject>consumer(TriggerRouter.address("price"), asked::add);
+        vertx.eventBus().<JsonObject>consumer(TriggerRouter.address("stock"), received::add);
+        vertx.eventBus().<JsonObject>consumer(TriggerRouter.address("price"), received::add);
     }
 
     @Test
@@ -45,13 +45,13 @@ class TriggerRouterTest {
         assertNotSame(first.get(0), route("stock", 0, 1).get(0), "it is being decided, and may not know of this one");
         assertSame(waits, route("price", 1, 1).get(0));
 
-        asked.take().reply(new JsonObject().put("event", "skipped"));
+        received.take().reply(new JsonObject().put("event", "skipped"));
 
         assertEquals("skipped", answer(first.get(0)).getString("event"));
         for (int i = 1; i < Limits.TRIGGERS_AT_ONCE; i++) {
-            assertEquals("" + i, asked.take().body().getString("id"));
+            assertEquals("" + i, received.take().body().getString("id"));
         }
-        assertEquals("price", asked.take().body().getString("indexer"));
+        assertEquals("price", received.take().body().getString("indexer"));
     }
 
     @Test

@@ -73,7 +73,7 @@ record AgedJobs(String ledger) {
 
     /** Stores the ledgers. A node must have created the MySQL table. */
     void seed(RespConnection redis, MysqlProbe mysql, Stores stores, int jobs) throws Exception {
-        String database = mysql.tell("SELECT DATABASE()");
+        String database = mysql.query("SELECT DATABASE()");
         for (int job = 0; job < jobs; job++) {
             String lock = "indexer_lock:idle" + job;
             JsonObject own = ledgerOf(job);
@@ -82,7 +82,7 @@ record AgedJobs(String ledger) {
             }
             if (stores != Stores.REDIS) {
                 byte[] tagged = own.put("database", database).encode().getBytes(StandardCharsets.UTF_8);
-                mysql.tell("REPLACE INTO indexer_lock (name, ledger) VALUES ('%s', X'%s')"
+                mysql.query("REPLACE INTO indexer_lock (name, ledger) VALUES ('%s', X'%s')"
                         .formatted(lock, HexFormat.of().formatHex(tagged)));
             }
         }

@@ -13,7 +13,7 @@ final class Beats {
     private final Map<String, Long> last = new HashMap<>();
     private long count;
     private long late;
-    private long latest;
+    private long longestDelayMillis;
     private long lost;
 
     Beats(long intervalMillis) {
@@ -34,7 +34,7 @@ final class Beats {
         Long before = last.put(indexer, now);
         long lateness = before == null ? 0 : now - before - intervalMillis;
         count++;
-        latest = Math.max(latest, lateness);
+        longestDelayMillis = Math.max(longestDelayMillis, lateness);
         late += lateness > LATE_MILLIS ? 1 : 0;
     }
 
@@ -52,7 +52,7 @@ final class Beats {
     }
 
     /** The longest heartbeat delay, in milliseconds. */
-    synchronized long latest() {
-        return latest;
+    synchronized long longestDelayMillis() {
+        return longestDelayMillis;
     }
 }

@@ -70,12 +70,12 @@ final class BenchNodes {
     static void skip(RespConnection redis, EventFeed events, String indexer, int skips) throws Exception {
         String key = "indexer_lock:" + indexer;
         ask(redis, "SET", key, "another-program", "PX", "600000");
-        int told = 0;
-        while (told < skips) {
+        int reported = 0;
+        while (reported < skips) {
             long nodes = (Long) ask(redis, "PUBLISH", "indexer:trigger", trigger(indexer));
             for (long node = 0; node < nodes; node++) {
                 events.next("skipped");
-                told++;
+                reported++;
             }
         }
         ask(redis, "DEL", key);
@@ -84,7 +84,7 @@ final class BenchNodes {
     /** Sends a command and returns its reply. Fails if the reply is nil. */
     @CanIgnoreReturnValue
     static Object ask(RespConnection redis, String... command) throws IOException {
-        Object answer = redis.ask(command);
+        Object answer = redis.command(command);
         if (answer == null) {
             throw new IOException(String.join(" ", command) + " was answered by nil");
         }

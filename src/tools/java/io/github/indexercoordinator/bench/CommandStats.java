@@ -18,7 +18,7 @@ final class CommandStats {
     }
 
     void reset() throws IOException {
-        if (!"OK".equals(connection.ask("CONFIG", "RESETSTAT"))) {
+        if (!"OK".equals(connection.command("CONFIG", "RESETSTAT"))) {
             throw new IOException("CONFIG RESETSTAT was refused");
         }
     }
@@ -28,7 +28,7 @@ final class CommandStats {
      * measurement.
      */
     Map<String, Integer> calls() throws IOException {
-        Matcher lines = LINE.matcher(String.valueOf(connection.ask("INFO", "commandstats")));
+        Matcher lines = LINE.matcher(String.valueOf(connection.command("INFO", "commandstats")));
         Map<String, Integer> calls = new TreeMap<>();
         while (lines.find()) {
             calls.put(lines.group(1), Integer.valueOf(lines.group(2)));

@@ -181,7 +181,7 @@ final class Contender implements AutoCloseable {
             return () -> 0L;
         }
         RespConnection monitor = new RespConnection(server.port());
-        monitor.ask("MONITOR");
+        monitor.command("MONITOR");
         return () -> {
             try (monitor) {
                 return IdlePart.monitoredRequests(server, monitor);

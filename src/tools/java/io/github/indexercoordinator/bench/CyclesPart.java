@@ -28,7 +28,7 @@ final class CyclesPart implements Bench.Part {
         String uri = site.redis().uri();
         RedisLink link = link(vertx, uri, "bench");
         LockStores stores = stores(link, link(vertx, uri, "looks"));
-        Cycle told = new RunCycle(vertx, stores);
+        Cycle publishing = new RunCycle(vertx, stores);
         Cycle run = new RunCycle(vertx, quiet(stores));
         Cycle bare = BareCycle.over(link).await(10, TimeUnit.SECONDS);
         Loops loops = new Loops(vertx.getOrCreateContext());
@@ -40,7 +40,7 @@ final class CyclesPart implements Bench.Part {
             many(
                     report,
                     "Redisson's lock (ours also publishes both events)",
-                    Duel.fight(loops, told, redisson, MANY, 8_000));
+                    Duel.fight(loops, publishing, redisson, MANY, 8_000));
         }
         stores.close().await(10, TimeUnit.SECONDS);
         vertx.close().await(10, TimeUnit.SECONDS);
@@ -54,7 +54,7 @@ final class CyclesPart implements Bench.Part {
                 LinkListener.NONE);
     }
 
-    static LockStores stores(RedisLink writes, RedisLink looks) {
+    static LockStores stores(RedisLink writes, RedisLink reads) {
         RedisKeys keys = new RedisKeys(
                 new LockKeys("", "indexer_lock:"),
                 "indexer:events",
@@ -64,7 +64,7 @@ final class CyclesPart implements Bench.Part {
                 Duration.ofDays(7),
                 new DatabaseTag(0));
         return new LockStores(
-                List.of(new LockStores.Member(new RedisLockStore(writes, looks, keys), true, Duration.ofSeconds(5))));
+                List.of(new LockStores.Member(new RedisLockStore(writes, reads, keys), true, Duration.ofSeconds(5))));
     }
 
     private static LockStores quiet(LockStores stores) {
@@ -72,23 +72,23 @@ final class CyclesPart implements Bench.Part {
                 member -> new LockStores.Member(new QuietStore(member.store()), true, member.commandTimeout()));
     }
 
-    private static void one(Report report, String than, Duel duel) {
+    private static void one(Report report, String baseline, Duel duel) {
         Samples ratio = duel.ratio(block -> block.each().median());
         String ours = Samples.micros(duel.ours(block -> block.each().median()).median());
         String theirs = Samples.micros(duel.bare(block -> block.each().median()).median());
         String figure = "p50 %s, theirs %s: × %s".formatted(ours, theirs, ratio.spread("%.2f"));
-        String what = "sequential lock and release with ledger updates, compared with " + than;
+        String what = "sequential lock and release with ledger updates, compared with " + baseline;
         report.row(what, figure);
     }
 
-    private static void many(Report report, String than, Duel duel) {
+    private static void many(Report report, String baseline, Duel duel) {
         Samples ratio = duel.ratio(Loops.Block::perSecond);
         String figure = "%.0f/s, theirs %.0f/s: × %s"
                 .formatted(
                         duel.ours(Loops.Block::perSecond).median(),
                         duel.bare(Loops.Block::perSecond).median(),
                         ratio.spread("%.2f"));
-        String what = "… " + MANY + " in flight, compared with " + than;
+        String what = "… " + MANY + " in flight, compared with " + baseline;
         report.row(what, figure);
     }
 }

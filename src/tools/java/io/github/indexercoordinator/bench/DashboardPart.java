@@ -47,18 +47,18 @@ final class DashboardPart implements Bench.Part {
             page.run(LISTEN);
             Used before = Used.by(browser, page);
             trigger(redis, MEASURED);
-            tell(report, before, Used.by(browser, page), latencies(page));
+            printRows(report, before, Used.by(browser, page), latencies(page));
         }
     }
 
     /** A sample of the clock, the page's CPU time and the browser's CPU time, all in seconds. */
     private record Used(double clock, double page, double browser) {
         static Used by(Chromium browser, BrowserPage page) {
-            return new Used(System.nanoTime() / 1e9, page.workedSeconds(), browser.processorMillis() / 1e3);
+            return new Used(System.nanoTime() / 1e9, page.mainThreadSeconds(), browser.processorMillis() / 1e3);
         }
     }
 
-    private static void tell(Report report, Used before, Used after, Samples latencies) {
+    private static void printRows(Report report, Used before, Used after, Samples latencies) {
         double clock = after.clock - before.clock;
         double page = 100 * (after.page - before.page) / clock;
         double browser = 100 * (after.browser - before.browser) / clock;

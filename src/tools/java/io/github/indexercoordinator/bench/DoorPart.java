@@ -40,12 +40,12 @@ final class DoorPart implements Bench.Part {
 
     private static void cycles(String stores, Path socket, Report report) throws IOException {
         try (Program program = new Program(socket)) {
-            expect("ok", program.ask("process " + ProcessHandle.current().pid()));
+            expect("ok", program.request("process " + ProcessHandle.current().pid()));
             long[] nanos = new long[CYCLES];
             for (int i = -CYCLES; i < CYCLES; i++) {
                 long begun = System.nanoTime();
-                expect("ok ", program.ask("lock 0 report"));
-                expect("ok", program.ask("unlock"));
+                expect("ok ", program.request("lock 0 report"));
+                expect("ok", program.request("unlock"));
                 nanos[Math.max(i, 0)] = System.nanoTime() - begun;
             }
             Samples all = Samples.ofNanos(nanos);
@@ -63,13 +63,13 @@ final class DoorPart implements Bench.Part {
             for (int i = 0; i < CONNECTIONS; i++) {
                 Program program = new Program(socket);
                 programs.add(program);
-                expect("ok ", program.ask("lock 5 one-%d other-%d".formatted(i, i)));
+                expect("ok ", program.request("lock 5 one-%d other-%d".formatted(i, i)));
             }
             double least = TTL_SECONDS;
             Duration end = clock.now().plus(WATCHED);
             while (clock.now().compareTo(end) < 0) {
                 for (Program program : programs) {
-                    String answer = expect("ok ", program.ask("held"));
+                    String answer = expect("ok ", program.request("held"));
                     least = Math.min(
                             least,
                             Double.parseDouble(answer.split(" ", -1)[1])

@@ -46,19 +46,19 @@ final class FallbackPart implements Bench.Part {
     public void measure(Site site, Report report) throws Exception {
         MariadbProcess mariadb = MariadbProcess.shared();
         Vertx vertx = Vertx.vertx();
-        try (FaultProxy line = new FaultProxy("127.0.0.1", mariadb.port())) {
+        try (FaultProxy proxy = new FaultProxy("127.0.0.1", mariadb.port())) {
             LockStores direct = stores(vertx, mariadb.port());
             RunCycle cycle = answering(vertx, direct);
             MySQLConnection connection = connection(vertx, mariadb.port());
             times(report, "on this host", cycle, update(connection));
             // The proxy counts requests but adds latency, so the measurement above connects directly.
-            LockStores proxied = stores(vertx, line.port());
+            LockStores proxied = stores(vertx, proxy.port());
             RunCycle counted = answering(vertx, proxied);
-            trips(report, counted, line);
-            MySQLConnection distant = connection(vertx, line.port());
+            trips(report, counted, proxy);
+            MySQLConnection distant = connection(vertx, proxy.port());
             Cycle bare = update(distant);
             for (int micros : new int[] {250, 500, 1_000}) {
-                line.distant(Duration.of(micros, ChronoUnit.MICROS));
+                proxy.setLatency(Duration.of(micros, ChronoUnit.MICROS));
                 times(report, "%d µs away".formatted(micros), counted, bare);
             }
             Future.join(direct.close(), proxied.close(), connection.close(), distant.close())
@@ -144,12 +144,12 @@ final class FallbackPart implements Bench.Part {
         return new Samples[] {Samples.ofNanos(starts), Samples.ofNanos(bares)};
     }
 
-    private static void trips(Report report, RunCycle cycle, FaultProxy line) throws Exception {
-        long before = line.requests();
+    private static void trips(Report report, RunCycle cycle, FaultProxy proxy) throws Exception {
+        long before = proxy.requests();
         for (int i = 0; i < TIMES; i++) {
             once(cycle);
         }
-        double each = (line.requests() - before) / (double) TIMES;
+        double each = (proxy.requests() - before) / (double) TIMES;
         report.check(
                 "… round trips to MySQL per run, from lock to release",
                 "%.2f".formatted(each),

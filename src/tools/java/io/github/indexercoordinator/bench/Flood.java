@@ -28,8 +28,8 @@ final class Flood {
      */
     private static final long RENEW_MILLIS = 5_000;
 
-    private static final int PATIENCE_MILLIS = 5_000;
-    private static final int APART_MILLIS = 100;
+    private static final int PROBE_TIMEOUT_MILLIS = 5_000;
+    private static final int PROBE_INTERVAL_MILLIS = 100;
     private static final String WHOLE = "GET /health/live HTTP/1.1\r\nHost: localhost\r\n\r\n";
     private static final String UNFINISHED =
             "POST /api/triggers/%s HTTP/1.1\r\nHost: localhost\r\nContent-Length: 4000\r\n\r\n{"
@@ -71,10 +71,10 @@ final class Flood {
                     .append("\r\n");
         }
         long begun = System.nanoTime();
-        try (Socket neighbour = new Socket(InetAddress.getLoopbackAddress(), redis);
+        try (Socket publisher = new Socket(InetAddress.getLoopbackAddress(), redis);
                 BufferedReader answers = new BufferedReader(
-                        new InputStreamReader(neighbour.getInputStream(), StandardCharsets.US_ASCII))) {
-            neighbour.getOutputStream().write(commands.toString().getBytes(StandardCharsets.US_ASCII));
+                        new InputStreamReader(publisher.getInputStream(), StandardCharsets.US_ASCII))) {
+            publisher.getOutputStream().write(commands.toString().getBytes(StandardCharsets.US_ASCII));
             for (int i = 0; i < TRIGGERS; i++) {
                 answers.readLine();
             }
@@ -95,7 +95,7 @@ final class Flood {
             unanswered += live() ? 0 : 1;
             asked++;
             slowest = Math.max(slowest, millisSince(begun));
-            TimeUnit.MILLISECONDS.sleep(APART_MILLIS);
+            TimeUnit.MILLISECONDS.sleep(PROBE_INTERVAL_MILLIS);
         }
         return new JsonObject()
                 .put("asked", asked)
@@ -108,8 +108,8 @@ final class Flood {
             HttpURLConnection probe = (HttpURLConnection) URI.create("http://127.0.0.1:" + port + "/health/live")
                     .toURL()
                     .openConnection();
-            probe.setConnectTimeout(PATIENCE_MILLIS);
-            probe.setReadTimeout(PATIENCE_MILLIS);
+            probe.setConnectTimeout(PROBE_TIMEOUT_MILLIS);
+            probe.setReadTimeout(PROBE_TIMEOUT_MILLIS);
             probe.setRequestProperty("Connection", "close");
             return probe.getResponseCode() == HttpURLConnection.HTTP_OK;
         } catch (IOException refused) {

@@ -90,7 +90,7 @@ final class GeneratedWeek {
     /** Gives the other nodes the heartbeat and the settings of {@code web0}. */
     private static void copyNodeRecords(RespConnection redis) throws IOException {
         for (Object key : (List<?>) BenchNodes.ask(redis, "KEYS", NAMES.stream() + ":records:*")) {
-            String record = Objects.toString(redis.ask("HGET", key.toString(), "web0"), "");
+            String record = Objects.toString(redis.command("HGET", key.toString(), "web0"), "");
             for (int node = 1; node < NODES && !record.isEmpty(); node++) {
                 BenchNodes.ask(redis, "HSET", key.toString(), "web" + node, record.replace("web0", "web" + node));
             }

@@ -51,7 +51,7 @@ final class HandoverPart implements Bench.Part {
 
     /** Measures one restart, and returns the milliseconds from when the lock became free until another node won it. */
     private double round(Site site, RespConnection redis, EventFeed events, End end) throws Exception {
-        JsonObject won = begun(redis, events);
+        JsonObject won = startRun(redis, events);
         NodeProcess holder = site.node(won.getString("node"));
         long free = end.of(holder, redis, events);
         events.next("lock-won");
@@ -67,7 +67,7 @@ final class HandoverPart implements Bench.Part {
      * Starts a run and returns its {@code lock-won} event. Waits until both other nodes have skipped the trigger, so
      * that they are watching the run.
      */
-    private static JsonObject begun(RespConnection redis, EventFeed events) throws Exception {
+    private static JsonObject startRun(RespConnection redis, EventFeed events) throws Exception {
         BenchNodes.ask(redis, "PUBLISH", "indexer:trigger", BenchNodes.trigger(INDEXER));
         JsonObject won = events.next("lock-won");
         events.next("skipped");

@@ -118,7 +118,7 @@ final class HistoryPart implements Bench.Part {
                                 cpuTime(site).minus(cpuBefore).toMillis() / 1000.0,
                                 beats.late(),
                                 beats.count(),
-                                beats.latest()),
+                                beats.longestDelayMillis()),
                 "succeeded, no lease lost",
                 end.getString("outcome").equals("succeeded") && beats.count() > 0 && beats.lost() == 0);
     }

@@ -68,7 +68,7 @@ final class IdlePart implements Bench.Part {
             idle(node, WARM_UP_SECONDS);
 
             // The server buffers the monitor's output until it is read below.
-            redis.ask("MONITOR");
+            redis.command("MONITOR");
             long mysqlBefore = mysqlRequests(mysql);
             long bytesBefore = mysqlBytes(mysql);
             Duration cpuBefore = node.info().totalCpuDuration().orElseThrow();
@@ -96,19 +96,19 @@ final class IdlePart implements Bench.Part {
      */
     static long mysqlRequests(MysqlProbe mysql) throws Exception {
         return Long.parseLong(
-                mysql.tell("SELECT CAST(SUM(variable_value) AS SIGNED) FROM information_schema.global_status"
+                mysql.query("SELECT CAST(SUM(variable_value) AS SIGNED) FROM information_schema.global_status"
                         + " WHERE variable_name IN ('QUESTIONS', 'COM_STMT_PREPARE')"));
     }
 
     private static long mysqlBytes(MysqlProbe mysql) throws Exception {
-        return Long.parseLong(mysql.tell(
+        return Long.parseLong(mysql.query(
                 "SELECT variable_value FROM information_schema.global_status WHERE variable_name = 'BYTES_SENT'"));
     }
 
     /** Counts the commands that clients have sent, without those that scripts have run. */
     static long monitoredRequests(RedisProcess server, RespConnection monitor) throws IOException {
         String end = "end-of-measurement";
-        server.ask("ECHO", end);
+        server.command("ECHO", end);
         long requests = 0;
         for (String line = String.valueOf(monitor.read()); !line.contains(end); line = String.valueOf(monitor.read())) {
             if (!line.contains(" lua] ")) {

@@ -78,7 +78,7 @@ public final class ManyNode {
         } else {
             TimeUnit.SECONDS.sleep(HOLD_SECONDS);
         }
-        result.put("beats", beats.count()).put("late", beats.late()).put("latestMs", beats.latest());
+        result.put("beats", beats.count()).put("late", beats.late()).put("latestMs", beats.longestDelayMillis());
         result.put("lost", beats.lost());
         result.put("heapBytes", heap());
         result.put("stoppedAfterMs", millis(() -> vertx.undeploy(deployment).await(30, TimeUnit.SECONDS)));

@@ -16,7 +16,7 @@ final class NotifyPart implements Bench.Part {
                     redis: { uris: ["%s"] }
                     indexers: { feed: { command: ["false"], directory: / } }
                     """.formatted(site.redis().uri()), "web1", "web2", "web3");
-            var unused = site.redis().ask("PUBLISH", "notify:indexer:trigger", "feed");
+            var unused = site.redis().command("PUBLISH", "notify:indexer:trigger", "feed");
             report.row("Trigger of a failing job until its notification", timeUntil(sink, "failing"));
 
             String sender = sink.requests("/hook").get(0).body().getString("node");

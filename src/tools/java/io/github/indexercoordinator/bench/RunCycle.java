@@ -43,12 +43,13 @@ final class RunCycle implements Cycle {
     private final SecureRandom random = new SecureRandom();
     private final VertxTimers timers;
     private final LockStores stores;
-    private final boolean tells;
+    private final boolean publishesEvents;
     private final Map<String, Slot> slots = new ConcurrentHashMap<>();
 
     RunCycle(Vertx vertx, LockStores stores) {
         this.stores = stores;
-        tells = stores.members().stream().anyMatch(member -> member.store().publishesEvents());
+        publishesEvents =
+                stores.members().stream().anyMatch(member -> member.store().publishesEvents());
         timers = new VertxTimers(vertx);
     }
 
@@ -67,7 +68,8 @@ final class RunCycle implements Cycle {
                     contest,
                     stores,
                     memory,
-                    (ledger, asks, sight, token) -> Decision.decide(ledger, asks, sight, terms, token),
+                    (ledger, requests, observation, token) ->
+                            Decision.decide(ledger, requests, observation, terms, token),
                     () -> OwnerToken.create("web1", 1, random),
                     timers,
                     clock,
@@ -75,9 +77,9 @@ final class RunCycle implements Cycle {
         }
 
         Future<Grant> begin() {
-            TriggerRequest ask =
+            TriggerRequest request =
                     new TriggerRequest(Optional.empty(), "bench", clock.now().plus(BootClock.STEP));
-            return race.run(() -> List.of(ask), () -> false)
+            return race.run(() -> List.of(request), () -> false)
                     .compose(outcome -> outcome instanceof RaceOutcome.Granted granted
                             ? Future.succeededFuture(granted.grant())
                             : Future.failedFuture("not granted: " + outcome));
@@ -87,10 +89,10 @@ final class RunCycle implements Cycle {
             LastRun run = grant.run();
             LastRun over = run.ended(RunOutcome.SUCCEEDED, "", System.currentTimeMillis());
             return new Lease(contest, grant, stores, memory, timers, clock, random, this)
-                    .release(ledger -> ledger.ended(over, true), tells ? told(grant) : NOTHING);
+                    .release(ledger -> ledger.ended(over, true), publishesEvents ? releasedEvent(grant) : NOTHING);
         }
 
-        private LockEvent told(Grant grant) {
+        private LockEvent releasedEvent(Grant grant) {
             LastRun run = grant.run();
             return events.announcement(
                     run,
@@ -123,9 +125,9 @@ final class RunCycle implements Cycle {
 
     /** Returns the nanoseconds until the lock is granted and a command could start. Then releases the lock. */
     long nanosToBegin(String name) throws Exception {
-        long asked = System.nanoTime();
+        long start = System.nanoTime();
         Grant grant = slot(name).begin().await(10, TimeUnit.SECONDS);
-        long took = System.nanoTime() - asked;
+        long took = System.nanoTime() - start;
         slot(name).release(grant).mapEmpty().await(10, TimeUnit.SECONDS);
         return took;
     }

@@ -21,7 +21,7 @@ final class Scrapes {
     private static final int WARMING = 5;
     private static final int STORMING = 8;
     // Meant to exceed the time for which a node caches its response.
-    private static final int APART_MILLIS = 700;
+    private static final int INTERVAL_MILLIS = 700;
 
     private final HttpClient client = HttpClient.newHttpClient();
     private final HttpRequest request;
@@ -56,7 +56,7 @@ final class Scrapes {
             if (i >= WARMING) {
                 micros.add(took);
             }
-            TimeUnit.MILLISECONDS.sleep(APART_MILLIS);
+            TimeUnit.MILLISECONDS.sleep(INTERVAL_MILLIS);
         }
         Collections.sort(micros);
         return micros;

@@ -30,7 +30,7 @@ final class SentinelPart implements Bench.Part {
     }
 
     private static double secondsToReconnect(Site site, RedisGroup group, Fault fault) throws Exception {
-        int ofRedisServers = group.line().connections();
+        int ofRedisServers = group.firstProxy().connections();
         site.startNodes("""
                 redis: { topology: sentinel, sentinelMaster: %s, uris: %s }
                 jobs: { feed: { command: ["true"], directory: / } }
@@ -39,7 +39,7 @@ final class SentinelPart implements Bench.Part {
         switch (fault) {
             case KILLED -> group.first().kill();
             case FROZEN -> group.first().freeze();
-            case ISOLATED -> group.line().cutOff(ofRedisServers);
+            case ISOLATED -> group.firstProxy().cutOff(ofRedisServers);
             case SWITCHED -> group.switchOver();
         }
         eventually("the promotion", group::isReplicaPromoted);

@@ -58,7 +58,7 @@ final class TriggerPart implements Bench.Part {
             // out.
             Eventually.eventually(
                     "every node has subscribed",
-                    () -> List.of(TRIGGERS, (long) nodes.length).equals(redis.ask("PUBSUB", "NUMSUB", TRIGGERS)));
+                    () -> List.of(TRIGGERS, (long) nodes.length).equals(redis.command("PUBSUB", "NUMSUB", TRIGGERS)));
             cold(report, what, times(redis, wins, events, nodes.length, COLD));
             // Skipped triggers warm up the locking code without starting a process each.
             BenchNodes.skip(redis, events, INDEXER, WARMING_SKIPS * nodes.length);
@@ -91,7 +91,7 @@ final class TriggerPart implements Bench.Part {
 
     private static long roundTrip(RespConnection redis) throws IOException {
         long begun = System.nanoTime();
-        check("PONG".equals(redis.ask("PING")));
+        check("PONG".equals(redis.command("PING")));
         return System.nanoTime() - begun;
     }
 
@@ -108,8 +108,8 @@ final class TriggerPart implements Bench.Part {
         check(subscriber.read() instanceof List<?> push && push.contains(kind));
     }
 
-    private static void check(boolean so) throws IOException {
-        if (!so) {
+    private static void check(boolean condition) throws IOException {
+        if (!condition) {
             throw new IOException("Redis answered something else");
         }
     }

@@ -100,7 +100,7 @@ final class WeekPart implements Bench.Part {
 
     @Override
     public void measure(Site site, Report report) throws Exception {
-        site.redis().ask("FLUSHALL");
+        site.redis().command("FLUSHALL");
         site.startNodes(settings(site), "web0");
         port = site.node("web0").port();
         site.node("web0").process().destroyForcibly().waitFor(); // A clean stop would remove the heartbeat.
@@ -120,7 +120,7 @@ final class WeekPart implements Bench.Part {
         } finally {
             node.destroy();
             node.waitFor();
-            site.redis().ask("FLUSHALL");
+            site.redis().command("FLUSHALL");
         }
     }
 

@@ -28,7 +28,7 @@ public final class Chaos {
     /** Runs the chaos test and returns the violations. */
     static List<String> play(ChaosOptions options) throws Exception {
         Random random = new Random(options.seed());
-        say("seed " + options.seed() + ", for " + options.time().toSeconds() + " s, stores: " + options.stores());
+        log("seed " + options.seed() + ", for " + options.time().toSeconds() + " s, stores: " + options.stores());
         try (Rig rig = new Rig(options)) {
             Runtime.getRuntime().addShutdownHook(new Thread(rig::close));
             rig.start();
@@ -37,15 +37,15 @@ public final class Chaos {
             long from = System.currentTimeMillis() * 1000;
             long end = System.nanoTime() + options.time().toNanos();
             while (System.nanoTime() < end) {
-                triggers.maybe();
-                faults.maybe();
+                triggers.sendIfDue();
+                faults.injectAndRepairIfDue();
                 Thread.sleep(50);
             }
             faults.healAll();
-            say("faults: " + faults.summary());
-            say("triggers sent: " + triggers.asked() + "; accepted: "
+            log("faults: " + faults.summary());
+            log("triggers sent: " + triggers.sent() + "; accepted: "
                     + triggers.accepted().stream().distinct().count());
-            say("all faults are repaired; waiting for pending runs");
+            log("all faults are repaired; waiting for pending runs");
             return report(rig, faults.log(), awaitPendingWork(rig, triggers, from));
         }
     }
@@ -74,17 +74,17 @@ public final class Chaos {
         int excusedConflicts = checker.unsafeRuns().size() - violations.size();
         violations.addAll(unfinished);
         checker.noProgress().ifPresent(violations::add);
-        say(checker.summary());
-        say("overlaps and other conflicts under a documented exception: " + excusedConflicts);
+        log(checker.summary());
+        log("overlaps and other conflicts under a documented exception: " + excusedConflicts);
         DisruptionChecker disruptions = new DisruptionChecker(checker.runs(), checker.log(), faults);
         violations.addAll(tally("needless kills", disruptions.kills()));
         violations.addAll(tally("repeated trigger ids", disruptions.repeats()));
-        violations.forEach(line -> say("VIOLATION: " + line));
+        violations.forEach(line -> log("VIOLATION: " + line));
         if (violations.isEmpty()) {
-            say("PASSED");
+            log("PASSED");
         } else {
             Path log = Files.write(Files.createTempFile(Path.of("target"), "chaos-", ".log"), checker.log());
-            say("FAILED; the nodes' logs are in " + log);
+            log("FAILED; the nodes' logs are in " + log);
         }
         return violations;
     }
@@ -92,7 +92,7 @@ public final class Chaos {
     /** Prints the number of each verdict, and returns the violations. */
     private static List<String> tally(String name, List<Finding> findings) {
         List<String> violations = texts(findings, Verdict.VIOLATION);
-        say("%s: %d (not counted: %d unavoidable, %d under a documented exception)"
+        log("%s: %d (not counted: %d unavoidable, %d under a documented exception)"
                 .formatted(
                         name,
                         violations.size(),
@@ -108,7 +108,7 @@ public final class Chaos {
                 .toList();
     }
 
-    static void say(String line) {
+    static void log(String line) {
         System.out.println(Instant.now().truncatedTo(ChronoUnit.MILLIS) + " " + line);
     }
 }

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  *
  * @param runs of all jobs, in order of their starts
  */
-record Checker(List<RunSeen> runs, List<String> log) {
+record Checker(List<RecordedRun> runs, List<String> log) {
     private static final long MINUTE = 60_000_000;
     private static final String FREED_EARLY = "freed the locks of a run that died with this node's previous process";
     private static final Pattern REFUSED = skipped("unavailable|draining|given-up|not-eligible");
@@ -35,12 +35,12 @@ record Checker(List<RunSeen> runs, List<String> log) {
     }
 
     /** Like {@link #unsafeRuns()}, but omits conflicts between two runs that {@code excused} accepts. */
-    List<String> unsafeRuns(BiPredicate<RunSeen, RunSeen> excused) {
+    List<String> unsafeRuns(BiPredicate<RecordedRun, RecordedRun> excused) {
         List<String> found = new ArrayList<>();
         for (int i = 0; i < runs.size(); i++) {
-            RunSeen run = runs.get(i);
-            List<RunSeen> earlier = runs.subList(0, i);
-            for (RunSeen other : earlier) {
+            RecordedRun run = runs.get(i);
+            List<RecordedRun> earlier = runs.subList(0, i);
+            for (RecordedRun other : earlier) {
                 conflict(other, run)
                         .filter(what -> !excused.test(other, run))
                         .ifPresent(what -> found.add(what + ": " + other + " and " + run));
@@ -56,13 +56,13 @@ record Checker(List<RunSeen> runs, List<String> log) {
             }
         }
         long followUps = runsOf(Job.REPORT).filter(run -> run.attempt() == 1).count();
-        if (followUps > runsOf(Job.IMPORT).filter(RunSeen::succeeded).count()) {
+        if (followUps > runsOf(Job.IMPORT).filter(RecordedRun::succeeded).count()) {
             found.add("more follow-ups than successes: " + followUps);
         }
         return found;
     }
 
-    private static Optional<String> conflict(RunSeen first, RunSeen second) {
+    private static Optional<String> conflict(RecordedRun first, RecordedRun second) {
         boolean sameJob = first.job() == second.job();
         if (first.job().excludes(second.job()) && first.activeAt(second.start())) {
             return Optional.of("overlap");
@@ -90,7 +90,7 @@ record Checker(List<RunSeen> runs, List<String> log) {
                 .toList();
     }
 
-    private static boolean answers(RunSeen run, Accepted trigger) {
+    private static boolean answers(RecordedRun run, Accepted trigger) {
         long decisive = trigger.job().queues() ? run.start() : run.last();
         return decisive > trigger.at() && (run.completed() || run.job() == Job.MAIL);
     }
@@ -99,7 +99,7 @@ record Checker(List<RunSeen> runs, List<String> log) {
     private boolean skippedDuringRelease(Accepted trigger) {
         return !trigger.job().queues()
                 && newest(runsOf(trigger.job()).filter(run -> run.start() < trigger.at()))
-                        .filter(RunSeen::completed)
+                        .filter(RecordedRun::completed)
                         .isPresent();
     }
 
@@ -110,7 +110,7 @@ record Checker(List<RunSeen> runs, List<String> log) {
                 .flatMap(this::missingAfter);
     }
 
-    private Optional<String> missingAfter(RunSeen run) {
+    private Optional<String> missingAfter(RecordedRun run) {
         if (!run.succeeded()) {
             return Optional.of("never retried: " + run);
         }
@@ -157,12 +157,12 @@ record Checker(List<RunSeen> runs, List<String> log) {
                         triggerIds(REFUSED).size());
     }
 
-    private Stream<RunSeen> runsOf(Job job) {
+    private Stream<RecordedRun> runsOf(Job job) {
         return runs.stream().filter(run -> run.job() == job);
     }
 
-    private static Optional<RunSeen> newest(Stream<RunSeen> some) {
-        return some.max(Comparator.comparingLong(RunSeen::start));
+    private static Optional<RecordedRun> newest(Stream<RecordedRun> some) {
+        return some.max(Comparator.comparingLong(RecordedRun::start));
     }
 
     /**

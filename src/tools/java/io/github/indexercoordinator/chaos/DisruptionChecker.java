@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * @param runs of all jobs, in order of their starts
  * @param log the lines of all nodes
  */
-record DisruptionChecker(List<RunSeen> runs, List<String> log, FaultLog faults) {
+record DisruptionChecker(List<RecordedRun> runs, List<String> log, FaultLog faults) {
     private static final Set<String> TIMEOUTS = Set.of("expired", "stores-silent");
 
     /** A command that records nothing for this many microseconds shows that the host was overloaded. */
@@ -61,7 +61,7 @@ record DisruptionChecker(List<RunSeen> runs, List<String> log, FaultLog faults) 
     /** The runs that were stopped because of a lost lock. */
     List<Finding> kills() {
         return logged("lock-lost")
-                .filter(loss -> seen(loss).filter(RunSeen::completed).isEmpty())
+                .filter(loss -> seen(loss).filter(RecordedRun::completed).isEmpty())
                 .map(loss -> new Finding(judgeKill(loss), "needless kill: " + loss.line()))
                 .toList();
     }
@@ -79,7 +79,7 @@ record DisruptionChecker(List<RunSeen> runs, List<String> log, FaultLog faults) 
 
     /** A second holder may be stopped before its command records anything, so the nodes' grants count too. */
     private boolean hasSecondHolder(Logged loss) {
-        long start = seen(loss).map(RunSeen::start).orElseGet(loss::grantedAt);
+        long start = seen(loss).map(RecordedRun::start).orElseGet(loss::grantedAt);
         boolean running = runs.stream()
                 .filter(run -> !run.id().equals(loss.field("run")) && run.job().excludes(loss.job()))
                 .anyMatch(run -> run.fence() <= loss.time() && run.last() > start);
@@ -96,10 +96,10 @@ record DisruptionChecker(List<RunSeen> runs, List<String> log, FaultLog faults) 
      */
     List<Finding> repeats() {
         List<Finding> found = new ArrayList<>();
-        Map<String, RunSeen> newest = new HashMap<>();
-        for (RunSeen run : runs) {
+        Map<String, RecordedRun> newest = new HashMap<>();
+        for (RecordedRun run : runs) {
             if (run.succeeded() && !run.triggerId().isEmpty()) {
-                RunSeen earlier = newest.put(run.job().id() + " " + run.triggerId(), run);
+                RecordedRun earlier = newest.put(run.job().id() + " " + run.triggerId(), run);
                 if (earlier != null) {
                     found.add(
                             new Finding(judgeRepeat(earlier, run), "repeated trigger id: " + earlier + " and " + run));
@@ -110,7 +110,7 @@ record DisruptionChecker(List<RunSeen> runs, List<String> log, FaultLog faults) 
     }
 
     /** A run whose node could not store the result counts as interrupted, even if its command had just finished. */
-    private Verdict judgeRepeat(RunSeen first, RunSeen second) {
+    private Verdict judgeRepeat(RecordedRun first, RecordedRun second) {
         Optional<Logged> release = logged("released")
                 .filter(line -> line.field("run").equals(first.id()))
                 .filter(line -> line.field("outcome").equals("succeeded"))
@@ -123,7 +123,7 @@ record DisruptionChecker(List<RunSeen> runs, List<String> log, FaultLog faults) 
         return faults.hasException(first.start(), second.start()) ? Verdict.DOCUMENTED_EXCEPTION : Verdict.VIOLATION;
     }
 
-    private Optional<RunSeen> seen(Logged line) {
+    private Optional<RecordedRun> seen(Logged line) {
         String id = line.field("run");
         return runs.stream().filter(run -> run.id().equals(id)).findFirst();
     }

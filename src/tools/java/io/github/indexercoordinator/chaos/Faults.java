@@ -76,8 +76,8 @@ final class Faults {
             Collections.nCopies(FALLBACK_WEIGHT, disagreements).forEach(kinds::addAll);
         }
         rig.mariadb().ifPresent(mariadb -> kinds.addAll(ofMysql(mariadb)));
-        if (!rig.lines().isEmpty()) {
-            kinds.addAll(ofLines());
+        if (!rig.proxies().isEmpty()) {
+            kinds.addAll(ofConnections());
         }
     }
 
@@ -89,12 +89,12 @@ final class Faults {
                 new Kind(
                         "Redis emptied",
                         () -> "redis-0",
-                        target -> once(() -> ask(target, "FLUSHALL")),
+                        target -> once(() -> sendRedisCommand(target, "FLUSHALL")),
                         Effect.DATA_LOSS),
                 new Kind(
                         "Redis connections killed",
                         this::redis,
-                        target -> once(() -> ask(target, "CLIENT", "KILL", "TYPE", "normal"))));
+                        target -> once(() -> sendRedisCommand(target, "CLIENT", "KILL", "TYPE", "normal"))));
     }
 
     private List<Kind> ofMysql(MariadbProcess mariadb) {
@@ -122,24 +122,24 @@ final class Faults {
                 new Kind("MySQL locked for a backup", () -> "mysql", target -> lockForBackup()));
     }
 
-    private List<Kind> ofLines() {
+    private List<Kind> ofConnections() {
         return List.of(
                 new Kind(
                         "connection reset",
-                        this::line,
+                        this::randomConnection,
                         target -> once(() -> proxy(target).reset())),
-                new Kind("requests lost", this::line, target -> lose(target, FaultProxy::dropRequests)),
-                new Kind("replies lost", this::line, target -> lose(target, FaultProxy::dropReplies)),
-                new Kind("replies lost", this::line, target -> lose(target, FaultProxy::dropReplies)),
-                new Kind("requests delayed", this::line, target -> lose(target, FaultProxy::holdRequests)));
+                new Kind("requests lost", this::randomConnection, target -> lose(target, FaultProxy::dropRequests)),
+                new Kind("replies lost", this::randomConnection, target -> lose(target, FaultProxy::dropReplies)),
+                new Kind("replies lost", this::randomConnection, target -> lose(target, FaultProxy::dropReplies)),
+                new Kind("requests delayed", this::randomConnection, target -> lose(target, FaultProxy::holdRequests)));
     }
 
     /**
-     * A kind of fault. {@code target} picks what to break, and {@code strike} breaks it and returns the repair step.
+     * A kind of fault. {@code target} picks what to break, and {@code injection} breaks it and returns the repair step.
      */
-    private record Kind(String name, Callable<String> target, Strike strike, Effect effect) {
-        Kind(String name, Callable<String> target, Strike strike) {
-            this(name, target, strike, Effect.OUTAGE);
+    private record Kind(String name, Callable<String> target, Injection injection, Effect effect) {
+        Kind(String name, Callable<String> target, Injection injection) {
+            this(name, target, injection, Effect.OUTAGE);
         }
     }
 
@@ -151,7 +151,7 @@ final class Faults {
         DATA_LOSS
     }
 
-    private interface Strike {
+    private interface Injection {
         Step on(String target) throws Exception;
     }
 
@@ -161,7 +161,7 @@ final class Faults {
 
     private record Healing(long due, String target, Step step, Effect effect, long since) {}
 
-    void maybe() throws Exception {
+    void injectAndRepairIfDue() throws Exception {
         heal(System.nanoTime());
         if (now() >= nextRestart) {
             restartBusyNode();
@@ -176,17 +176,17 @@ final class Faults {
         int shortest = kind.effect() == Effect.LASTING_OUTAGE ? LASTING_MILLIS : 300;
         long length = (shortest + random.nextInt(LONGEST_MILLIS)) * 1_000_000L;
         if (hasTurn(FaultLog.storeOf(target)) && broken.add(target)) {
-            strike(kind, target, length);
+            inject(kind, target, length);
         }
     }
 
     /** Kills a node that has just started a run, if there is one, and restarts it before its locks expire. */
     private void restartBusyNode() throws IOException {
-        for (RunSeen run : rig.runs()) {
+        for (RecordedRun run : rig.runs()) {
             if (now() - run.start() < NEW_RUN_MICROS && broken.add(run.node())) {
                 Kind restart = new Kind(
                         "node killed during a run and restarted at once", run::node, name -> once(killNode(name)));
-                strike(restart, run.node(), rig.stores().ttl().toNanos());
+                inject(restart, run.node(), rig.stores().ttl().toNanos());
                 nextRestart = now() + MICROS_BETWEEN_RESTARTS;
                 return;
             }
@@ -221,13 +221,13 @@ final class Faults {
         return System.currentTimeMillis() * 1000;
     }
 
-    private void strike(Kind kind, String target, long length) {
+    private void inject(Kind kind, String target, long length) {
         long since = now();
         try {
-            Step mending = kind.strike().on(target);
+            Step repair = kind.injection().on(target);
             counts.merge(kind.name(), 1, Integer::sum);
-            healings.add(new Healing(System.nanoTime() + length, target, mending, kind.effect(), since));
-            Chaos.say(kind.name() + ": " + target + ", for " + length / 1_000_000 + " ms");
+            healings.add(new Healing(System.nanoTime() + length, target, repair, kind.effect(), since));
+            Chaos.log(kind.name() + ": " + target + ", for " + length / 1_000_000 + " ms");
         } catch (Exception | AssertionError notNow) {
             // Another fault can prevent this one, for example if the target is already down.
             broken.remove(target);
@@ -271,12 +271,13 @@ final class Faults {
         return rig.redis().get(Integer.parseInt(target.substring("redis-".length())));
     }
 
-    private String line() {
-        return List.copyOf(rig.lines().keySet()).get(random.nextInt(rig.lines().size()));
+    private String randomConnection() {
+        return List.copyOf(rig.proxies().keySet())
+                .get(random.nextInt(rig.proxies().size()));
     }
 
-    private FaultProxy proxy(String line) {
-        return Objects.requireNonNull(rig.lines().get(line));
+    private FaultProxy proxy(String connection) {
+        return Objects.requireNonNull(rig.proxies().get(connection));
     }
 
     private static Step once(Step step) throws Exception {
@@ -301,7 +302,7 @@ final class Faults {
         rig.node(name).process().destroy();
         return () -> {
             if (rig.node(name).awaitExit() != 0) {
-                Chaos.say(name + " did not stop with exit code 0");
+                Chaos.log(name + " did not stop with exit code 0");
             }
             rig.startNode(name);
         };
@@ -350,9 +351,9 @@ final class Faults {
         return () -> redis(target).thaw();
     }
 
-    private void ask(String target, String... command) throws Exception {
+    private void sendRedisCommand(String target, String... command) throws Exception {
         try (RespConnection connection = new RespConnection(redis(target).port())) {
-            connection.ask(command);
+            connection.command(command);
         }
     }
 
@@ -360,7 +361,7 @@ final class Faults {
     private Step lockForBackup() throws Exception {
         MysqlProbe backup = rig.probe();
         try {
-            backup.tell("FLUSH TABLES WITH READ LOCK");
+            backup.query("FLUSH TABLES WITH READ LOCK");
         } catch (Exception notLocked) {
             backup.close();
             throw notLocked;

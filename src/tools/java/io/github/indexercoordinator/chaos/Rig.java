@@ -5,10 +5,10 @@ import io.github.indexercoordinator.testing.FaultProxy;
 import io.github.indexercoordinator.testing.MariadbProcess;
 import io.github.indexercoordinator.testing.MysqlProbe;
 import io.github.indexercoordinator.testing.NodeProcess;
+import io.github.indexercoordinator.testing.ProcessFinder;
 import io.github.indexercoordinator.testing.RedisCluster;
 import io.github.indexercoordinator.testing.RedisProcess;
 import io.github.indexercoordinator.testing.Signal;
-import io.github.indexercoordinator.testing.Traces;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.io.InputStream;
@@ -52,7 +52,7 @@ final class Rig implements AutoCloseable {
      * The proxies, by names such as {@code web1-redis-0} and {@code web1-mysql}. Redis Cluster has none, because it
      * redirects clients to its own addresses.
      */
-    private final Map<String, FaultProxy> lines = new TreeMap<>();
+    private final Map<String, FaultProxy> proxies = new TreeMap<>();
 
     private final Map<String, NodeProcess> nodes = new LinkedHashMap<>();
     private int reloads;
@@ -84,8 +84,8 @@ final class Rig implements AutoCloseable {
         if (mariadb.isPresent()) {
             mariadb.get().start();
             try (MysqlProbe probe = probe()) {
-                probe.tell("CREATE USER node@'127.0.0.1' IDENTIFIED BY '" + PASSWORD + "'");
-                probe.tell("GRANT ALL ON *.* TO node@'127.0.0.1'");
+                probe.query("CREATE USER node@'127.0.0.1' IDENTIFIED BY '" + PASSWORD + "'");
+                probe.query("GRANT ALL ON *.* TO node@'127.0.0.1'");
             }
         }
         try (InputStream work = Objects.requireNonNull(Rig.class.getResourceAsStream("/chaos/work.sh"))) {
@@ -93,10 +93,10 @@ final class Rig implements AutoCloseable {
         }
         for (String name : names()) {
             for (int i = 0; cluster.isEmpty() && i < redis.size(); i++) {
-                lines.put(name + "-redis-" + i, proxy(redis.get(i).port()));
+                proxies.put(name + "-redis-" + i, proxy(redis.get(i).port()));
             }
             if (mariadb.isPresent()) {
-                lines.put(name + "-mysql", proxy(mariadb.get().port()));
+                proxies.put(name + "-mysql", proxy(mariadb.get().port()));
                 setPassword(name, PASSWORD);
             }
             startNode(name);
@@ -148,8 +148,8 @@ final class Rig implements AutoCloseable {
         return mariadb;
     }
 
-    Map<String, FaultProxy> lines() {
-        return lines;
+    Map<String, FaultProxy> proxies() {
+        return proxies;
     }
 
     NodeProcess node(String name) {
@@ -211,14 +211,14 @@ final class Rig implements AutoCloseable {
 
     private String redisUris(String node) {
         return cluster.map(RedisCluster::uris)
-                .orElseGet(() -> lines.entrySet().stream()
+                .orElseGet(() -> proxies.entrySet().stream()
                         .filter(line -> line.getKey().startsWith(node + "-redis"))
                         .map(line -> "\"redis://127.0.0.1:" + line.getValue().port() + "\"")
                         .collect(Collectors.joining(", ", "[", "]")));
     }
 
     private String mysql(String node) {
-        @Nullable FaultProxy line = lines.get(node + "-mysql");
+        @Nullable FaultProxy line = proxies.get(node + "-mysql");
         return line == null
                 ? ""
                 : "mysql: { uri: 'mysql://node@127.0.0.1:%d/%s', passwordFile: '%s', commandTimeout: 500ms, required: %s }"
@@ -239,17 +239,17 @@ final class Rig implements AutoCloseable {
     }
 
     /** The runs so far, in order of their starts. */
-    List<RunSeen> runs() throws IOException {
-        List<RunSeen> runs = new ArrayList<>();
+    List<RecordedRun> runs() throws IOException {
+        List<RecordedRun> runs = new ArrayList<>();
         for (Job job : Job.ALL) {
             Path file = folder.resolve("work." + job.id());
             if (Files.exists(file)) {
                 String text = Files.readString(file);
                 String completeLines = text.substring(0, text.lastIndexOf('\n') + 1);
-                runs.addAll(RunSeen.read(job, completeLines.lines().toList()));
+                runs.addAll(RecordedRun.read(job, completeLines.lines().toList()));
             }
         }
-        runs.sort(Comparator.comparingLong(RunSeen::start));
+        runs.sort(Comparator.comparingLong(RecordedRun::start));
         return runs;
     }
 
@@ -260,7 +260,7 @@ final class Rig implements AutoCloseable {
                 .toList();
         for (RedisProcess server : redis) {
             for (String lock : locks) {
-                if (!server.ask("KEYS", "*indexer_lock:" + lock).equals("[]")) {
+                if (!server.command("KEYS", "*indexer_lock:" + lock).equals("[]")) {
                     found.add("lock left in Redis: " + lock);
                 }
             }
@@ -268,13 +268,13 @@ final class Rig implements AutoCloseable {
         if (mariadb.isPresent()) {
             try (MysqlProbe probe = probe()) {
                 for (String lock : locks) {
-                    if (!probe.tell(HELD_ROWS.formatted(lock)).equals("0")) {
+                    if (!probe.query(HELD_ROWS.formatted(lock)).equals("0")) {
                         found.add("lock left in MySQL: " + lock);
                     }
                 }
             }
         }
-        Traces.of(work().toString()).forEach(process -> found.add("process left: " + process.pid()));
+        ProcessFinder.of(work().toString()).forEach(process -> found.add("process left: " + process.pid()));
         return found;
     }
 
@@ -298,7 +298,7 @@ final class Rig implements AutoCloseable {
         nodes.values().forEach(node -> node.process().destroyForcibly().onExit().join());
         redis.forEach(RedisProcess::close);
         mariadb.ifPresent(MariadbProcess::close);
-        Traces.of(folder.toString()).forEach(ProcessHandle::destroyForcibly);
+        ProcessFinder.of(folder.toString()).forEach(ProcessHandle::destroyForcibly);
         vertx.close().await();
         delete();
     }
@@ -309,7 +309,7 @@ final class Rig implements AutoCloseable {
                 Files.deleteIfExists(file);
             }
         } catch (IOException e) {
-            Chaos.say("could not delete " + folder + ": " + e.getMessage());
+            Chaos.log("could not delete " + folder + ": " + e.getMessage());
         }
     }
 }

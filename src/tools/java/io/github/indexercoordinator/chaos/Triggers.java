@@ -22,7 +22,7 @@ final class Triggers {
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private long next = System.nanoTime();
-    private int asked;
+    private int sent;
 
     Triggers(Rig rig, Random random) {
         this.rig = rig;
@@ -36,7 +36,7 @@ final class Triggers {
      */
     record Accepted(Job job, String id, long at) {}
 
-    void maybe() throws IOException {
+    void sendIfDue() throws IOException {
         if (System.nanoTime() < next) {
             return;
         }
@@ -46,15 +46,15 @@ final class Triggers {
         if (job == Job.IMPORT && rig.checker().missingFollowUp().isPresent()) {
             return; // A new run would hide a lost retry or follow-up.
         }
-        asked++;
+        sent++;
         long at = System.currentTimeMillis() * 1000;
         // Like a published trigger, one in three reaches every node, so that they race for it.
         for (String receiver : random.nextInt(3) == 0 ? rig.names() : List.of(node)) {
-            ask(receiver, job, "t-" + asked, at);
+            send(receiver, job, "t-" + sent, at);
         }
     }
 
-    private void ask(String node, Job job, String id, long at) {
+    private void send(String node, Job job, String id, long at) {
         HttpRequest request = HttpRequest.newBuilder(
                         URI.create("http://127.0.0.1:" + rig.node(node).port() + "/api/triggers/" + job.id()))
                 .timeout(Duration.ofSeconds(15))
@@ -76,7 +76,7 @@ final class Triggers {
         return accepted;
     }
 
-    int asked() {
-        return asked;
+    int sent() {
+        return sent;
     }
 }

@@ -20,17 +20,17 @@ final class CollisionStory {
         this.narrator = narrator;
     }
 
-    void tell() throws Exception {
+    void play() throws Exception {
         deadlock();
         overwrittenSwap();
     }
 
     private void deadlock() throws Exception {
         narrator.act("Without the coordinator: two cron jobs reindex in the same minute and deadlock");
-        web1.pace(2);
-        web2.pace(2);
-        StandInMagento.Call one = begun("web1", web1, "emptied");
-        StandInMagento.Call other = begun("web2", web2, "emptied");
+        web1.setBuildSeconds(2);
+        web2.setBuildSeconds(2);
+        StandInMagento.Call one = startReindex("web1", web1, "emptied");
+        StandInMagento.Call other = startReindex("web2", web2, "emptied");
         both(one, other, "checked");
         narrator.say("both checked for a running reindex and found none");
         both(one, other, "emptied");
@@ -43,27 +43,27 @@ final class CollisionStory {
 
     private void overwrittenSwap() throws Exception {
         narrator.act("The same, a moment apart: one run swaps in the table that the other has just emptied");
-        web1.pace(0.1);
-        web2.pace(0.1);
-        StandInMagento.Call one = begun("web1", web1, "filled");
-        StandInMagento.Call other = begun("web2", web2, "emptied");
+        web1.setBuildSeconds(0.1);
+        web2.setBuildSeconds(0.1);
+        StandInMagento.Call one = startReindex("web1", web1, "filled");
+        StandInMagento.Call other = startReindex("web2", web2, "emptied");
         one.awaitStep("checked");
         other.awaitStep("checked");
-        one.letGo("checked");
+        one.resume("checked");
         one.awaitStep("filled");
-        other.letGo("checked");
+        other.resume("checked");
         other.awaitStep("emptied");
-        one.letGo("filled");
+        one.resume("filled");
         check(ended("web1", one) == 0, "it reports success");
         List<String> faults = shop.faults();
         narrator.redis("mysql> SELECT fault FROM standin_fault");
         narrator.redis(String.join("\n", faults));
         check(faults.contains("200 products are missing from the price index"), "the shop has no prices any more");
-        other.letGo("emptied");
+        other.resume("emptied");
         check(ended("web2", other) == 0, "it reports success");
     }
 
-    private StandInMagento.Call begun(String server, StandInMagento magento, String heldAt) throws Exception {
+    private StandInMagento.Call startReindex(String server, StandInMagento magento, String heldAt) throws Exception {
         narrator.redis(server + "$ bin/magento indexer:reindex " + PRICE);
         return magento.startHeldAt(List.of("checked", heldAt), "indexer:reindex", PRICE);
     }
@@ -71,8 +71,8 @@ final class CollisionStory {
     private static void both(StandInMagento.Call one, StandInMagento.Call other, String step) throws Exception {
         one.awaitStep(step);
         other.awaitStep(step);
-        one.letGo(step);
-        other.letGo(step);
+        one.resume(step);
+        other.resume(step);
     }
 
     private int ended(String server, StandInMagento.Call call) throws Exception {
@@ -82,8 +82,8 @@ final class CollisionStory {
         return code;
     }
 
-    private static void check(boolean so, String what) {
-        if (!so) {
+    private static void check(boolean condition, String what) {
+        if (!condition) {
             throw new AssertionError("expectation not met: " + what);
         }
     }

@@ -31,9 +31,9 @@ public final class Demo {
                 switch (option) {
                     case "--all" ->
                         (port, events, redis) ->
-                                demo.startFleet(port, events, redis).tell();
-                    case "--magento" -> demo::tellOfMagento;
-                    case "--redlock" -> demo::tellOfRedlock;
+                                demo.startFleet(port, events, redis).play();
+                    case "--magento" -> demo::playMagento;
+                    case "--redlock" -> demo::playRedlock;
                     default ->
                         (port, events, redis) ->
                                 demo.startFleet(port, events, redis).showTakeover();
@@ -49,7 +49,7 @@ public final class Demo {
 
     /** The steps of one demo, which run after Redis has started. */
     private interface Acts {
-        void tell(int port, EventFeed events, RedisShell redis) throws Exception;
+        void play(int port, EventFeed events, RedisShell redis) throws Exception;
     }
 
     private boolean play(Acts acts) {
@@ -58,7 +58,7 @@ public final class Demo {
             int port = site.redis().port();
             try (EventFeed events = new EventFeed(new RespConnection(port), narrator::event);
                     RedisShell redis = new RedisShell(new RespConnection(port), narrator)) {
-                acts.tell(port, events, redis);
+                acts.play(port, events, redis);
                 narrator.headline("All checks passed.");
                 return true;
             }
@@ -76,14 +76,14 @@ public final class Demo {
         return new Story(site, fleet, narrator, events, redis);
     }
 
-    private void tellOfMagento(int port, EventFeed events, RedisShell redis) throws Exception {
+    private void playMagento(int port, EventFeed events, RedisShell redis) throws Exception {
         narrator.say("Redis is listening on port " + port + "; starting MariaDB");
-        new MagentoStory(site, MariadbProcess.shared(), narrator, events, redis).tell();
+        new MagentoStory(site, MariadbProcess.shared(), narrator, events, redis).play();
     }
 
-    private void tellOfRedlock(int port, EventFeed events, RedisShell redis) throws Exception {
+    private void playRedlock(int port, EventFeed events, RedisShell redis) throws Exception {
         narrator.say("Redis is listening on port " + port + "; starting two more");
-        new RedlockStory(site, narrator, events, redis).tell();
+        new RedlockStory(site, narrator, events, redis).play();
     }
 
     private void report(Throwable failure) {

@@ -32,7 +32,7 @@ final class FallbackStory {
         this.shell = new Shell(site, narrator);
     }
 
-    void tell(EventFeed before, RedisShell redis) throws Exception {
+    void play(EventFeed before, RedisShell redis) throws Exception {
         narrator.act("Redis crashes during a run: the run continues under its MySQL lock");
         redis.show("PUBLISH", "indexer:trigger", Fleet.INDEXER);
         JsonObject won = before.next("lock-won");
@@ -72,8 +72,8 @@ final class FallbackStory {
         return Files.exists(file) ? Files.readAllLines(file) : List.of();
     }
 
-    private static void check(boolean so, String what) {
-        if (!so) {
+    private static void check(boolean condition, String what) {
+        if (!condition) {
             throw new AssertionError("expectation not met: " + what);
         }
     }

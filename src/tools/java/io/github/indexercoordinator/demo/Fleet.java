@@ -37,7 +37,9 @@ final class Fleet {
         // A node is ready as soon as it has MySQL, but would miss a published trigger until it has subscribed.
         eventually(
                 "all nodes have subscribed",
-                () -> site.redis().ask("PUBSUB", "NUMSUB", "indexer:trigger").endsWith(" 3]"));
+                () -> site.redis()
+                        .command("PUBSUB", "NUMSUB", "indexer:trigger")
+                        .endsWith(" 3]"));
     }
 
     /** Starts a killed node again, and returns once it is ready. */

@@ -43,17 +43,17 @@ final class MagentoStory {
         }
     }
 
-    void tell() throws Exception {
-        new CollisionStory(shop, server("web1"), server("web2"), narrator).tell();
+    void play() throws Exception {
+        new CollisionStory(shop, server("web1"), server("web2"), narrator).play();
         startNodes();
         for (int round = 1; round <= ROUNDS; round++) {
-            peace(round);
+            coordinatedRound(round);
         }
         killedAndRepaired();
     }
 
     private void startNodes() throws Exception {
-        shop.tell("DELETE FROM standin_build");
+        shop.execute("DELETE FROM standin_build");
         narrator.act("The same shop with the coordinator: a node on each server");
         site.startNodes(this::settings, SERVERS);
         narrator.say("web1, web2 and web3 are ready");
@@ -76,12 +76,12 @@ final class MagentoStory {
         return Objects.requireNonNull(servers.get(name), name);
     }
 
-    private void peace(int round) throws Exception {
+    private void coordinatedRound(int round) throws Exception {
         narrator.act("Round " + round + ": two cron jobs trigger in the same minute, and one node reindexes");
-        shop.tell("UPDATE catalog_product_entity SET price = price + 1");
+        shop.execute("UPDATE catalog_product_entity SET price = price + 1");
         int built = shop.builds(PRICE);
         for (int cron = 1; cron <= 2; cron++) {
-            ask("round-" + round);
+            trigger("round-" + round);
         }
         events.next("lock-won");
         check("succeeded".equals(events.next("released").getString("outcome")), "the run succeeds");
@@ -89,15 +89,15 @@ final class MagentoStory {
             events.next("skipped");
         }
         check(shop.builds(PRICE) == built + 1, "the index is built once");
-        sound();
+        verifyIndex();
     }
 
-    private void ask(String id) throws Exception {
+    private void trigger(String id) throws Exception {
         JsonObject trigger = new JsonObject().put("indexer", PRICE).put("id", id);
         redis.show("PUBLISH", "indexer:trigger", trigger.encode());
     }
 
-    private void sound() throws Exception {
+    private void verifyIndex() throws Exception {
         List<String> faults = shop.faults();
         check(faults.isEmpty(), "the index is correct: " + faults);
         check(shop.state(PRICE).equals("valid"), "its state is valid");
@@ -107,10 +107,10 @@ final class MagentoStory {
     private void killedAndRepaired() throws Exception {
         narrator.act("A node is killed during a reindex: the reindex stops, and Magento still marks it as working");
         for (StandInMagento server : servers.values()) {
-            server.pace(2);
+            server.setBuildSeconds(2);
         }
         // Use an id. So soon after the last round, a trigger without one would count as a duplicate.
-        ask("nightly");
+        trigger("nightly");
         JsonObject won = events.next("lock-won");
         eventually("the build is under way", () -> shop.state(PRICE).equals("working"));
         String node = won.getString("node");
@@ -127,7 +127,7 @@ final class MagentoStory {
                         && released.getJsonArray("repaired").contains(PRICE),
                 "it has repaired the index: " + released);
         narrator.say("repaired: " + released.getJsonArray("repaired"));
-        sound();
+        verifyIndex();
         magento("web1", "indexer:status", PRICE);
     }
 
@@ -138,8 +138,8 @@ final class MagentoStory {
         narrator.redis(call.output());
     }
 
-    private static void check(boolean so, String what) {
-        if (!so) {
+    private static void check(boolean condition, String what) {
+        if (!condition) {
             throw new AssertionError("expectation not met: " + what);
         }
     }

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 record Playground(Site site, Narrator narrator) {
     void stayUntilSignal() throws InterruptedException {
         CountDownLatch signalled = new CountDownLatch(1);
-        Signals.pass(signal -> signalled.countDown());
+        Signals.handle(signal -> signalled.countDown());
         narrator.headline("The fleet is running. Try a job of your own.");
         instructions().lines().forEach(narrator::line);
         signalled.await();

@@ -24,14 +24,14 @@ final class RedisShell implements AutoCloseable {
     @Nullable
     Object show(String... command) throws IOException {
         narrator.redis("redis> " + String.join(" ", command));
-        Object answer = connection.ask(command);
+        Object answer = connection.command(command);
         narrator.redis(printed(answer));
         return answer;
     }
 
     /** Sends a command without printing anything. Returns the reply as text, or empty for nil. */
     String quietly(String... command) throws IOException {
-        return Objects.toString(connection.ask(command), "");
+        return Objects.toString(connection.command(command), "");
     }
 
     private static String printed(@Nullable Object answer) {

@@ -5,10 +5,10 @@ import static io.github.indexercoordinator.testing.Eventually.eventually;
 import io.github.indexercoordinator.testing.EventFeed;
 import io.github.indexercoordinator.testing.FaultProxy;
 import io.github.indexercoordinator.testing.NodeProcess;
+import io.github.indexercoordinator.testing.ProcessFinder;
 import io.github.indexercoordinator.testing.RedisProcess;
 import io.github.indexercoordinator.testing.Signal;
 import io.github.indexercoordinator.testing.Site;
-import io.github.indexercoordinator.testing.Traces;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.time.Duration;
@@ -40,7 +40,7 @@ final class RedlockStory {
     private final EventFeed events;
     private final RedisShell first;
     private final List<RedisProcess> servers = new ArrayList<>();
-    private final List<FaultProxy> lines = new ArrayList<>();
+    private final List<FaultProxy> proxies = new ArrayList<>();
 
     RedlockStory(Site site, Narrator narrator, EventFeed events, RedisShell first) {
         this.site = site;
@@ -49,7 +49,7 @@ final class RedlockStory {
         this.first = first;
     }
 
-    void tell() throws Exception {
+    void play() throws Exception {
         servers.addAll(List.of(site.redis(), site.anotherRedis(), site.anotherRedis()));
         impossibleSetUps();
         startNodes();
@@ -84,12 +84,13 @@ final class RedlockStory {
 
     private void startNodes() throws Exception {
         for (RedisProcess server : servers) {
-            lines.add(new FaultProxy("127.0.0.1", server.port()));
+            proxies.add(new FaultProxy("127.0.0.1", server.port()));
         }
         String direct = settings(servers.stream().map(RedisProcess::uri).toList());
-        String byLines = settings(
-                lines.stream().map(line -> "redis://127.0.0.1:" + line.port()).toList());
-        site.startNodes(name -> name.equals("web1") ? byLines : direct, "web1", "web2", "web3");
+        String viaProxies = settings(proxies.stream()
+                .map(proxy -> "redis://127.0.0.1:" + proxy.port())
+                .toList());
+        site.startNodes(name -> name.equals("web1") ? viaProxies : direct, "web1", "web2", "web3");
     }
 
     private String settings(List<String> uris) {
@@ -112,7 +113,7 @@ final class RedlockStory {
         narrator.act("Three independent Redis servers: the node that locks two of them runs the job");
         trigger(LONG, "first");
         JsonObject won = events.next("lock-won");
-        eventually("its work is under way", () -> !Traces.of(runId(won)).isEmpty());
+        eventually("its work is under way", () -> !ProcessFinder.of(runId(won)).isEmpty());
         return won;
     }
 
@@ -124,7 +125,7 @@ final class RedlockStory {
         narrator.say("kill -STOP " + node.process().pid() + " (" + node.name() + ")");
         eventually(
                 "all processes of the run have exited",
-                () -> Traces.of(runId(won)).isEmpty());
+                () -> ProcessFinder.of(runId(won)).isEmpty());
         check(owner(won).equals(first.quietly("GET", KEY)), "the job stops before its lock expires");
         narrator.say("%d ms later the job has been killed, and the lock still has %s ms left"
                 .formatted(millisSince(stopped), first.quietly("PTTL", KEY)));
@@ -170,7 +171,7 @@ final class RedlockStory {
         server.start();
         narrator.say("the second server has restarted without its data");
         stillExcluded(won, "empty");
-        eventually("the heartbeat restores the lock", () -> owner(won).equals(server.ask("GET", KEY)));
+        eventually("the heartbeat restores the lock", () -> owner(won).equals(server.command("GET", KEY)));
         narrator.say("the next heartbeat has restored the lock on that server");
     }
 
@@ -180,7 +181,7 @@ final class RedlockStory {
             JsonObject skipped = skipped(id);
             check("held".equals(skipped.getString("reason")), "the lock is held as before");
         }
-        check(!Traces.of(runId(won)).isEmpty(), "the run continues");
+        check(!ProcessFinder.of(runId(won)).isEmpty(), "the run continues");
     }
 
     private JsonObject skipped(String id) throws InterruptedException {
@@ -197,13 +198,13 @@ final class RedlockStory {
         for (int i = 0; i < LOST_ANSWERS; i++) {
             trigger(SHORT, "lost-" + i);
             LockSupport.parkNanos(random.nextInt(3_000_000));
-            lines.forEach(FaultProxy::dropReplies);
+            proxies.forEach(FaultProxy::dropReplies);
             JsonObject released = events.next("released");
             while (!SHORT.equals(released.getString("indexer"))) {
                 released = events.next("released");
             }
             check("succeeded".equals(released.getString("outcome")), "no runs overlapped");
-            lines.forEach(FaultProxy::reset);
+            proxies.forEach(FaultProxy::reset);
             eventually("web1 has its connections again", () -> {
                 site.node("web1").awaitReady();
                 return true;
@@ -220,7 +221,7 @@ final class RedlockStory {
         servers.get(2).kill();
         eventually(
                 "all processes of the run have exited",
-                () -> Traces.of(runId(won)).isEmpty());
+                () -> ProcessFinder.of(runId(won)).isEmpty());
         long took = millisSince(killed);
         narrator.say("%d ms later the job has been killed; its lease was valid for at most %d ms"
                 .formatted(took, TTL_MILLIS));
@@ -248,8 +249,8 @@ final class RedlockStory {
         return event.getString("runId");
     }
 
-    private static void check(boolean so, String what) {
-        if (!so) {
+    private static void check(boolean condition, String what) {
+        if (!condition) {
             throw new AssertionError("expectation not met: " + what);
         }
     }

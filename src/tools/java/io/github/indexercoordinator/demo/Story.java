@@ -4,8 +4,8 @@ import static io.github.indexercoordinator.testing.Eventually.eventually;
 
 import io.github.indexercoordinator.testing.EventFeed;
 import io.github.indexercoordinator.testing.NodeProcess;
+import io.github.indexercoordinator.testing.ProcessFinder;
 import io.github.indexercoordinator.testing.Site;
-import io.github.indexercoordinator.testing.Traces;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,18 +48,18 @@ final class Story {
         narrator.say(node(won) + " was restarted, and reports its crash as a warning");
     }
 
-    void tell() throws Exception {
+    void play() throws Exception {
         JsonObject won = race();
-        sameTruthInRedis(won);
+        showLockInRedis(won);
         outliveTheFirstTtl(won);
         released();
         foreignLockExcludesUs();
-        new TurnsStory(site, narrator, events, redis).tell();
+        new TurnsStory(site, narrator, events, redis).play();
         JsonObject killed = winnerIsKilled();
         JsonObject repeated = anotherTakesOver(killed);
         JsonObject handedOn = nodeIsStopped(repeated);
         runCompletes(handedOn);
-        new FallbackStory(site, fleet, narrator).tell(events, redis);
+        new FallbackStory(site, fleet, narrator).play(events, redis);
     }
 
     private JsonObject race() throws Exception {
@@ -74,7 +74,7 @@ final class Story {
         return won;
     }
 
-    private void sameTruthInRedis(JsonObject won) throws Exception {
+    private void showLockInRedis(JsonObject won) throws Exception {
         narrator.act("The lock and the ledger in Redis");
         check(owner(won).equals(redis.show("GET", KEY)), "the lock's value is the winner's token");
         check(redis.show("PTTL", KEY) instanceof Long left && left > 0, "the lock has an expiry");
@@ -131,7 +131,7 @@ final class Story {
         narrator.say("kill -9 " + node.process().pid() + " (" + node.name() + ")");
         eventually(
                 "all processes of the run have exited",
-                () -> Traces.of(runId(won)).isEmpty());
+                () -> ProcessFinder.of(runId(won)).isEmpty());
         check(owner(won).equals(redis.quietly("GET", KEY)), "the job stops before its lock expires");
         narrator.say("%d ms later all processes of the run have exited; last output: %s"
                 .formatted((System.nanoTime() - killed) / 1_000_000, lastBeat(won)));
@@ -159,7 +159,7 @@ final class Story {
         // The guard may still be exiting after its last report. It also carries the run id, so search for the variable,
         // which only the command's processes have.
         check(
-                Traces.of("INDEXER_RUN_ID=" + runId(running)).isEmpty(),
+                ProcessFinder.of("INDEXER_RUN_ID=" + runId(running)).isEmpty(),
                 "all processes of the run exit before the lock is released");
         JsonObject won = events.next("lock-won");
         check("handoff".equals(won.getString("reason")), "the run is handed off");
@@ -211,8 +211,8 @@ final class Story {
         return event.getString("runId");
     }
 
-    private static void check(boolean so, String what) {
-        if (!so) {
+    private static void check(boolean condition, String what) {
+        if (!condition) {
             throw new AssertionError("expectation not met: " + what);
         }
     }

@@ -20,7 +20,7 @@ final class TurnsStory {
         this.shell = new Shell(site, narrator);
     }
 
-    void tell() throws Exception {
+    void play() throws Exception {
         oneMoreRunFollows();
         aGroupTakesTurns();
         nothingStartsInAPause();
@@ -77,7 +77,7 @@ final class TurnsStory {
     }
 
     private void allWait(String reason, int triggers) throws Exception {
-        for (int told = 0; told < triggers * nodes(); told++) {
+        for (int received = 0; received < triggers * nodes(); received++) {
             String given = events.next("queued").getString("reason");
             check(reason.equals(given), "a trigger is queued as " + reason + ", but the reason is " + given);
         }
@@ -98,8 +98,8 @@ final class TurnsStory {
         return site.nodes().size();
     }
 
-    private static void check(boolean so, String what) {
-        if (!so) {
+    private static void check(boolean condition, String what) {
+        if (!condition) {
             throw new AssertionError("expectation not met: " + what);
         }
     }

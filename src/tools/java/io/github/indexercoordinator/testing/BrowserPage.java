@@ -23,25 +23,26 @@ public final class BrowserPage {
 
     BrowserPage(DevTools devTools) {
         this.devTools = devTools;
-        devTools.listen(this::heard);
-        List.of("Page", "Runtime", "Log", "Audits", "Performance").forEach(domain -> devTools.ask(domain + ".enable"));
+        devTools.listen(this::onMessage);
+        List.of("Page", "Runtime", "Log", "Audits", "Performance")
+                .forEach(domain -> devTools.command(domain + ".enable"));
         size(1280, 900);
     }
 
-    private void heard(JsonObject message) {
-        JsonObject told = message.getJsonObject("params", new JsonObject());
+    private void onMessage(JsonObject message) {
+        JsonObject params = message.getJsonObject("params", new JsonObject());
         switch (message.getString("method", "")) {
-            case "Runtime.exceptionThrown" -> problems.add(told.encode());
-            case "Log.entryAdded" -> complain(told.getJsonObject("entry"), "level");
-            case "Runtime.consoleAPICalled" -> complain(told, "type");
-            case "Audits.issueAdded" -> policy(told.getJsonObject("issue"));
+            case "Runtime.exceptionThrown" -> problems.add(params.encode());
+            case "Log.entryAdded" -> recordIfProblem(params.getJsonObject("entry"), "level");
+            case "Runtime.consoleAPICalled" -> recordIfProblem(params, "type");
+            case "Audits.issueAdded" -> policy(params.getJsonObject("issue"));
             default -> {
                 // Other messages are irrelevant.
             }
         }
     }
 
-    private void complain(JsonObject entry, String level) {
+    private void recordIfProblem(JsonObject entry, String level) {
         if (List.of("error", "warning").contains(entry.getString(level))) {
             problems.add(entry.encode());
         }
@@ -60,24 +61,24 @@ public final class BrowserPage {
 
     /** Makes this the visible tab. A hidden page does not poll. */
     public void bringToFront() {
-        devTools.ask("Page.bringToFront");
+        devTools.command("Page.bringToFront");
     }
 
     /** Accepts a test server's self-signed certificate. */
     public void acceptAnyCertificate() {
-        devTools.ask("Security.setIgnoreCertificateErrors", JsonObject.of("ignore", true));
+        devTools.command("Security.setIgnoreCertificateErrors", JsonObject.of("ignore", true));
     }
 
     /** Navigates to a URL, and waits until the document has loaded. */
     public void open(String url) throws Exception {
-        devTools.ask("Page.navigate", new JsonObject().put("url", url));
+        devTools.command("Page.navigate", new JsonObject().put("url", url));
         await("document.readyState === 'complete'");
     }
 
     /** Reloads the page, and returns once the new document has loaded. */
     public void reload() throws Exception {
         run("globalThis.beforeReload = true; null");
-        devTools.ask("Page.reload");
+        devTools.command("Page.reload");
         awaitAcrossReloads("!globalThis.beforeReload && document.readyState === 'complete'");
     }
 
@@ -95,14 +96,14 @@ public final class BrowserPage {
 
     /** Saves the page's downloads in a directory. */
     public void downloadTo(Path directory) {
-        devTools.ask(
+        devTools.command(
                 "Browser.setDownloadBehavior",
                 JsonObject.of("behavior", "allow", "downloadPath", directory.toString()));
     }
 
     /** Evaluates a JavaScript expression. If the result is a promise, waits for its value. */
     public @Nullable Object value(String expression) {
-        JsonObject answer = devTools.ask(
+        JsonObject answer = devTools.command(
                 "Runtime.evaluate",
                 new JsonObject()
                         .put("expression", expression)
@@ -156,17 +157,17 @@ public final class BrowserPage {
         if (key.equals("Enter")) {
             event.put("text", "\r");
         }
-        devTools.ask("Input.dispatchKeyEvent", event.copy().put("type", "keyDown"));
-        devTools.ask("Input.dispatchKeyEvent", event.put("type", "keyUp"));
+        devTools.command("Input.dispatchKeyEvent", event.copy().put("type", "keyDown"));
+        devTools.command("Input.dispatchKeyEvent", event.put("type", "keyUp"));
     }
 
     /** Types text into the focused element. */
     public void type(String text) {
-        devTools.ask("Input.insertText", new JsonObject().put("text", text));
+        devTools.command("Input.insertText", new JsonObject().put("text", text));
     }
 
     public void size(int width, int height) {
-        devTools.ask(
+        devTools.command(
                 "Emulation.setDeviceMetricsOverride",
                 new JsonObject()
                         .put("width", width)
@@ -179,17 +180,17 @@ public final class BrowserPage {
     public void prefer(String scheme) {
         JsonObject feature =
                 new JsonObject().put("name", "prefers-color-scheme").put("value", scheme);
-        devTools.ask("Emulation.setEmulatedMedia", new JsonObject().put("features", new JsonArray().add(feature)));
+        devTools.command("Emulation.setEmulatedMedia", new JsonObject().put("features", new JsonArray().add(feature)));
     }
 
     /** Disables the content security policy for a test's own scripts, starting with the next {@link #open}. */
-    public void liftPolicy() {
-        devTools.ask("Page.setBypassCSP", new JsonObject().put("enabled", true));
+    public void bypassContentSecurityPolicy() {
+        devTools.command("Page.setBypassCSP", new JsonObject().put("enabled", true));
     }
 
     /** The time that the page's main thread has been busy so far, in seconds. */
-    public double workedSeconds() {
-        return devTools.ask("Performance.getMetrics").getJsonArray("metrics").stream()
+    public double mainThreadSeconds() {
+        return devTools.command("Performance.getMetrics").getJsonArray("metrics").stream()
                 .map(JsonObject.class::cast)
                 .filter(metric -> metric.getString("name").equals("TaskDuration"))
                 .mapToDouble(metric -> metric.getDouble("value"))
@@ -198,7 +199,7 @@ public final class BrowserPage {
 
     /** Saves a screenshot as a PNG file. */
     public void screenshot(Path file) throws IOException {
-        String image = devTools.ask("Page.captureScreenshot").getString("data");
+        String image = devTools.command("Page.captureScreenshot").getString("data");
         Files.write(file, Base64.getDecoder().decode(image));
     }
 

@@ -102,7 +102,7 @@ public final class Chromium implements AutoCloseable {
         all.forEach(ProcessHandle::destroyForcibly);
         all.forEach(handle -> handle.onExit().join());
         Eventually.answer(vertx.close().map(true));
-        Eventually.persistently(this::deleteProfile);
+        Eventually.retryUntilSuccess(this::deleteProfile);
     }
 
     /** Deletes the profile. This can fail while the browser's last process is still writing to it. */

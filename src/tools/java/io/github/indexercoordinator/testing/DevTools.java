@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 /** A Chrome DevTools Protocol (https://chromedevtools.github.io/devtools-protocol/) client for one browser page. */
 final class DevTools {
     // A screenshot arrives as a single message.
-    private static final int LARGEST = 64 * 1024 * 1024;
+    private static final int MAX_MESSAGE_BYTES = 64 * 1024 * 1024;
 
     /** Vert.x closes a client, and its connections, once it has been garbage collected. */
     @SuppressWarnings("UnusedVariable")
@@ -25,24 +25,24 @@ final class DevTools {
 
     private final WebSocket socket;
     private final AtomicLong ids = new AtomicLong();
-    private final Map<Long, Promise<JsonObject>> asked = new ConcurrentHashMap<>();
+    private final Map<Long, Promise<JsonObject>> pendingCommands = new ConcurrentHashMap<>();
     private final CopyOnWriteArrayList<Consumer<JsonObject>> listeners = new CopyOnWriteArrayList<>();
 
     private DevTools(WebSocketClient client, WebSocket socket) {
         this.client = client;
         this.socket = socket;
-        socket.textMessageHandler(text -> heard(new JsonObject(text)));
+        socket.textMessageHandler(text -> onMessage(new JsonObject(text)));
     }
 
     /** Connects to a page's endpoint. */
     static DevTools connect(Vertx vertx, int port, String path) {
         WebSocketClientOptions options =
-                new WebSocketClientOptions().setMaxFrameSize(LARGEST).setMaxMessageSize(LARGEST);
+                new WebSocketClientOptions().setMaxFrameSize(MAX_MESSAGE_BYTES).setMaxMessageSize(MAX_MESSAGE_BYTES);
         WebSocketConnectOptions where =
                 new WebSocketConnectOptions().setHost("127.0.0.1").setPort(port).setURI(path);
         WebSocketClient client = vertx.createWebSocketClient(options);
         // A busy browser may close the first connection.
-        return new DevTools(client, Eventually.persistently(() -> Eventually.answer(client.connect(where))));
+        return new DevTools(client, Eventually.retryUntilSuccess(() -> Eventually.answer(client.connect(where))));
     }
 
     /** Registers a listener for every message that is not a response to a command. */
@@ -56,30 +56,31 @@ final class DevTools {
      * @throws AssertionError if the browser rejects the command
      */
     @CanIgnoreReturnValue
-    JsonObject ask(String method, JsonObject parameters) {
+    JsonObject command(String method, JsonObject parameters) {
         long id = ids.incrementAndGet();
         Promise<JsonObject> answer = Promise.promise();
-        asked.put(id, answer);
+        pendingCommands.put(id, answer);
         Eventually.answer(socket.writeTextMessage(new JsonObject()
                         .put("id", id)
                         .put("method", method)
                         .put("params", parameters)
                         .encode())
                 .map(true));
-        JsonObject told = Eventually.answer(answer.future());
-        if (told.containsKey("error")) {
-            throw new AssertionError(method + " was refused: " + told.getValue("error"));
+        JsonObject response = Eventually.answer(answer.future());
+        if (response.containsKey("error")) {
+            throw new AssertionError(method + " was refused: " + response.getValue("error"));
         }
-        return told.getJsonObject("result");
+        return response.getJsonObject("result");
     }
 
     @CanIgnoreReturnValue
-    JsonObject ask(String method) {
-        return ask(method, new JsonObject());
+    JsonObject command(String method) {
+        return command(method, new JsonObject());
     }
 
-    private void heard(JsonObject message) {
-        Promise<JsonObject> answer = message.getValue("id") == null ? null : asked.remove(message.getLong("id"));
+    private void onMessage(JsonObject message) {
+        Promise<JsonObject> answer =
+                message.getValue("id") == null ? null : pendingCommands.remove(message.getLong("id"));
         if (answer == null) {
             listeners.forEach(listener -> listener.accept(message));
         } else {

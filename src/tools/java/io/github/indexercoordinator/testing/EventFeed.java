@@ -20,30 +20,31 @@ public final class EventFeed implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
     private final RespConnection connection;
-    private final Consumer<JsonObject> teller;
-    private final BlockingQueue<JsonObject> heard = new LinkedBlockingQueue<>();
-    private final List<JsonObject> told = new ArrayList<>();
+    private final Consumer<JsonObject> listener;
+    private final BlockingQueue<JsonObject> received = new LinkedBlockingQueue<>();
+    private final List<JsonObject> unclaimed = new ArrayList<>();
 
     /**
      * Subscribes, and waits until Redis has confirmed the subscription.
      *
-     * @param teller receives each event in order, on the thread that calls {@link #next}
+     * @param listener receives each event in order, on the thread that calls {@link #next}
      */
-    public EventFeed(RespConnection connection, Consumer<JsonObject> teller) throws IOException {
-        this(connection, "", teller);
+    public EventFeed(RespConnection connection, Consumer<JsonObject> listener) throws IOException {
+        this(connection, "", listener);
     }
 
     /** Listens to a fleet that has a {@code namespace}. */
-    public EventFeed(RespConnection connection, String namespace, Consumer<JsonObject> teller) throws IOException {
+    public EventFeed(RespConnection connection, String namespace, Consumer<JsonObject> listener) throws IOException {
         String channels = namespace + CHANNELS;
         this.connection = connection;
-        this.teller = teller;
-        if (!(connection.ask("PSUBSCRIBE", channels) instanceof List<?> confirmed) || !confirmed.contains(channels)) {
+        this.listener = listener;
+        if (!(connection.command("PSUBSCRIBE", channels) instanceof List<?> confirmed)
+                || !confirmed.contains(channels)) {
             throw new IOException("Redis did not confirm the subscription to " + channels);
         }
-        Thread listener = new Thread(this::listen, "event-feed");
-        listener.setDaemon(true);
-        listener.start();
+        Thread reader = new Thread(this::listen, "event-feed");
+        reader.setDaemon(true);
+        reader.start();
     }
 
     private void listen() {
@@ -51,7 +52,7 @@ public final class EventFeed implements AutoCloseable {
             while (connection.read() instanceof List<?> message) {
                 JsonObject event = new JsonObject(String.valueOf(message.get(3)));
                 if (event.containsKey("event")) { // other messages are requests for a run's output
-                    heard.add(event);
+                    received.add(event);
                 }
             }
         } catch (IOException closed) {
@@ -70,20 +71,20 @@ public final class EventFeed implements AutoCloseable {
         long end = System.nanoTime() + LIMIT.toNanos();
         @Nullable JsonObject found = earlier(wanted);
         while (found == null) {
-            JsonObject event = heard.poll(end - System.nanoTime(), TimeUnit.NANOSECONDS);
+            JsonObject event = received.poll(end - System.nanoTime(), TimeUnit.NANOSECONDS);
             if (event == null) {
                 throw new AssertionError(
                         "waited " + LIMIT.toSeconds() + " s for an event " + String.join(" or ", kinds));
             }
-            teller.accept(event);
-            told.add(event);
+            listener.accept(event);
+            unclaimed.add(event);
             found = earlier(wanted);
         }
         return found;
     }
 
     private @Nullable JsonObject earlier(Predicate<JsonObject> wanted) {
-        for (Iterator<JsonObject> events = told.iterator(); events.hasNext(); ) {
+        for (Iterator<JsonObject> events = unclaimed.iterator(); events.hasNext(); ) {
             JsonObject event = events.next();
             if (wanted.test(event)) {
                 events.remove();

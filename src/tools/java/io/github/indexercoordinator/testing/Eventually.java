@@ -17,7 +17,7 @@ public final class Eventually {
     static final Duration START_LIMIT = Duration.ofMinutes(3);
 
     private static final Duration LIMIT = Duration.ofMinutes(1);
-    private static final Duration LOOK = Duration.ofMillis(5);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
     private static final Duration SLOW_INTERVAL = Duration.ofMillis(150);
 
     private Eventually() {}
@@ -37,7 +37,7 @@ public final class Eventually {
      * @throws AssertionError if it has not held within the limit
      */
     public static void eventually(String what, Duration limit, Callable<Boolean> condition) throws Exception {
-        poll(what, limit, LOOK, condition);
+        poll(what, limit, POLL_INTERVAL, condition);
     }
 
     /**
@@ -98,17 +98,17 @@ public final class Eventually {
      * @throws AssertionError with the last failure if no call succeeds within a minute
      */
     @CanIgnoreReturnValue
-    public static <T> T persistently(Callable<T> question) {
+    public static <T> T retryUntilSuccess(Callable<T> action) {
         long end = System.nanoTime() + LIMIT.toNanos();
         while (true) {
             try {
-                return question.call();
-            } catch (Exception unanswered) {
+                return action.call();
+            } catch (Exception failure) {
                 if (System.nanoTime() - end > 0) {
-                    throw new AssertionError("no response within " + LIMIT.toSeconds() + " s", unanswered);
+                    throw new AssertionError("no response within " + LIMIT.toSeconds() + " s", failure);
                 }
             }
-            LockSupport.parkNanos(LOOK.toNanos());
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }
     }
 }

@@ -56,18 +56,18 @@ public final class FaultProxy implements AutoCloseable {
     }
 
     /** Adds this latency in each direction. */
-    public void distant(Duration way) {
-        each(connection -> connection.toServer().distant(way));
-        each(connection -> connection.toClient().distant(way));
+    public void setLatency(Duration latency) {
+        each(connection -> connection.toServer().setLatency(latency));
+        each(connection -> connection.toClient().setLatency(latency));
     }
 
     /** Sets whether new connections are closed immediately. */
-    public void refuse(boolean whether) {
-        refusing = whether;
+    public void refuse(boolean enabled) {
+        refusing = enabled;
     }
 
     /** Forwards new connections to a different server port. Existing connections are not affected. */
-    public void leadTo(int port) {
+    public void redirectTo(int port) {
         serverPort = port;
     }
 

@@ -124,7 +124,7 @@ public final class MariadbProcess extends ServerProcess {
                 .redirectOutput(folder.resolve("log").toFile());
         server.environment().putAll(program.environment());
         server.environment().putAll(environment);
-        runs(server.start());
+        setProcess(server.start());
         Eventually.eventually("MariaDB takes connections", Duration.ofMinutes(1), this::ready);
         return this;
     }

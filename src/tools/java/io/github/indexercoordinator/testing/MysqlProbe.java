@@ -28,8 +28,8 @@ public final class MysqlProbe implements AutoCloseable {
                 .using(vertx)
                 .build();
         session = pool.getConnection().await(10, TimeUnit.SECONDS);
-        tell("CREATE DATABASE IF NOT EXISTS `" + database + "`");
-        tell("USE `" + database + "`");
+        query("CREATE DATABASE IF NOT EXISTS `" + database + "`");
+        query("USE `" + database + "`");
     }
 
     /**
@@ -37,8 +37,8 @@ public final class MysqlProbe implements AutoCloseable {
      * {@code "null"} if there is no row.
      */
     @CanIgnoreReturnValue
-    public String tell(String sql) throws Exception {
-        RowSet<Row> answer = ask(sql);
+    public String query(String sql) throws Exception {
+        RowSet<Row> answer = queryRows(sql);
         return answer.iterator().hasNext()
                 ? String.valueOf(answer.iterator().next().getValue(0))
                 : "null";
@@ -49,7 +49,7 @@ public final class MysqlProbe implements AutoCloseable {
         var unused = session.query(sql).execute().await(3, TimeUnit.MINUTES);
     }
 
-    private RowSet<Row> ask(String sql) throws Exception {
+    private RowSet<Row> queryRows(String sql) throws Exception {
         RowSet<Row> answer = session.query(sql).execute().await(20, TimeUnit.SECONDS);
         while (answer.next() != null) {
             answer = answer.next();
@@ -58,10 +58,10 @@ public final class MysqlProbe implements AutoCloseable {
     }
 
     /** The ids of all other client sessions. */
-    public List<Long> others() throws Exception {
-        long self = Long.parseLong(tell("SELECT CONNECTION_ID()"));
+    public List<Long> otherSessions() throws Exception {
+        long self = Long.parseLong(query("SELECT CONNECTION_ID()"));
         List<Long> sessions = new ArrayList<>();
-        for (Row process : ask("SHOW PROCESSLIST")) {
+        for (Row process : queryRows("SHOW PROCESSLIST")) {
             long id = process.getLong("Id");
             if (id != self && !process.getString("User").matches("system user|event_scheduler")) {
                 sessions.add(id);
@@ -72,16 +72,16 @@ public final class MysqlProbe implements AutoCloseable {
 
     /** Kills all other client sessions, as a restart would, and waits until they are gone. */
     public void killOthers() throws Exception {
-        List<Long> sessions = others();
+        List<Long> sessions = otherSessions();
         for (long id : sessions) {
             kill(id);
         }
-        Eventually.eventually("killed", () -> others().stream().noneMatch(sessions::contains));
+        Eventually.eventually("killed", () -> otherSessions().stream().noneMatch(sessions::contains));
     }
 
     private void kill(long id) throws Exception {
         try {
-            tell("KILL " + id);
+            query("KILL " + id);
         } catch (io.vertx.mysqlclient.MySQLException gone) {
             if (gone.getErrorCode() != 1094) {
                 throw gone;
@@ -91,7 +91,7 @@ public final class MysqlProbe implements AutoCloseable {
 
     /** Whether some session runs, or waits to run, a statement with this text. */
     public boolean runs(String text) throws Exception {
-        for (Row process : ask("SHOW FULL PROCESSLIST")) {
+        for (Row process : queryRows("SHOW FULL PROCESSLIST")) {
             String statement = process.getString("Info");
             if (statement != null && statement.contains(text) && !statement.contains("PROCESSLIST")) {
                 return true;

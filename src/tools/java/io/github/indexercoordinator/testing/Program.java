@@ -23,13 +23,13 @@ public final class Program implements Closeable {
 
     /** Sends a line and returns the response, or null if the node has closed the connection. */
     @Nullable
-    public String ask(String line) throws IOException {
-        say(line);
+    public String request(String line) throws IOException {
+        send(line);
         return answers.readLine();
     }
 
     /** Sends a line without waiting for the response. */
-    public void say(String line) throws IOException {
+    public void send(String line) throws IOException {
         ByteBuffer bytes = StandardCharsets.UTF_8.encode(line + "\n");
         while (bytes.hasRemaining()) {
             channel.write(bytes);
@@ -38,7 +38,7 @@ public final class Program implements Closeable {
 
     /** Reads the next response. Returns null if the node has closed the connection. */
     @Nullable
-    public String hear() throws IOException {
+    public String receive() throws IOException {
         return answers.readLine();
     }
 

@@ -22,7 +22,7 @@ final class Pump {
     private Mode mode = Mode.PASS;
     private final AtomicReference<Socket> lastSpeaker;
     private final AtomicLong turns = new AtomicLong();
-    private volatile long nanosOnTheWay;
+    private volatile long latencyNanos;
 
     private Pump(Socket from, Socket to, AtomicReference<Socket> lastSpeaker) {
         this.from = from;
@@ -45,8 +45,8 @@ final class Pump {
     }
 
     /** Delays each chunk of data by this duration. */
-    void distant(Duration way) {
-        nanosOnTheWay = way.toNanos();
+    void setLatency(Duration latency) {
+        latencyNanos = latency.toNanos();
     }
 
     synchronized void pass() {
@@ -81,7 +81,7 @@ final class Pump {
                 if (lastSpeaker.getAndSet(from) != from) {
                     turns.incrementAndGet();
                 }
-                LockSupport.parkNanos(nanosOnTheWay);
+                LockSupport.parkNanos(latencyNanos);
                 if (passes()) {
                     out.write(bytes, 0, count);
                 }

@@ -24,14 +24,14 @@ public final class RedisCluster implements AutoCloseable {
         this(Duration.ofSeconds(1));
     }
 
-    /** @param patience the time after which an unreachable primary is replaced by its replica */
-    public RedisCluster(Duration patience) throws IOException {
+    /** @param nodeTimeout the time after which an unreachable primary is replaced by its replica */
+    public RedisCluster(Duration nodeTimeout) throws IOException {
         for (int i = 0; i < 2 * PRIMARIES; i++) {
             servers.add(new RedisProcess(
                     "--cluster-enabled",
                     "yes",
                     "--cluster-node-timeout",
-                    "" + patience.toMillis(),
+                    "" + nodeTimeout.toMillis(),
                     "--cluster-config-file",
                     folder.resolve("nodes-" + i).toString()));
         }
@@ -42,46 +42,46 @@ public final class RedisCluster implements AutoCloseable {
         for (RedisProcess server : servers) {
             server.start();
             // As redis-cli does. Equal epochs would have to be resolved by gossip, one pair at a time.
-            server.ask("CLUSTER", "SET-CONFIG-EPOCH", "" + (servers.indexOf(server) + 1));
+            server.command("CLUSTER", "SET-CONFIG-EPOCH", "" + (servers.indexOf(server) + 1));
         }
         for (int i = 0; i < PRIMARIES; i++) {
             List<String> slots = new ArrayList<>(List.of("CLUSTER", "ADDSLOTS"));
             for (int slot = i * SLOTS / PRIMARIES; slot < (i + 1) * SLOTS / PRIMARIES; slot++) {
                 slots.add("" + slot);
             }
-            servers.get(i).ask(slots.toArray(String[]::new));
+            servers.get(i).command(slots.toArray(String[]::new));
         }
         for (RedisProcess server : servers.subList(1, servers.size())) {
             meet(server);
         }
         eventually(
                 "all know each other",
-                () -> all(server -> server.ask("CLUSTER", "NODES")
+                () -> all(server -> server.command("CLUSTER", "NODES")
                                 .lines()
                                 .filter(line -> line.contains(" connected") && !line.contains("handshake"))
                                 .count()
                         == servers.size()));
         for (int i = 0; i < PRIMARIES; i++) {
-            servers.get(PRIMARIES + i).ask("CLUSTER", "REPLICATE", id(servers.get(i)));
+            servers.get(PRIMARIES + i).command("CLUSTER", "REPLICATE", id(servers.get(i)));
         }
         eventually(
                 "all is well",
-                () -> all(server -> server.ask("CLUSTER", "INFO").contains("cluster_state:ok")
-                        && server.ask("INFO", "replication")
+                () -> all(server -> server.command("CLUSTER", "INFO").contains("cluster_state:ok")
+                        && server.command("INFO", "replication")
                                 .matches("(?s).*(connected_slaves:1|master_link_status:up).*")));
     }
 
     private void meet(RedisProcess server) throws IOException {
-        servers.get(0).ask("CLUSTER", "MEET", "127.0.0.1", "" + server.port());
+        servers.get(0).command("CLUSTER", "MEET", "127.0.0.1", "" + server.port());
     }
 
-    private interface Question {
-        boolean ask(RedisProcess server) throws IOException;
+    private interface Condition {
+        boolean holdsFor(RedisProcess server) throws IOException;
     }
 
-    private boolean all(Question question) throws IOException {
+    private boolean all(Condition question) throws IOException {
         for (RedisProcess server : servers) {
-            if (!question.ask(server)) {
+            if (!question.holdsFor(server)) {
                 return false;
             }
         }
@@ -89,7 +89,7 @@ public final class RedisCluster implements AutoCloseable {
     }
 
     private static String id(RedisProcess server) throws IOException {
-        return server.ask("CLUSTER", "MYID");
+        return server.command("CLUSTER", "MYID");
     }
 
     /** The primaries followed by the replicas, in their initial roles. */
@@ -117,7 +117,7 @@ public final class RedisCluster implements AutoCloseable {
     /** Whether a server owns a key's hash slot. */
     public static boolean owns(RedisProcess server, String key) {
         try {
-            server.ask("GET", key);
+            server.command("GET", key);
             return true;
         } catch (IOException moved) {
             return false;
@@ -133,19 +133,19 @@ public final class RedisCluster implements AutoCloseable {
     public void move(String key) throws IOException {
         RedisProcess from = owner(key);
         RedisProcess to = servers.get((servers.indexOf(from) + 1) % PRIMARIES);
-        String slot = from.ask("CLUSTER", "KEYSLOT", key);
-        to.ask("CLUSTER", "SETSLOT", slot, "IMPORTING", id(from));
-        from.ask("CLUSTER", "SETSLOT", slot, "MIGRATING", id(to));
-        for (String keys = from.ask("CLUSTER", "GETKEYSINSLOT", slot, "100");
+        String slot = from.command("CLUSTER", "KEYSLOT", key);
+        to.command("CLUSTER", "SETSLOT", slot, "IMPORTING", id(from));
+        from.command("CLUSTER", "SETSLOT", slot, "MIGRATING", id(to));
+        for (String keys = from.command("CLUSTER", "GETKEYSINSLOT", slot, "100");
                 !keys.equals("[]");
-                keys = from.ask("CLUSTER", "GETKEYSINSLOT", slot, "100")) {
+                keys = from.command("CLUSTER", "GETKEYSINSLOT", slot, "100")) {
             List<String> migrate =
                     new ArrayList<>(List.of("MIGRATE", "127.0.0.1", "" + to.port(), "", "0", "5000", "KEYS"));
             migrate.addAll(List.of(keys.substring(1, keys.length() - 1).split(", ")));
-            from.ask(migrate.toArray(String[]::new));
+            from.command(migrate.toArray(String[]::new));
         }
         for (RedisProcess server : List.of(to, from)) {
-            server.ask("CLUSTER", "SETSLOT", slot, "NODE", id(to));
+            server.command("CLUSTER", "SETSLOT", slot, "NODE", id(to));
         }
     }
 

@@ -20,7 +20,7 @@ public final class RedisGroup implements AutoCloseable {
 
     private static final int SENTINELS = 3;
 
-    private final List<FaultProxy> lines = new ArrayList<>();
+    private final List<FaultProxy> proxies = new ArrayList<>();
     private final List<RedisProcess> servers = new ArrayList<>();
     private final List<Sentinel> sentinels = new ArrayList<>();
     private final Path folder = Files.createTempDirectory("sentinels");
@@ -30,8 +30,8 @@ public final class RedisGroup implements AutoCloseable {
         for (int i = 0; i < 2; i++) {
             FaultProxy line = new FaultProxy("127.0.0.1", 0);
             RedisProcess server = new RedisProcess("--replica-announce-port", "" + line.port());
-            line.leadTo(server.port());
-            lines.add(line);
+            line.redirectTo(server.port());
+            proxies.add(line);
             servers.add(server);
         }
     }
@@ -48,7 +48,7 @@ public final class RedisGroup implements AutoCloseable {
                     sentinel down-after-milliseconds %s 1000
                     sentinel failover-timeout %s 6000
                     """.formatted(port, NAME, primary, NAME, NAME));
-            runs(new ProcessBuilder(RedisProcess.EXECUTABLE.toString(), file.toString(), "--sentinel")
+            setProcess(new ProcessBuilder(RedisProcess.EXECUTABLE.toString(), file.toString(), "--sentinel")
                     .directory(folder.toFile())
                     .redirectErrorStream(true)
                     .redirectOutput(new File(folder.toFile(), port + ".log"))
@@ -62,7 +62,7 @@ public final class RedisGroup implements AutoCloseable {
         /** Whether this sentinel knows the other sentinels and the replica, so that it could lead a failover. */
         boolean ready() {
             try (RespConnection sentinel = new RespConnection(port)) {
-                String state = String.valueOf(sentinel.ask("SENTINEL", "MASTER", NAME));
+                String state = String.valueOf(sentinel.command("SENTINEL", "MASTER", NAME));
                 return state.contains("num-other-sentinels, " + (SENTINELS - 1)) && state.contains("num-slaves, 1");
             } catch (IOException notYet) {
                 return false;
@@ -80,11 +80,11 @@ public final class RedisGroup implements AutoCloseable {
         for (RedisProcess server : servers) {
             server.start();
         }
-        servers.get(1).follow(lines.get(0).port());
+        servers.get(1).follow(proxies.get(0).port());
         for (int i = 0; i < SENTINELS; i++) {
             Sentinel sentinel = new Sentinel();
             sentinels.add(sentinel);
-            sentinel.start(folder, lines.get(0).port());
+            sentinel.start(folder, proxies.get(0).port());
         }
         eventually("the sentinels know all", () -> sentinels.stream().allMatch(Sentinel::ready));
     }
@@ -105,9 +105,9 @@ public final class RedisGroup implements AutoCloseable {
     public void protectSentinels() throws Exception {
         for (Sentinel sentinel : sentinels) {
             try (RespConnection admin = new RespConnection(sentinel.port)) {
-                admin.ask("ACL", "SETUSER", "admin", "on", ">pw", "+@all", "allchannels");
-                admin.ask(DocumentedRights.ofSentinels());
-                admin.ask("ACL", "SETUSER", "default", "off");
+                admin.command("ACL", "SETUSER", "admin", "on", ">pw", "+@all", "allchannels");
+                admin.command(DocumentedRedisAcl.ofSentinels());
+                admin.command("ACL", "SETUSER", "default", "off");
             }
         }
     }
@@ -117,8 +117,8 @@ public final class RedisGroup implements AutoCloseable {
         List<String> refusals = new ArrayList<>();
         for (Sentinel sentinel : sentinels) {
             try (RespConnection admin = new RespConnection(sentinel.port)) {
-                admin.ask("AUTH", "admin", "pw");
-                refusals.add(String.valueOf(admin.ask("ACL", "LOG")));
+                admin.command("AUTH", "admin", "pw");
+                refusals.add(String.valueOf(admin.command("ACL", "LOG")));
             }
         }
         return refusals;
@@ -146,7 +146,7 @@ public final class RedisGroup implements AutoCloseable {
 
     private static long countLines(RedisProcess server, String text, String... command) {
         try {
-            return server.ask(command)
+            return server.command(command)
                     .lines()
                     .filter(line -> line.contains(text))
                     .count();
@@ -156,14 +156,14 @@ public final class RedisGroup implements AutoCloseable {
     }
 
     /** The proxy in front of the initial primary. */
-    public FaultProxy line() {
-        return lines.get(0);
+    public FaultProxy firstProxy() {
+        return proxies.get(0);
     }
 
     /** Makes the sentinels promote the replica although the primary is healthy. */
     public void switchOver() throws Exception {
         try (RespConnection sentinel = new RespConnection(sentinels.get(0).port)) {
-            sentinel.ask("SENTINEL", "FAILOVER", NAME);
+            sentinel.command("SENTINEL", "FAILOVER", NAME);
         }
     }
 
@@ -171,7 +171,7 @@ public final class RedisGroup implements AutoCloseable {
     public void close() throws IOException {
         sentinels.forEach(Sentinel::close);
         servers.forEach(RedisProcess::close);
-        for (FaultProxy line : lines) {
+        for (FaultProxy line : proxies) {
             line.close();
         }
         try (var files = Files.list(folder)) {

@@ -45,7 +45,7 @@ public final class RedisProcess extends ServerProcess {
         command.addAll(List.of("--repl-diskless-sync", "yes", "--repl-diskless-sync-delay", "0"));
         command.addAll(List.of("--rdb-del-sync-files", "yes", "--dbfilename", port + ".rdb"));
         command.addAll(options);
-        runs(new ProcessBuilder(command)
+        setProcess(new ProcessBuilder(command)
                 .directory(new File(System.getProperty("java.io.tmpdir")))
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
@@ -56,16 +56,16 @@ public final class RedisProcess extends ServerProcess {
 
     /** Stops the server after it has written a snapshot, which the next start loads. Needs the option {@code --dir}. */
     public void saveAndStop() throws Exception {
-        ask("CONFIG", "SET", "save", "3600 1");
+        command("CONFIG", "SET", "save", "3600 1");
         Signal.send("TERM", pid());
         eventually("Redis has stopped", () -> !alive());
     }
 
     /** Sends a command over a new connection, and returns the reply as text. */
     @CanIgnoreReturnValue
-    public String ask(String... words) throws IOException {
+    public String command(String... words) throws IOException {
         try (RespConnection redis = new RespConnection(port)) {
-            return String.valueOf(redis.ask(words));
+            return String.valueOf(redis.command(words));
         }
     }
 
@@ -76,15 +76,15 @@ public final class RedisProcess extends ServerProcess {
 
     /** Makes this server a replica of the primary at this port, which may be a proxy's. */
     void follow(int primary) throws Exception {
-        ask("REPLICAOF", "127.0.0.1", "" + primary);
-        eventually("it follows", () -> ask("ROLE").contains("connected"));
+        command("REPLICAOF", "127.0.0.1", "" + primary);
+        eventually("it follows", () -> command("ROLE").contains("connected"));
     }
 
     /** Swaps roles with this server's replica, and waits until this server is a replica. Its clients stay connected. */
     public void handOver(RedisProcess replica) throws Exception {
-        eventually("the primary knows it", () -> ask("INFO", "replication").contains("state=online"));
-        ask("FAILOVER", "TO", "127.0.0.1", "" + replica.port());
-        eventually("it is a replica", () -> ask("ROLE").contains("slave"));
+        eventually("the primary knows it", () -> command("INFO", "replication").contains("state=online"));
+        command("FAILOVER", "TO", "127.0.0.1", "" + replica.port());
+        eventually("it is a replica", () -> command("ROLE").contains("slave"));
     }
 
     public int port() {

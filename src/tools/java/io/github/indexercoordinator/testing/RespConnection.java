@@ -32,7 +32,7 @@ public final class RespConnection implements AutoCloseable {
      * @throws IOException if the connection fails or Redis replies with an error
      */
     @CanIgnoreReturnValue
-    public @Nullable Object ask(String... words) throws IOException {
+    public @Nullable Object command(String... words) throws IOException {
         send(words);
         return read();
     }

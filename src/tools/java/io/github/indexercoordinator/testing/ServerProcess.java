@@ -8,7 +8,7 @@ abstract class ServerProcess implements AutoCloseable {
     private @Nullable Process process;
 
     /** Records the process that has just been started. */
-    final void runs(Process started) {
+    final void setProcess(Process started) {
         process = started;
     }
 

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * called at any time.
  */
 public final class Site implements AutoCloseable {
-    private static final long PATIENCE_SECONDS = 5;
+    private static final long STOP_TIMEOUT_SECONDS = 5;
 
     private final Path folder;
     private final RedisProcess redis = new RedisProcess();
@@ -140,7 +140,7 @@ public final class Site implements AutoCloseable {
 
     private static void end(Process process) {
         try {
-            if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+            if (!process.waitFor(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 process.destroyForcibly().onExit().join();
             }
         } catch (InterruptedException e) {
@@ -155,7 +155,7 @@ public final class Site implements AutoCloseable {
         stopNodes();
         redis.close();
         others.forEach(ServerProcess::close);
-        Traces.of(folder.toString()).forEach(ProcessHandle::destroyForcibly);
+        ProcessFinder.of(folder.toString()).forEach(ProcessHandle::destroyForcibly);
         deleteFolder();
     }
 

@@ -34,7 +34,7 @@ public final class StandInMagento {
     }
 
     /** Sets how long each further build takes. */
-    public void pace(double seconds) throws IOException {
+    public void setBuildSeconds(double seconds) throws IOException {
         Files.writeString(root.resolve("var/standin/pace"), seconds + "\n");
     }
 
@@ -43,7 +43,7 @@ public final class StandInMagento {
         return startHeldAt(List.of(), arguments);
     }
 
-    /** Starts {@code bin/magento}, which waits at each of the given steps until {@link Call#letGo} is called. */
+    /** Starts {@code bin/magento}, which waits at each of the given steps until {@link Call#resume} is called. */
     public Call startHeldAt(List<String> heldAt, String... arguments) throws IOException {
         List<String> command =
                 new ArrayList<>(List.of(root.resolve("bin/magento").toString()));
@@ -52,11 +52,11 @@ public final class StandInMagento {
         for (String step : heldAt) {
             Files.createFile(steps.resolve("hold-" + step));
         }
-        Path said = steps.resolve("output");
+        Path outputFile = steps.resolve("output");
         ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(root.toFile())
                 .redirectErrorStream(true)
-                .redirectOutput(said.toFile());
+                .redirectOutput(outputFile.toFile());
         builder.environment().putAll(Map.of("STANDIN_STEPS", steps.toString()));
         return new Call(builder.start(), steps);
     }
@@ -72,7 +72,7 @@ public final class StandInMagento {
         }
 
         /** Lets the process continue past a step. */
-        public void letGo(String step) throws IOException {
+        public void resume(String step) throws IOException {
             Files.delete(steps.resolve("hold-" + step));
         }
 

@@ -92,31 +92,31 @@ public final class StandInShop {
      * Runs a query and returns its rows, with tabs between the columns. {@code @PREFIX@} in the SQL is replaced by the
      * table prefix.
      */
-    public List<String> ask(String sql) throws Exception {
+    public List<String> query(String sql) throws Exception {
         return client(database, filled(sql)).lines().toList();
     }
 
     /** Runs statements that must not return any rows. */
-    public void tell(String sql) throws Exception {
-        if (!ask(sql).isEmpty()) {
+    public void execute(String sql) throws Exception {
+        if (!query(sql).isEmpty()) {
             throw new IllegalArgumentException("there is an answer to " + sql);
         }
     }
 
     /** The errors in the price index, and the builds that overlapped. */
     public List<String> faults() throws Exception {
-        return ask("SELECT fault FROM @PREFIX@standin_fault");
+        return query("SELECT fault FROM @PREFIX@standin_fault");
     }
 
     /** The number of builds of an indexer that have started, whether or not they finished. */
     public int builds(String indexer) throws Exception {
-        return Integer.parseInt(ask("SELECT COUNT(*) FROM @PREFIX@standin_build WHERE indexer_id = '" + indexer + "'")
+        return Integer.parseInt(query("SELECT COUNT(*) FROM @PREFIX@standin_build WHERE indexer_id = '" + indexer + "'")
                 .get(0));
     }
 
     /** An indexer's state: {@code valid}, {@code invalid}, {@code working}. */
     public String state(String indexer) throws Exception {
-        return ask("SELECT status FROM @PREFIX@indexer_state WHERE indexer_id = '" + indexer + "'")
+        return query("SELECT status FROM @PREFIX@indexer_state WHERE indexer_id = '" + indexer + "'")
                 .get(0);
     }
 
@@ -127,7 +127,7 @@ public final class StandInShop {
 
     @CanIgnoreReturnValue
     private String client(String use, String sql) throws Exception {
-        Path said = Files.createTempFile("sql", ".txt");
+        Path output = Files.createTempFile("sql", ".txt");
         Path errors = Files.createTempFile("sql", ".err");
         Process client = new ProcessBuilder(
                         server.client().toString(),
@@ -140,17 +140,17 @@ public final class StandInShop {
                         "--user=" + server.user(),
                         "--execute=" + sql,
                         use)
-                .redirectOutput(said.toFile())
+                .redirectOutput(output.toFile())
                 .redirectError(errors.toFile())
                 .start();
         try {
             if (!client.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS) || client.exitValue() != 0) {
                 throw new AssertionError("no answer to " + sql + ": " + Files.readString(errors));
             }
-            return Files.readString(said);
+            return Files.readString(output);
         } finally {
             client.destroyForcibly();
-            Files.delete(said);
+            Files.delete(output);
             Files.delete(errors);
         }
     }

@@ -25,9 +25,9 @@ public final class CommandFailure extends Exception {
 
     /** Creates the failure for a Redis server that is unavailable or does not match the configuration. */
     public static CommandFailure ofRedis(Throwable cause) {
-        boolean unfit = cause instanceof LinkFailure failure && failure.isMisconfiguration();
+        boolean misconfigured = cause instanceof LinkFailure failure && failure.isMisconfiguration();
         return new CommandFailure(
-                unfit ? ExitCode.CONFIGURATION : ExitCode.UNAVAILABLE, FleetHistory.redisUnavailable(cause));
+                misconfigured ? ExitCode.CONFIGURATION : ExitCode.UNAVAILABLE, FleetHistory.redisUnavailable(cause));
     }
 
     /**

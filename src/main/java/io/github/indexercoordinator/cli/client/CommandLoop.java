@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  * loop itself, because it blocks.
  */
 public final class CommandLoop implements AutoCloseable {
-    private static final Duration CLOSING = Duration.ofSeconds(5);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     private final Vertx vertx;
     private final Context context;
@@ -85,7 +85,7 @@ public final class CommandLoop implements AutoCloseable {
         vertx.close()
                 .toCompletionStage()
                 .toCompletableFuture()
-                .completeOnTimeout(null, CLOSING.toSeconds(), TimeUnit.SECONDS)
+                .completeOnTimeout(null, CLOSE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 .join();
     }
 

@@ -28,7 +28,7 @@ public final class EventFeed implements RedisSubscription.Listener {
     private final DatabaseTag tag;
     private final Consumer<JsonObject> events;
     private final Consumer<String> notes;
-    private final Promise<Void> begun = Promise.promise();
+    private final Promise<Void> firstSubscription = Promise.promise();
     private final RedisSubscription subscription;
 
     /** @param notes receives messages for the user about lost connections and ignored events */
@@ -65,7 +65,10 @@ public final class EventFeed implements RedisSubscription.Listener {
     }
 
     private Future<EventFeed> subscribed() {
-        return begun.future().map(this).recover(cause -> close().transform(closed -> Future.failedFuture(cause)));
+        return firstSubscription
+                .future()
+                .map(this)
+                .recover(cause -> close().transform(closed -> Future.failedFuture(cause)));
     }
 
     public Future<Void> close() {
@@ -74,14 +77,14 @@ public final class EventFeed implements RedisSubscription.Listener {
 
     @Override
     public void confirmed() {
-        if (!begun.tryComplete()) {
+        if (!firstSubscription.tryComplete()) {
             notes.accept("reconnected; the history has the events that were missed");
         }
     }
 
     @Override
     public void lost(LinkFailure cause) {
-        if (!begun.tryFail(cause)) {
+        if (!firstSubscription.tryFail(cause)) {
             notes.accept("not receiving events: " + cause.getMessage());
         }
     }

@@ -121,8 +121,8 @@ public final class NodeClient {
     }
 
     private RequestOptions withAuthorization(String request, RequestOptions options, Optional<String> challenge) {
-        challenge.ifPresent(
-                asked -> options.putHeader("Authorization", TokenProof.answer(node.token(), asked, request)));
+        challenge.ifPresent(challengeHeader ->
+                options.putHeader("Authorization", TokenProof.answer(node.token(), challengeHeader, request)));
         return options;
     }
 

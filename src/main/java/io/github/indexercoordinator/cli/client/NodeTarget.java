@@ -47,7 +47,7 @@ public record NodeTarget(URI url, Secret token) {
             return new NodeTarget(parse(text.get()), http.token());
         }
         Secret token = http.token().present() ? http.token() : sharedToken.get();
-        return new NodeTarget(ofThisHost(http), token.present() ? token : made(environment));
+        return new NodeTarget(ofThisHost(http), token.present() ? token : generatedToken(environment));
     }
 
     private static URI ofThisHost(HttpSettings http) {
@@ -73,7 +73,7 @@ public record NodeTarget(URI url, Secret token) {
     }
 
     /** Reads the token that a node has generated for this user on this host. It is not valid for other hosts. */
-    private static Secret made(Map<String, String> environment) {
+    private static Secret generatedToken(Map<String, String> environment) {
         TokenFile file = TokenFile.usual(environment, Path.of(System.getProperty("user.home")));
         try {
             return Files.exists(file.path()) ? file.read() : Secret.NONE;

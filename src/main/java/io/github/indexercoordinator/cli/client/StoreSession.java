@@ -57,19 +57,17 @@ public final class StoreSession implements AutoCloseable {
      *
      * @throws CommandFailure if no store responds
      */
-    public <T> T ask(Function<Servers, Future<T>> questions) throws Exception {
-        return loop.await(() -> servers.stores()
-                .connected()
-                .compose(up -> questions.apply(servers))
-                .recover(StoreSession::unanswered));
+    public <T> T ask(Function<Servers, Future<T>> query) throws Exception {
+        return loop.await(() ->
+                servers.stores().connected().compose(up -> query.apply(servers)).recover(StoreSession::asUnavailable));
     }
 
     /** Like {@link #ask}, but runs the query even if no store responds. The query must handle that case itself. */
-    public <T> T whatever(Function<Servers, Future<T>> questions) throws Exception {
+    public <T> T askEvenIfDown(Function<Servers, Future<T>> query) throws Exception {
         return loop.await(() -> servers.stores()
                 .redis()
                 .checkSetup()
-                .compose(fit -> servers.stores().connected().transform(tried -> questions.apply(servers))));
+                .compose(fit -> servers.stores().connected().transform(tried -> query.apply(servers))));
     }
 
     /** Starts work on the session's event loop, and returns without waiting for it. */
@@ -81,7 +79,7 @@ public final class StoreSession implements AutoCloseable {
         return result.future();
     }
 
-    private static <T> Future<T> unanswered(Throwable cause) {
+    private static <T> Future<T> asUnavailable(Throwable cause) {
         return Future.failedFuture(
                 cause instanceof CommandFailure || cause instanceof ConfigurationException
                         ? cause

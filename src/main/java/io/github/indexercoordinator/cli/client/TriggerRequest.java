@@ -13,12 +13,12 @@ import java.util.Optional;
  * A request to trigger jobs.
  *
  * @param id the trigger id, 1 to 128 printable ASCII characters
- * @param patience how long to wait for the runs; empty if the caller does not wait
+ * @param waitTimeout how long to wait for the runs; empty if the caller does not wait
  * @param onlyInvalid whether the runs rebuild the invalid Magento indexes of their groups, instead of their own index
  * @param call present for {@code --slot} without {@code --wait}, and for a waiting call that the launcher passes on
  */
 public record TriggerRequest(
-        List<String> indexers, String id, Optional<Duration> patience, boolean onlyInvalid, Optional<Call> call) {
+        List<String> indexers, String id, Optional<Duration> waitTimeout, boolean onlyInvalid, Optional<Call> call) {
     private static final int RANDOM_BYTES = 10;
     private static final String SOURCE = "cli";
 
@@ -37,12 +37,12 @@ public record TriggerRequest(
         }
     }
 
-    public TriggerRequest(List<String> indexers, String id, Optional<Duration> patience, boolean onlyInvalid) {
-        this(indexers, id, patience, onlyInvalid, Optional.empty());
+    public TriggerRequest(List<String> indexers, String id, Optional<Duration> waitTimeout, boolean onlyInvalid) {
+        this(indexers, id, waitTimeout, onlyInvalid, Optional.empty());
     }
 
-    public TriggerRequest(List<String> indexers, String id, Optional<Duration> patience) {
-        this(indexers, id, patience, /* onlyInvalid= */ false);
+    public TriggerRequest(List<String> indexers, String id, Optional<Duration> waitTimeout) {
+        this(indexers, id, waitTimeout, /* onlyInvalid= */ false);
     }
 
     /** Returns a new random trigger id. */
@@ -53,11 +53,11 @@ public record TriggerRequest(
     }
 
     public TriggerRequest of(List<String> checked) {
-        return new TriggerRequest(checked, id, patience, onlyInvalid, call);
+        return new TriggerRequest(checked, id, waitTimeout, onlyInvalid, call);
     }
 
-    public TriggerRequest as(Call made) {
-        return new TriggerRequest(indexers, id, patience, onlyInvalid, Optional.of(made));
+    public TriggerRequest withCall(Call slotCall) {
+        return new TriggerRequest(indexers, id, waitTimeout, onlyInvalid, Optional.of(slotCall));
     }
 
     /** Whether this process repeats the request for as long as a node lets it wait for a lock store. */
@@ -66,7 +66,7 @@ public record TriggerRequest(
     }
 
     public boolean waits() {
-        return patience.isPresent();
+        return waitTimeout.isPresent();
     }
 
     /** Returns the message to publish on Redis. {@code now} is the current time of the boot clock. */
@@ -77,8 +77,9 @@ public record TriggerRequest(
     /** Returns the body of the HTTP request to one node. It omits the job, which the URL names. */
     public JsonObject bodyAt(Duration now) {
         JsonObject body = new JsonObject().put("id", id).put("source", SOURCE);
-        call.ifPresent(made -> body.put(
-                TriggerParser.CALLED_MS_AGO, Math.max(0, now.minus(made.at()).toMillis())));
+        call.ifPresent(slotCall -> body.put(
+                TriggerParser.CALLED_MS_AGO,
+                Math.max(0, now.minus(slotCall.at()).toMillis())));
         return onlyInvalid ? body.put(TriggerParser.ONLY_INVALID, true) : body;
     }
 }

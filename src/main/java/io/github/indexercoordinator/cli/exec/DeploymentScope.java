@@ -44,7 +44,7 @@ final class DeploymentScope {
      * remaining wait time.
      */
     Future<Exec.Order> extend(Exec.Order order) {
-        Duration deadline = clock.now().plus(order.patience());
+        Duration deadline = clock.now().plus(order.waitTimeout());
         RepeatingTimer reads = new RepeatingTimer(
                 new VertxTimers(vertx), "the read of the nodes", () -> POLL_INTERVAL, () -> read(deadline));
         reads.startNow();

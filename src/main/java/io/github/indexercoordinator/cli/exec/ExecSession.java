@@ -60,7 +60,7 @@ public final class ExecSession implements Exec.Workload {
     public static final int NOT_STARTED = 127;
 
     /** How long the last ping may delay the exit. */
-    private static final Duration PING_PATIENCE = Duration.ofSeconds(30);
+    private static final Duration PING_TIMEOUT = Duration.ofSeconds(30);
 
     private static final Duration CONNECTION_POLL_INTERVAL = Duration.ofMillis(100);
 
@@ -86,7 +86,7 @@ public final class ExecSession implements Exec.Workload {
     private boolean outputStored;
     private @Nullable Exec exec;
     private volatile int signalled;
-    private volatile String silence = "";
+    private volatile String outageReason = "";
     private boolean lossReported;
     private String lastWait = "";
 
@@ -140,7 +140,7 @@ public final class ExecSession implements Exec.Workload {
                 () -> token.hasNext() ? token.next() : OwnerToken.create(configuration.node(), pid, random),
                 this);
         scope = Optional.of(order)
-                .filter(asked -> asked.info().kind() == RunKind.DEPLOYMENT && !asked.resumes())
+                .filter(requested -> requested.info().kind() == RunKind.DEPLOYMENT && !requested.resumes())
                 .map(deployment -> new DeploymentScope(
                         new FleetReader(configuration, FleetSources.of(servers.stores())),
                         loop.vertx(),
@@ -158,7 +158,7 @@ public final class ExecSession implements Exec.Workload {
      * its exit cannot be confirmed.
      */
     public Future<Result> run() {
-        Signals.pass(signal -> loop.hop(() -> {
+        Signals.handle(signal -> loop.hop(() -> {
             signalled = signal.exitCode();
             if (exec != null
                     // For a resumed run, the process that started the command forwards signals, and a signal must not
@@ -180,9 +180,9 @@ public final class ExecSession implements Exec.Workload {
                                 : Future.succeededFuture(result))
                         .recover(cause -> Future.failedFuture(failure(cause)))
                         .eventually(() -> gapReported)
-                        .eventually(() -> pings.flush(PING_PATIENCE))
+                        .eventually(() -> pings.flush(PING_TIMEOUT))
                         .eventually(() -> loop.vertx().undeploy(deployment)))
-                .andThen(ended -> silence = silence())
+                .andThen(ended -> outageReason = outageReason())
                 .eventually(connections::endTry);
     }
 
@@ -208,7 +208,7 @@ public final class ExecSession implements Exec.Workload {
             hints.accept("waiting for the lock stores");
         }
         Promise<Duration> left = Promise.promise();
-        Duration deadline = clock.now().plus(order.patience());
+        Duration deadline = clock.now().plus(order.waitTimeout());
         RepeatingTimer polls = RepeatingTimer.of(
                 new VertxTimers(loop.vertx()),
                 "the wait for the lock stores",
@@ -236,8 +236,8 @@ public final class ExecSession implements Exec.Workload {
                 .isEmpty();
     }
 
-    private Future<Exec.Order> extend(Exec.Order asked) {
-        return scope.map(deployment -> deployment.extend(asked)).orElseGet(() -> Future.succeededFuture(asked));
+    private Future<Exec.Order> extend(Exec.Order requested) {
+        return scope.map(deployment -> deployment.extend(requested)).orElseGet(() -> Future.succeededFuture(requested));
     }
 
     private Future<Result> lockAndRun(Exec.Order extended) {
@@ -266,24 +266,24 @@ public final class ExecSession implements Exec.Workload {
                     unanswered
                             .reason()
                             .map(reason -> "no lock store is available: " + reason)
-                            .orElse(silence));
+                            .orElse(outageReason));
         }
         return signalled;
     }
 
     /** Why the stores granted no lock, once this session has ended. May be called from any thread. */
     String outage() {
-        return silence;
+        return outageReason;
     }
 
-    private String silence() {
+    private String outageReason() {
         List<Member> members = servers.stores().locks().members();
         List<String> why = members.stream()
                 .flatMap(member -> servers.stores().health().error(member.name()).stream())
                 .toList();
-        String who =
+        String prefix =
                 why.size() < members.size() ? "a required lock store is unavailable: " : "no lock store responds: ";
-        return who + (why.isEmpty() ? "no reply within commandTimeout" : String.join("; ", why));
+        return prefix + (why.isEmpty() ? "no reply within commandTimeout" : String.join("; ", why));
     }
 
     static Throwable failure(Throwable cause) {
@@ -336,7 +336,7 @@ public final class ExecSession implements Exec.Workload {
     }
 
     @Override
-    public void happened(CoordinatorEvent event) {
+    public void onRunEvent(CoordinatorEvent event) {
         if (event instanceof Released released) {
             end = Optional.of(released);
         }

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 /** Stores the output of an {@code exec --capture} for {@code logs} and for the failure message. */
 record OutputUpload(ExecOutput output, StoreConnections stores, EventJson json) {
     /** How long a store that does not respond may delay the release of the locks. */
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration STORE_TIMEOUT = Duration.ofSeconds(5);
 
     /** Returns whether the output was stored. Never fails. */
     Future<Boolean> store(Released end) {
@@ -34,7 +34,7 @@ record OutputUpload(ExecOutput output, StoreConnections stores, EventJson json) 
             }
         }
         return Future.join(writes)
-                .timeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+                .timeout(STORE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .transform(done -> Future.succeededFuture(stored.succeeded()));
     }
 }

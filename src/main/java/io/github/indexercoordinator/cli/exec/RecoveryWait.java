@@ -31,18 +31,18 @@ public record RecoveryWait(Path socket, BootClock clock) {
     /**
      * Blocks while the local node refuses new locks, and returns the remaining wait time.
      *
-     * @throws CommandFailure if the node still refuses after {@code patience}
+     * @throws CommandFailure if the node still refuses after {@code timeout}
      */
-    public Duration await(String lock, Duration patience) throws CommandFailure, InterruptedException {
+    public Duration await(String lock, Duration timeout) throws CommandFailure, InterruptedException {
         Duration start = clock.now();
-        Duration left = patience;
+        Duration left = timeout;
         for (Optional<String> reason = refusal(lock); reason.isPresent(); reason = refusal(lock)) {
             if (left.isZero()) {
                 throw new CommandFailure(ExitCode.UNAVAILABLE, "no lock store is available: " + reason.get());
             }
             Thread.sleep(POLL_INTERVAL.toMillis());
             left = Collections.max(
-                    List.of(Duration.ZERO, patience.minus(clock.now().minus(start))));
+                    List.of(Duration.ZERO, timeout.minus(clock.now().minus(start))));
         }
         return left;
     }

@@ -30,8 +30,8 @@ record RelayedExec(BootClock clock, CommandLoop loop) {
         try {
             BufferedReader lines = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII));
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                String said = line;
-                loop.hop(() -> guard.onLine(said));
+                String received = line;
+                loop.hop(() -> guard.onLine(received));
             }
         } catch (IOException closed) {
             // Treat a read error as the end of the input.

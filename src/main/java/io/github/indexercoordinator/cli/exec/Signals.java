@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  */
 public final class Signals {
     private static final int SIGNALLED = 128;
-    private static final List<Signal> PASSED_ON =
+    private static final List<Signal> HANDLED =
             List.of(new Signal("HUP", 1), new Signal("INT", 2), new Signal("TERM", 15));
 
     private Signals() {}
@@ -34,11 +34,11 @@ public final class Signals {
      * @return the names of the handled signals. The JVM cannot handle one that was ignored when it started.
      */
     @CanIgnoreReturnValue
-    public static Set<String> pass(Consumer<Signal> listener) {
+    public static Set<String> handle(Consumer<Signal> listener) {
         Set<String> handled = new HashSet<>();
         try {
-            for (Signal signal : PASSED_ON) {
-                if (pass(signal, listener)) {
+            for (Signal signal : HANDLED) {
+                if (handle(signal, listener)) {
                     handled.add(signal.name());
                 }
             }
@@ -48,7 +48,7 @@ public final class Signals {
         }
     }
 
-    private static boolean pass(Signal signal, Consumer<Signal> listener) throws ReflectiveOperationException {
+    private static boolean handle(Signal signal, Consumer<Signal> listener) throws ReflectiveOperationException {
         Class<?> type = Class.forName("sun.misc.Signal");
         Class<?> handlerType = Class.forName("sun.misc.SignalHandler");
         Object handler = Proxy.newProxyInstance(

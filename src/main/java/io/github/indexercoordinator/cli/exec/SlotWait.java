@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * tries, and older calls try less often. The launcher's socket client waits in the same way.
  */
 public final class SlotWait {
-    public static final Duration DEFAULT_PATIENCE = Duration.ofHours(1);
+    public static final Duration DEFAULT_TIMEOUT = Duration.ofHours(1);
 
     private static final Duration MIN_DELAY = Duration.ofMillis(500);
     private static final Duration MAX_DELAY = Duration.ofSeconds(10);
@@ -50,11 +50,11 @@ public final class SlotWait {
     /**
      * How long a call waits, counted from the time at which it was made.
      *
-     * @param storeGrace replaces {@code patience} until a lock store first responds; empty if {@code patience} also
+     * @param storeGrace replaces {@code timeout} until a lock store first responds; empty if {@code patience} also
      *     limits that wait
      * @param gaveUpCode the exit code if a lock is still held when the wait ends
      */
-    public record Limits(Duration patience, Optional<Duration> storeGrace, int gaveUpCode) {}
+    public record Limits(Duration timeout, Optional<Duration> storeGrace, int gaveUpCode) {}
 
     /** @param hints receives what {@code -q} suppresses */
     public SlotWait(
@@ -111,9 +111,9 @@ public final class SlotWait {
 
     private Duration longestWait(Limits limits) {
         if (hasConnected || answeredSince != null) {
-            return limits.patience();
+            return limits.timeout();
         }
-        return limits.storeGrace().orElse(limits.patience());
+        return limits.storeGrace().orElse(limits.timeout());
     }
 
     /** @param nodeRefuses whether the local node grants no lock after a restart of Redis, which may be down again */

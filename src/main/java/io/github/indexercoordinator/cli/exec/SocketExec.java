@@ -51,19 +51,19 @@ public record SocketExec(
     /**
      * Blocks until the command has ended, and returns the exit code.
      *
-     * @param patience how long to wait for the node, and for a lock that is held
+     * @param timeout how long to wait for the node, and for a lock that is held
      * @param refused receives a sentence about the holder, and returns the exit code
      */
-    public int run(List<String> command, Duration patience, ToIntFunction<String> refused) throws Exception {
+    public int run(List<String> command, Duration timeout, ToIntFunction<String> refused) throws Exception {
         Duration start = clock.now();
-        try (NodeSocket node = connect(start.plus(patience))) {
+        try (NodeSocket node = connect(start.plus(timeout))) {
             while (true) {
                 node.send("exec " + String.join(" ", names));
                 Line reply = node.receive(REPLY_TIMEOUT);
                 if (!reply.verb().equals("no")) {
                     return supervise(node, launch(node, reply, command));
                 }
-                if (clock.now().minus(start).compareTo(patience) >= 0) {
+                if (clock.now().minus(start).compareTo(timeout) >= 0) {
                     return refused.applyAsInt(reply.text());
                 }
                 Thread.sleep(RETRY_DELAY.toMillis());
@@ -111,7 +111,7 @@ public record SocketExec(
                     messages().about("the node at " + socket + " granted no lock: " + deadlines.text()));
         }
         Promise<GuardedProcess> started = Promise.promise();
-        Signals.pass(signal -> started.future().onSuccess(process -> process.signal(signal.name())));
+        Signals.handle(signal -> started.future().onSuccess(process -> process.signal(signal.name())));
         try {
             GuardedProcess process = launcher.launch(
                     target.command(OwnerToken.runId(owner), variables, command), term(deadlines), line -> {});

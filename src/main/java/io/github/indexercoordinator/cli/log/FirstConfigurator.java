@@ -12,7 +12,7 @@ import ch.qos.logback.core.spi.ContextAwareBase;
 public final class FirstConfigurator extends ContextAwareBase implements Configurator {
     @Override
     public ExecutionStatus configure(LoggerContext context) {
-        if (LogSetup.isLeftToUser()) {
+        if (LogSetup.hasUserConfiguration()) {
             return ExecutionStatus.INVOKE_NEXT_IF_ANY;
         }
         LogSetup.forCommand(context);

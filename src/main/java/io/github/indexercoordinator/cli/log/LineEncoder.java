@@ -127,7 +127,7 @@ public class LineEncoder extends EncoderBase<ILoggingEvent> {
                     line.append(separator)
                             .append(key(field.getKey()))
                             .append('=')
-                            .append(bare(field.getValue()));
+                            .append(logfmtValue(field.getValue()));
                     separator = " ";
                 }
             }
@@ -148,7 +148,7 @@ public class LineEncoder extends EncoderBase<ILoggingEvent> {
             }
         };
 
-        private static final Pattern NO_KEY = Pattern.compile("[^A-Za-z0-9_.-]");
+        private static final Pattern INVALID_KEY_CHARACTER = Pattern.compile("[^A-Za-z0-9_.-]");
         private static final Pattern JSON_NUMBER = Pattern.compile("-?(0|[1-9][0-9]*)(\\.[0-9]+)?([eE][+-]?[0-9]+)?");
 
         /** Appends the fields in their order, without a line break at the end. */
@@ -162,13 +162,13 @@ public class LineEncoder extends EncoderBase<ILoggingEvent> {
             for (int i = 0; i < name.length(); i++) {
                 char c = name.charAt(i);
                 if (c < 'a' || c > 'z') {
-                    return NO_KEY.matcher(name).replaceAll("_");
+                    return INVALID_KEY_CHARACTER.matcher(name).replaceAll("_");
                 }
             }
             return name;
         }
 
-        private static String bare(@Nullable Object value) {
+        private static String logfmtValue(@Nullable Object value) {
             String text = String.valueOf(value);
             for (int i = 0; i < text.length(); i++) {
                 char c = text.charAt(i);
@@ -222,7 +222,7 @@ public class LineEncoder extends EncoderBase<ILoggingEvent> {
             }
 
             private static void appendVisible(StringBuilder quoted, char c) {
-                if (acts(c)) {
+                if (needsEscape(c)) {
                     quoted.append(String.format("\\u%04x", (int) c));
                 } else {
                     quoted.append(c);
@@ -233,7 +233,7 @@ public class LineEncoder extends EncoderBase<ILoggingEvent> {
              * Whether this is a control character, a line or paragraph separator, or a format character such as a text
              * direction override.
              */
-            private static boolean acts(char c) {
+            private static boolean needsEscape(char c) {
                 return switch (Character.getType(c)) {
                     case Character.CONTROL, Character.LINE_SEPARATOR, Character.PARAGRAPH_SEPARATOR, Character.FORMAT ->
                         true;

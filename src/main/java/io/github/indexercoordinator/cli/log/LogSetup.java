@@ -24,7 +24,7 @@ public final class LogSetup {
      * This logger prints a stack trace for each connection that is abandoned while it is being opened. It is turned
      * off, because the code that opens the connection receives the same failure.
      */
-    private static final String OPENING = "io.vertx.redis.client.impl.RedisConnectionManager";
+    private static final String REDIS_CONNECTION_MANAGER = "io.vertx.redis.client.impl.RedisConnectionManager";
 
     /** These loggers warn on a host without a MAC address or network interfaces, which is harmless. */
     private static final List<String> INTERFACE_PROBES =
@@ -33,19 +33,19 @@ public final class LogSetup {
     private LogSetup() {}
 
     /** Makes a command log each connection that it opens or loses. */
-    public static void tellOfConnections() {
-        tellOfConnections(Level.DEBUG);
+    public static void logConnections() {
+        logConnections(Level.DEBUG);
     }
 
     /**
      * Turns off all logging about connections, including refusals by servers, for a command that prints these itself.
      */
-    public static void tellNothingOfConnections() {
-        tellOfConnections(Level.OFF);
+    public static void disableConnectionLogging() {
+        logConnections(Level.OFF);
     }
 
-    private static void tellOfConnections(Level level) {
-        if (!isLeftToUser() && LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
+    private static void logConnections(Level level) {
+        if (!hasUserConfiguration() && LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
             context.getLogger(CONNECTIONS).setLevel(level);
         }
     }
@@ -61,7 +61,7 @@ public final class LogSetup {
         context.getLogger(CONNECTIONS).setLevel(Level.ERROR);
         LoginWarning.collectFrom(context);
         INTERFACE_PROBES.forEach(name -> context.getLogger(name).setLevel(Level.ERROR));
-        context.getLogger(OPENING).setLevel(Level.OFF);
+        context.getLogger(REDIS_CONNECTION_MANAGER).setLevel(Level.OFF);
         context.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(console);
     }
 
@@ -71,14 +71,14 @@ public final class LogSetup {
      * @param format {@code logfmt} or {@code json}
      */
     public static void forNode(String format, org.slf4j.event.Level level) {
-        if (!isLeftToUser() && LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
+        if (!hasUserConfiguration() && LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
             context.reset();
             NeverBlockingAppender appender = new NeverBlockingAppender(context, QUEUED_LINES);
             appender.addAppender(console(context, format, StandardStream.OUT));
             appender.start();
             context.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(appender);
             setLevel(level);
-            context.getLogger(OPENING).setLevel(Level.OFF);
+            context.getLogger(REDIS_CONNECTION_MANAGER).setLevel(Level.OFF);
             INTERFACE_PROBES.forEach(name -> context.getLogger(name).setLevel(Level.ERROR));
             // Vert.x registers one of its pool gauges twice, and Micrometer would warn about that at every start.
             context.getLogger("io.micrometer").setLevel(Level.ERROR);
@@ -95,13 +95,13 @@ public final class LogSetup {
         }
     }
 
-    static boolean isLeftToUser() {
+    static boolean hasUserConfiguration() {
         return System.getProperty("logback.configurationFile") != null;
     }
 
     /** Changes a node's log level. */
     public static void setLevel(org.slf4j.event.Level level) {
-        if (!isLeftToUser() && LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
+        if (!hasUserConfiguration() && LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
             context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.convertAnSLF4JLevel(level));
             // Netty's debug output is about buffers and would bury the node's own messages.
             context.getLogger("io.netty").setLevel(level == org.slf4j.event.Level.DEBUG ? Level.INFO : null);

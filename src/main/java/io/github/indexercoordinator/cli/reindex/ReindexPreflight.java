@@ -41,7 +41,7 @@ public record ReindexPreflight(StoreSession session, Configuration configuration
      *
      */
     public ReindexScope check(List<String> named, Optional<Caller> caller) throws Exception {
-        Indexes shop = session.whatever(
+        Indexes shop = session.askEvenIfDown(
                         servers -> Future.succeededFuture(servers.magento().indexes()))
                 .orElseThrow(() -> refusal(ExitCode.CONFIGURATION, "reindex needs Magento's database; set mysql.uri"));
         refuse(
@@ -66,7 +66,7 @@ public record ReindexPreflight(StoreSession session, Configuration configuration
         checkJobs(scope, fleet);
         if (caller.isPresent()) {
             checkCaller(scope, fleet, caller.get().ownerToken());
-            checkRunSlots(scope, fleet, caller.get());
+            checkMaxRuns(scope, fleet, caller.get());
         }
         checkStates(scope);
         return new ReindexScope(shop, all, jobs, nodesPoll(fleet));
@@ -144,7 +144,7 @@ public record ReindexPreflight(StoreSession session, Configuration configuration
      * Refuses the call if the caller is the only run that {@code maxRuns} allows on the only node that could rebuild an
      * index.
      */
-    private void checkRunSlots(ReindexScope scope, FleetSnapshot fleet, Caller caller) throws Exception {
+    private void checkMaxRuns(ReindexScope scope, FleetSnapshot fleet, Caller caller) throws Exception {
         boolean onlyHere = scope.jobsFor(scope.all()).stream()
                 .anyMatch(job -> fleet.liveNodes().stream()
                         .map(Member::name)

@@ -26,7 +26,7 @@ public record ReindexScope(
 
     /** Waits for a statement on Magento's database, and throws a {@link CommandFailure} if it fails. */
     static <T> T askShop(StoreSession session, Supplier<Future<T>> statement) throws Exception {
-        return session.whatever(servers -> statement
+        return session.askEvenIfDown(servers -> statement
                 .get()
                 .recover(cause -> Future.failedFuture(new CommandFailure(
                         ExitCode.UNAVAILABLE, "cannot use Magento's database: " + cause.getMessage()))));
@@ -45,7 +45,7 @@ public record ReindexScope(
     }
 
     /** The indexes of this call that the holder of a lock may be rebuilding. */
-    List<String> behind(String lock) {
+    List<String> indexesUnderLock(String lock) {
         Set<String> indexes = jobs.stream()
                 .filter(job -> job.lockNames().contains(lock))
                 .flatMap(job -> shop.rebuiltBy(job.id()).stream())

@@ -335,8 +335,9 @@ public final class ReindexSession {
         return failureAmong(verdicts);
     }
 
-    private CompletableFuture<Map<String, Verdict>> trigger(List<String> jobs, Optional<Duration> patience) {
-        TriggerRequest request = new TriggerRequest(jobs, TriggerRequest.randomId(), patience, /* onlyInvalid= */ true);
+    private CompletableFuture<Map<String, Verdict>> trigger(List<String> jobs, Optional<Duration> waitTimeout) {
+        TriggerRequest request =
+                new TriggerRequest(jobs, TriggerRequest.randomId(), waitTimeout, /* onlyInvalid= */ true);
         return triggers.apply(request)
                 .otherwise(cause ->
                         Map.of(jobs.get(0), Verdict.refusal(ExitCode.UNAVAILABLE, String.valueOf(cause.getMessage()))))
@@ -364,7 +365,7 @@ public final class ReindexSession {
     private Map<String, Status> poll() throws Exception {
         for (LockStatus lock : readLocks(List.copyOf(earlierRuns.keySet()))) {
             if (!lock.holder().map(Holder::ownerToken).orElse("").equals(earlierRuns.get(lock.name()))) {
-                askShop(session, () -> scope.shop().invalidate(scope.behind(lock.name()), Status.VALID));
+                askShop(session, () -> scope.shop().invalidate(scope.indexesUnderLock(lock.name()), Status.VALID));
                 earlierRuns.remove(lock.name());
             }
         }
@@ -376,7 +377,7 @@ public final class ReindexSession {
 
     private List<String> withoutEarlierRuns() {
         List<String> indexes = new ArrayList<>(scope.all());
-        earlierRuns.keySet().forEach(lock -> indexes.removeAll(scope.behind(lock)));
+        earlierRuns.keySet().forEach(lock -> indexes.removeAll(scope.indexesUnderLock(lock)));
         return indexes;
     }
 

@@ -23,7 +23,7 @@ import picocli.CommandLine.Help.Ansi.Style;
 /** Formats the contention report as text. Its content is untrusted, so it is escaped for the terminal. */
 public record ContentionText(JsonObject contention, boolean coloured) {
     /** The minimum number of skips for which the 90th percentile is meaningful. */
-    private static final int MANY = 20;
+    private static final int MIN_SKIPS_FOR_PERCENTILE = 20;
 
     /** Returns a table with one row per job, followed by the verdicts that need attention. */
     public List<String> overview() {
@@ -39,16 +39,16 @@ public record ContentionText(JsonObject contention, boolean coloured) {
             }
         }
         // Group the jobs by verdict, because an outage affects many jobs at once.
-        Map<String, List<String>> asking = new LinkedHashMap<>();
+        Map<String, List<String>> jobsByVerdict = new LinkedHashMap<>();
         indexers()
                 .forEach(indexer -> verdicts(indexer)
                         .filter(verdict -> !verdict.getString("level").equals("normal"))
-                        .forEach(
-                                verdict -> asking.computeIfAbsent(verdict.getString("text"), first -> new ArrayList<>())
-                                        .add(indexer.getString("indexer"))));
-        if (!asking.isEmpty()) {
+                        .forEach(verdict -> jobsByVerdict
+                                .computeIfAbsent(verdict.getString("text"), first -> new ArrayList<>())
+                                .add(indexer.getString("indexer"))));
+        if (!jobsByVerdict.isEmpty()) {
             lines.add("");
-            asking.forEach(
+            jobsByVerdict.forEach(
                     (text, all) -> lines.add(Terminal.text(String.join(", ", all) + ": " + EventText.local(text))));
         }
         lines.addAll(partial());
@@ -102,7 +102,9 @@ public record ContentionText(JsonObject contention, boolean coloured) {
         verdicts(indexer)
                 .forEach(verdict -> lines.add(Terminal.text("  " + EventText.local(verdict.getString("text")))));
         lines.add(Terminal.text("  Runs: " + runs(indexer)));
-        into(indexer).map(text -> "  Time into the holder's run: " + text).forEach(lines::add);
+        timeIntoRun(indexer)
+                .map(text -> "  Time into the holder's run: " + text)
+                .forEach(lines::add);
         lines.addAll(hosts(indexer));
         long withoutNode = indexer.getLong("skippedWithoutNode", 0L);
         if (withoutNode > 0) {
@@ -136,7 +138,7 @@ public record ContentionText(JsonObject contention, boolean coloured) {
                         .formatted(
                                 runs.getLong("count"),
                                 outcomes(runs),
-                                onTheWay(runs),
+                                lossesAndTakeovers(runs),
                                 length(runs, "typicalMs"),
                                 length(runs, "longestMs"),
                                 every);
@@ -151,18 +153,18 @@ public record ContentionText(JsonObject contention, boolean coloured) {
     }
 
     /** Describes the lost locks and takeovers among the runs; empty if there were none. */
-    private static String onTheWay(JsonObject runs) {
+    private static String lossesAndTakeovers(JsonObject runs) {
         long lost = runs.getLong("lost");
         long takenOver = runs.getLong("takenOver");
         return (lost == 0 ? "" : "; %d lost the lock".formatted(lost))
                 + (takenOver == 0 ? "" : "; %d took over from a dead node".formatted(takenOver));
     }
 
-    private static Stream<String> into(JsonObject indexer) {
+    private static Stream<String> timeIntoRun(JsonObject indexer) {
         @Nullable JsonObject into = indexer.getJsonObject("intoRun");
         return into == null
                 ? Stream.of()
-                : into.getLong("count") < MANY
+                : into.getLong("count") < MIN_SKIPS_FOR_PERCENTILE
                         ? Stream.of("%d skipped, median %s, maximum %s; %d mid-run"
                                 .formatted(
                                         into.getLong("count"),

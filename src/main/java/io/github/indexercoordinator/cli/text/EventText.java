@@ -162,7 +162,7 @@ public final class EventText {
     private static String time(String timestamp, Function<Instant, String> format) {
         try {
             return format.apply(Instant.parse(timestamp));
-        } catch (DateTimeException strange) { // any client can publish events, so the timestamp may be invalid
+        } catch (DateTimeException invalid) { // any client can publish events, so the timestamp may be invalid
             return timestamp;
         }
     }

@@ -35,7 +35,7 @@ public final class MomentText {
         }
         Map<String, String> nodes = new LinkedHashMap<>();
         events.forEach(
-                event -> nodes.merge(what(event), EventText.of(event, "node"), (one, other) -> one + ", " + other));
+                event -> nodes.merge(mergeKey(event), EventText.of(event, "node"), (one, other) -> one + ", " + other));
         return nodes.entrySet().stream()
                 .map(line -> Terminal.text(line.getKey().replace("\n", " " + line.getValue() + ": ")))
                 .toList();
@@ -45,11 +45,12 @@ public final class MomentText {
      * Returns the event's time, to the second, and its description. A newline between them marks where the nodes are
      * inserted.
      */
-    private static String what(JsonObject event) {
-        return EventText.at(event) + "\n" + EventText.of(event, "indexer") + " " + EventText.what(event) + into(event);
+    private static String mergeKey(JsonObject event) {
+        return EventText.at(event) + "\n" + EventText.of(event, "indexer") + " " + EventText.what(event)
+                + timeIntoRun(event);
     }
 
-    private static String into(JsonObject event) {
+    private static String timeIntoRun(JsonObject event) {
         // Use whole seconds, because the nodes receive the same trigger milliseconds apart.
         return event.getValue("intoRunMs") instanceof Number into
                 ? ", " + into.longValue() / 1000 + " s into its run"

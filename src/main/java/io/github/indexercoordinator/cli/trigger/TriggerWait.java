@@ -36,7 +36,7 @@ final class TriggerWait {
      * How long to wait without progress. It is longer than a healthy node takes to answer, or to repeat a run whose
      * lock is free.
      */
-    private static final Duration SILENCE = Duration.ofSeconds(10);
+    private static final Duration PROGRESS_TIMEOUT = Duration.ofSeconds(10);
     /**
      * How long to wait for a queued trigger that a store has lost. A node that remembers the trigger stores it again
      * within about one TTL.
@@ -177,7 +177,7 @@ final class TriggerWait {
         }
         started = true;
         lastProgress = clock.now();
-        request.patience()
+        request.waitTimeout()
                 .ifPresent(limit -> timers.after(
                         limit,
                         () -> decide(
@@ -256,7 +256,7 @@ final class TriggerWait {
         if (requestInFlight || decided()) {
             return;
         }
-        if (storeWaitEnd != null && !confirmed() && clock.now().compareTo(storeWaitEnd.plus(SILENCE)) < 0) {
+        if (storeWaitEnd != null && !confirmed() && clock.now().compareTo(storeWaitEnd.plus(PROGRESS_TIMEOUT)) < 0) {
             askNode(requireNonNull(whyNodeWasAsked));
             return;
         }
@@ -355,7 +355,7 @@ final class TriggerWait {
                     Verdict.result(
                             ExitCode.UNAVAILABLE,
                             "this trigger has already run, but the outcome is unknown: it is no longer in the ledger or the history"));
-        } else if (silentFor(SILENCE)) {
+        } else if (silentFor(PROGRESS_TIMEOUT)) {
             decide(Verdict.result(
                     ExitCode.UNAVAILABLE,
                     "this trigger has already run, but no lock store is available to read the outcome"));
@@ -372,7 +372,9 @@ final class TriggerWait {
 
     private void evaluateUnconfirmed(Optional<TriggerState> state) {
         boolean mayHaveLostData = state.filter(known -> known.last().isEmpty()).isPresent();
-        Duration limit = mayHaveLostData && source.recovery().compareTo(SILENCE) > 0 ? source.recovery() : SILENCE;
+        Duration limit = mayHaveLostData && source.recovery().compareTo(PROGRESS_TIMEOUT) > 0
+                ? source.recovery()
+                : PROGRESS_TIMEOUT;
         if (!answers.complete() && !silentFor(limit)) {
             return;
         }
@@ -394,9 +396,9 @@ final class TriggerWait {
         boolean betweenAttempts = run.awaitsRetry() && state.retryPending();
         if (!finished && (state.locked() || queued || betweenAttempts)) {
             lastProgress = clock.now();
-        } else if (finished && silentFor(SILENCE)) {
+        } else if (finished && silentFor(PROGRESS_TIMEOUT)) {
             decide(Verdict.result(ExitCode.UNAVAILABLE, "the run has finished, but its outcome is unknown"));
-        } else if (run.started() && silentFor(SILENCE)) {
+        } else if (run.started() && silentFor(PROGRESS_TIMEOUT)) {
             run.notRepeated().ifPresent(this::decide);
         } else if (silentFor(RESTORE_TIME)) {
             decide(Verdict.result(

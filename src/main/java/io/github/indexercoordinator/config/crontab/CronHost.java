@@ -3,7 +3,7 @@ package io.github.indexercoordinator.config.crontab;
 import io.github.indexercoordinator.config.Timetable;
 import io.github.indexercoordinator.config.host.HostZone;
 import io.github.indexercoordinator.config.host.ThisUser;
-import io.github.indexercoordinator.config.yaml.UnfitException;
+import io.github.indexercoordinator.config.yaml.InvalidValueException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.ZoneId;
@@ -67,7 +67,7 @@ public record CronHost(
     public Optional<Timetable> timesOf(Crontab.Entry entry) {
         try {
             return Optional.of(Timetable.parse(entry.times(), zoneOf(entry)));
-        } catch (UnfitException untranslatable) {
+        } catch (InvalidValueException untranslatable) {
             return Optional.empty();
         }
     }
@@ -95,13 +95,13 @@ public record CronHost(
         return all;
     }
 
-    ZoneId zoneOf(Crontab.Entry entry) throws UnfitException {
+    ZoneId zoneOf(Crontab.Entry entry) throws InvalidValueException {
         String name = entry.variables().getOrDefault("CRON_TZ", "");
         if (!isCronie || name.isEmpty()) {
             return zone;
         }
         if (!ZoneId.getAvailableZoneIds().contains(name)) {
-            throw new UnfitException("CRON_TZ is not the name of a time zone");
+            throw new InvalidValueException("CRON_TZ is not the name of a time zone");
         }
         return ZoneId.of(name);
     }

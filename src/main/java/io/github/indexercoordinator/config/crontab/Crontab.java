@@ -3,7 +3,7 @@ package io.github.indexercoordinator.config.crontab;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.indexercoordinator.config.Timetable;
-import io.github.indexercoordinator.config.yaml.UnfitException;
+import io.github.indexercoordinator.config.yaml.InvalidValueException;
 import java.io.IOException;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -92,7 +92,7 @@ public final class Crontab {
                 try {
                     entry = Optional.of(entry(written.stripLeading(), hasUserColumn, variables, comments));
                     cost += ENTRY_COST + variables.size();
-                } catch (UnfitException invalid) {
+                } catch (InvalidValueException invalid) {
                     error = Optional.of(String.valueOf(invalid.getMessage()));
                 }
             }
@@ -124,30 +124,30 @@ public final class Crontab {
     }
 
     private static Entry entry(String text, boolean hasUserColumn, Map<String, String> variables, CronComments comments)
-            throws UnfitException {
+            throws InvalidValueException {
         int times = text.startsWith("@") ? 1 : FIELDS.size();
         int columns = times + (hasUserColumn ? 2 : 1);
         List<String> words = List.of(text.split("[ \\t]+", columns));
         String command = words.get(words.size() - 1);
         if (text.substring(0, text.length() - command.length()).contains("\u00a0")) {
-            throw new UnfitException("replace the no-break space (U+00A0) with a space");
+            throw new InvalidValueException("replace the no-break space (U+00A0) with a space");
         }
         if (words.size() < columns
                 || command.isBlank()
                 || command.startsWith("*")
                 || (hasUserColumn && !words.get(times).matches("[\\w.@$-]+"))) {
-            throw new UnfitException(
+            throw new InvalidValueException(
                     "expected NAME=value, or five time fields" + (hasUserColumn ? ", a user" : "") + " and a command");
         }
         if (times == 1 && !NICKNAME.matcher(words.get(0)).matches()) {
-            throw new UnfitException(
+            throw new InvalidValueException(
                     "cron does not know this @ name; use one such as @daily, or @every in a job's schedule");
         }
         for (int field = 0; times > 1 && field < times; field++) {
             checkField(field, words.get(field));
         }
         if (command.getBytes(UTF_8).length > MAX_COMMAND_BYTES) {
-            throw new UnfitException("cron accepts a command of at most " + MAX_COMMAND_BYTES + " bytes");
+            throw new InvalidValueException("cron accepts a command of at most " + MAX_COMMAND_BYTES + " bytes");
         }
         return new Entry(
                 String.join(" ", words.subList(0, times)),
@@ -161,9 +161,9 @@ public final class Crontab {
     /**
      * Validates a time field. Each value is checked separately, because cron accepts ranges and dates that never match.
      */
-    private static void checkField(int index, String field) throws UnfitException {
+    private static void checkField(int index, String field) throws InvalidValueException {
         if (!Stream.of(field.split(",", -1)).allMatch(ELEMENT.asMatchPredicate())) {
-            throw new UnfitException(
+            throw new InvalidValueException(
                     "the " + FIELDS.get(index) + " is not a value, a range such as 1-5 or a step such as */2"
                             + (field.matches(".*(L\\b|#).*")
                                     ? "; cron has no L or #, but a job's schedule accepts L, MON#1 and FRIL"

@@ -52,12 +52,12 @@ final class JobNames {
      */
     String ofLine(String line, String description) {
         String base = baseOf(line);
-        int rivals = lines.getOrDefault(base, 0);
+        int linesWithSameBase = lines.getOrDefault(base, 0);
         Optional<String> detail = arguments(line).stream()
-                .filter(word -> occurrences.getOrDefault(List.of(base, word), 0) < rivals)
+                .filter(word -> occurrences.getOrDefault(List.of(base, word), 0) < linesWithSameBase)
                 .reduce((best, word) -> count(base, word) < count(base, best) ? word : best)
                 .or(() -> Optional.of(description)
-                        .filter(text -> rivals > 1 && text.matches("[A-Za-z].*"))
+                        .filter(text -> linesWithSameBase > 1 && text.matches("[A-Za-z].*"))
                         .map(text -> String.join(
                                 "_",
                                 Stream.of(text.split("\\s+", -1))

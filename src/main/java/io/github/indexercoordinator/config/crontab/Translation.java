@@ -6,7 +6,7 @@ import io.github.indexercoordinator.config.command.CommandWarnings;
 import io.github.indexercoordinator.config.command.CurlCalls;
 import io.github.indexercoordinator.config.command.Schedulers;
 import io.github.indexercoordinator.config.command.ShellLine;
-import io.github.indexercoordinator.config.yaml.UnfitException;
+import io.github.indexercoordinator.config.yaml.InvalidValueException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -82,7 +82,7 @@ final class Translation {
             } else {
                 translate(Timetable.parse(entry.times(), host.zoneOf(entry)), host);
             }
-        } catch (UnfitException times) {
+        } catch (InvalidValueException times) {
             leaveUnchanged("Its times cannot be translated: " + times.getMessage());
         }
     }

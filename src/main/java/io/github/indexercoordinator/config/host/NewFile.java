@@ -20,22 +20,22 @@ public final class NewFile {
      * the final path. The file is created and written with a single open, so that no other user can replace it with a
      * symbolic link in between.
      *
-     * @param place the final path; the temporary file is created in the same directory
+     * @param target the final path; the temporary file is created in the same directory
      */
-    public static Path write(Path place, String text) throws IOException {
-        Path draft = place.resolveSibling(place.getFileName() + "-" + UUID.randomUUID() + ".new");
+    public static Path write(Path target, String text) throws IOException {
+        Path temporary = target.resolveSibling(target.getFileName() + "-" + UUID.randomUUID() + ".new");
         ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
         try (SeekableByteChannel file = Files.newByteChannel(
-                draft,
+                temporary,
                 Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
             while (bytes.hasRemaining()) {
                 file.write(bytes);
             }
         } catch (IOException e) {
-            Files.deleteIfExists(draft); // On a full disk, the file may have been created but not written.
+            Files.deleteIfExists(temporary); // On a full disk, the file may have been created but not written.
             throw e;
         }
-        return draft;
+        return temporary;
     }
 }

@@ -19,12 +19,12 @@ public final class StateFolder {
      * @param environment the process's environment variables
      * @param home the user's home directory
      */
-    public static Path usual(Map<String, String> environment, Path home) {
-        return usual(environment, home, SYSTEM);
+    public static Path defaultPath(Map<String, String> environment, Path home) {
+        return defaultPath(environment, home, SYSTEM);
     }
 
-    /** Like {@link #usual(Map, Path)}, with {@code system} instead of {@code /var/lib}. */
-    public static Path usual(Map<String, String> environment, Path home, Path system) {
+    /** Like {@link #defaultPath(Map, Path)}, with {@code system} instead of {@code /var/lib}. */
+    public static Path defaultPath(Map<String, String> environment, Path home, Path system) {
         String state = environment.getOrDefault("XDG_STATE_HOME", "");
         if (state.startsWith("/")) {
             return Path.of(state, NAME);

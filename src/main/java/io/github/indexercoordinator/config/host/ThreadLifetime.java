@@ -22,7 +22,7 @@ public final class ThreadLifetime {
      * How long to wait for threads to exit. A thread that takes longer is stuck, for example in a handler or on a hung
      * mount, and exits when its task returns.
      */
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(2);
 
     private static final long POLL_INTERVAL_MS = 10;
 
@@ -81,7 +81,7 @@ public final class ThreadLifetime {
      * @return never fails
      */
     public static Future<Void> endUnused(Vertx vertx) {
-        return poll(vertx, System.nanoTime() + PATIENCE.toNanos()).otherwiseEmpty();
+        return poll(vertx, System.nanoTime() + EXIT_TIMEOUT.toNanos()).otherwiseEmpty();
     }
 
     private static synchronized Future<Void> poll(Vertx vertx, long giveUpAt) {
@@ -98,7 +98,7 @@ public final class ThreadLifetime {
         KILL_TIMES.keySet().removeIf(process -> !process.isAlive());
         if (!KILL_TIMES.isEmpty()) {
             killOverdueProcesses(now);
-            return pollLater(vertx, now + PATIENCE.toNanos());
+            return pollLater(vertx, now + EXIT_TIMEOUT.toNanos());
         }
         if (!timedOut && THREADS.stream().anyMatch(Thread::isAlive)) {
             return pollLater(vertx, giveUpAt);

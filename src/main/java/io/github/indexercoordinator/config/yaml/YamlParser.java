@@ -31,7 +31,7 @@ public final class YamlParser {
     private YamlParser() {}
 
     /** The root node; a null scalar if the text is empty. */
-    public static Node parse(String text, Place file) throws UnfitException {
+    public static Node parse(String text, Place file) throws InvalidValueException {
         try {
             return compose(SeparatorTabs.replace(text), file);
         } catch (MarkedYAMLException e) {
@@ -41,27 +41,28 @@ public final class YamlParser {
                     .skip(Math.max(0, place.line() - 1))
                     .limit(1)
                     .anyMatch(line -> line.contains("command:"));
-            throw new UnfitException(place, "invalid YAML: " + explain(e) + (inCommand ? USE_BLOCK : ""));
+            throw new InvalidValueException(place, "invalid YAML: " + explain(e) + (inCommand ? USE_BLOCK : ""));
         } catch (ReaderException e) {
-            throw new UnfitException(
+            throw new InvalidValueException(
                     lineAt(file, text, Math.max(0, text.indexOf(e.getCodePoint()))),
                     "invalid YAML: remove the control character U+%04X".formatted(e.getCodePoint()));
         } catch (NumberFormatException quotesTheText) {
-            throw new UnfitException(file, "invalid YAML: a \\U escape sequence is out of range; use single quotes");
+            throw new InvalidValueException(
+                    file, "invalid YAML: a \\U escape sequence is out of range; use single quotes");
         } catch (YAMLException e) {
-            throw new UnfitException(file, "invalid YAML: too many aliases or levels of nesting");
+            throw new InvalidValueException(file, "invalid YAML: too many aliases or levels of nesting");
         }
     }
 
-    private static void rejectPasteArtifacts(String text, Place file) throws UnfitException {
+    private static void rejectPasteArtifacts(String text, Place file) throws InvalidValueException {
         Matcher space = NO_BREAK_SPACE.matcher(text);
         if (space.find()) {
-            throw new UnfitException(
+            throw new InvalidValueException(
                     lineAt(file, text, space.start()),
                     "invalid YAML: replace the no-break space (U+00A0) with a space");
         }
         if (text.startsWith("```")) {
-            throw new UnfitException(file.atLine(1), "invalid YAML: remove the Markdown ``` lines");
+            throw new InvalidValueException(file.atLine(1), "invalid YAML: remove the Markdown ``` lines");
         }
     }
 
@@ -73,7 +74,7 @@ public final class YamlParser {
         return mark == null ? file : file.atLine(mark.getLine() + 1);
     }
 
-    private static Node compose(String text, Place file) throws UnfitException {
+    private static Node compose(String text, Place file) throws InvalidValueException {
         LoaderOptions options = new LoaderOptions();
         options.setMaxAliasesForCollections(MAX_ALIASES);
         Node root = new ScalarNode(Tag.NULL, "", null, null, ScalarStyle.PLAIN);
@@ -81,7 +82,7 @@ public final class YamlParser {
             if (YamlValues.isNull(root)) {
                 root = document;
             } else if (!YamlValues.isNull(document)) {
-                throw new UnfitException(
+                throw new InvalidValueException(
                         place(file, document.getStartMark()),
                         "the file must contain one YAML document; remove the --- above this line");
             }

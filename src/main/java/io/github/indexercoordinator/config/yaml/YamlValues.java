@@ -18,7 +18,7 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
 
 /**
- * Converts YAML nodes to {@link Given} values.
+ * Converts YAML nodes to {@link RawValue} values.
  *
  * @param substitution replaces the references to environment variables in a text
  * @param quote makes a text safe to show in an error
@@ -27,7 +27,7 @@ public record YamlValues(Place file, ScalarReading<String> substitution, UnaryOp
     /** Converts the text of a scalar. */
     @FunctionalInterface
     public interface ScalarReading<T> {
-        T read(String text) throws UnfitException;
+        T read(String text) throws InvalidValueException;
     }
 
     /** The maximum nesting of a value. It also stops the recursion into an alias that contains itself. */
@@ -35,53 +35,53 @@ public record YamlValues(Place file, ScalarReading<String> substitution, UnaryOp
 
     private static final Set<String> NULLS = Set.of("", "~", "null", "Null", "NULL");
 
-    public Given of(Place place, Node node) throws UnfitException {
+    public RawValue of(Place place, Node node) throws InvalidValueException {
         if (node instanceof SequenceNode sequence) {
-            return new Given.Items(place, items(sequence));
+            return new RawValue.Items(place, items(sequence));
         }
         if (node instanceof MappingNode mapping) {
-            return new Given.Entries(place, entries(mapping));
+            return new RawValue.Entries(place, entries(mapping));
         }
-        return new Given.Scalar(place, text(node));
+        return new RawValue.Scalar(place, text(node));
     }
 
     /** A value with nested lists and maps. */
-    public Given tree(Node node) throws UnfitException {
+    public RawValue tree(Node node) throws InvalidValueException {
         return tree(node, MAX_DEPTH);
     }
 
-    private Given tree(Node node, int depth) throws UnfitException {
+    private RawValue tree(Node node, int depth) throws InvalidValueException {
         Place place = YamlParser.place(file, node.getStartMark());
         if (depth > 0 && node instanceof MappingNode mapping) {
-            Map<String, Given> entries = new LinkedHashMap<>();
+            Map<String, RawValue> entries = new LinkedHashMap<>();
             for (NodeTuple entry : merged(mapping)) {
                 putOnce(
                         entries,
                         text(entry.getKeyNode()).toLowerCase(Locale.ROOT),
                         tree(entry.getValueNode(), depth - 1));
             }
-            return new Given.Mapping(place, entries);
+            return new RawValue.Mapping(place, entries);
         }
         if (depth > 0
                 && node instanceof SequenceNode sequence
                 && !sequence.getValue().stream().allMatch(ScalarNode.class::isInstance)) {
-            List<Given> items = new ArrayList<>();
+            List<RawValue> items = new ArrayList<>();
             for (Node item : sequence.getValue()) {
                 items.add(tree(item, depth - 1));
             }
-            return new Given.Sequence(place, items);
+            return new RawValue.Sequence(place, items);
         }
         return of(place, node);
     }
 
     /** A map's own entries, then those of its merge keys that no earlier entry overrides. */
-    public List<NodeTuple> merged(MappingNode mapping) throws UnfitException {
+    public List<NodeTuple> merged(MappingNode mapping) throws InvalidValueException {
         List<NodeTuple> entries = new ArrayList<>();
         merge(mapping, entries, new HashSet<>());
         return entries;
     }
 
-    private void merge(MappingNode mapping, List<NodeTuple> entries, Set<Node> visited) throws UnfitException {
+    private void merge(MappingNode mapping, List<NodeTuple> entries, Set<Node> visited) throws InvalidValueException {
         if (!visited.add(mapping)) {
             return;
         }
@@ -99,7 +99,7 @@ public record YamlValues(Place file, ScalarReading<String> substitution, UnaryOp
         }
         for (Node source : sources) {
             if (!(source instanceof MappingNode map)) {
-                throw new UnfitException(
+                throw new InvalidValueException(
                         YamlParser.place(file, source.getStartMark()), "<< must refer to a map, as in <<: *name");
             }
             merge(map, entries, visited);
@@ -110,9 +110,9 @@ public record YamlValues(Place file, ScalarReading<String> substitution, UnaryOp
         return entry.getKeyNode() instanceof ScalarNode key ? key.getValue() : "";
     }
 
-    private <T> void putOnce(Map<String, T> entries, String name, T value) throws UnfitException {
+    private <T> void putOnce(Map<String, T> entries, String name, T value) throws InvalidValueException {
         if (entries.putIfAbsent(name, value) != null) {
-            throw new UnfitException(quote.apply(name) + " is given twice");
+            throw new InvalidValueException(quote.apply(name) + " is given twice");
         }
     }
 
@@ -124,7 +124,7 @@ public record YamlValues(Place file, ScalarReading<String> substitution, UnaryOp
         return node instanceof ScalarNode scalar && scalar.getScalarStyle() == ScalarStyle.PLAIN;
     }
 
-    private List<String> items(SequenceNode sequence) throws UnfitException {
+    private List<String> items(SequenceNode sequence) throws InvalidValueException {
         List<String> items = new ArrayList<>();
         for (Node item : sequence.getValue()) {
             items.add(text(item));
@@ -132,7 +132,7 @@ public record YamlValues(Place file, ScalarReading<String> substitution, UnaryOp
         return List.copyOf(items);
     }
 
-    private Map<String, String> entries(MappingNode mapping) throws UnfitException {
+    private Map<String, String> entries(MappingNode mapping) throws InvalidValueException {
         Map<String, String> entries = new LinkedHashMap<>();
         for (NodeTuple entry : merged(mapping)) {
             putOnce(entries, text(entry.getKeyNode()), text(entry.getValueNode()));
@@ -140,21 +140,22 @@ public record YamlValues(Place file, ScalarReading<String> substitution, UnaryOp
         return entries;
     }
 
-    private String text(Node node) throws UnfitException {
+    private String text(Node node) throws InvalidValueException {
         if (!(node instanceof ScalarNode scalar)) {
             int line = node.getStartMark().getLine() + 1;
-            throw new UnfitException("has a nested list or map on line " + line
+            throw new InvalidValueException("has a nested list or map on line " + line
                     + "; put quotes around text that contains brackets, braces or \": \"");
         }
         if (isNull(node) && node.getAnchor() != null) {
-            throw new UnfitException("a value that starts with & needs quotes");
+            throw new InvalidValueException("a value that starts with & needs quotes");
         }
         if (isNull(node)) {
-            throw new UnfitException("has no value; write one (\"\" for an empty string) or remove the key");
+            throw new InvalidValueException("has no value; write one (\"\" for an empty string) or remove the key");
         }
         if (!node.getTag().startsWith("tag:yaml.org,2002:")
                 || node.getTag().getValue().endsWith(":binary")) {
-            throw new UnfitException("tags such as !name are not supported; a value that starts with ! needs quotes");
+            throw new InvalidValueException(
+                    "tags such as !name are not supported; a value that starts with ! needs quotes");
         }
         return substitution.read(scalar.getValue());
     }

@@ -59,14 +59,14 @@ public final class BoundedProcess {
         Process process = builder.start();
         ThreadLifetime.killAtLastStop(process, Duration.ZERO);
         try {
-            return answer(process, command.get(0));
+            return awaitOutput(process, command.get(0));
         } finally {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly();
         }
     }
 
-    private String answer(Process process, String name) throws IOException {
+    private String awaitOutput(Process process, String name) throws IOException {
         CompletableFuture<byte[]> printed = CompletableFuture.supplyAsync(
                 () -> read(process.getInputStream()), task -> DaemonThreads.start("program-output", task));
         try {

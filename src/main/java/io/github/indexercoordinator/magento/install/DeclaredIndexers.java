@@ -40,9 +40,9 @@ public final class DeclaredIndexers {
         if (!Files.isReadable(list)) {
             throw new IOException(list + (Files.exists(list) ? " cannot be read by this user" : " does not exist"));
         }
-        PhpArray settings = files.plain(list);
+        PhpArray settings = files.readLiterals(list);
         Map<String, String> modules = settings.below("modules");
-        if (modules.isEmpty() || !settings.whole()) {
+        if (modules.isEmpty() || !settings.isComplete()) {
             throw new IOException(list + " has no readable module list");
         }
         return modules;

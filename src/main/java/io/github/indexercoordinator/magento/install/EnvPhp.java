@@ -43,7 +43,7 @@ public final class EnvPhp {
 
     /** Whether a file, as read without PHP, takes a database setting from an expression or a variable. */
     public static boolean computesDatabase(PhpArray file) {
-        return !file.whole()
+        return !file.isComplete()
                 || file.skipped().stream().anyMatch(EnvPhp::needed)
                 || file.below("db/connection/default").values().stream().anyMatch(VARIABLE.asMatchPredicate());
     }
@@ -134,14 +134,14 @@ public final class EnvPhp {
 
     /** Whether the connection has TLS driver options. The coordinator does not import them. */
     public boolean encrypted() {
-        return file.below(CONNECTION + "driver_options").keySet().stream().anyMatch(EnvPhp::ofTls);
+        return file.below(CONNECTION + "driver_options").keySet().stream().anyMatch(EnvPhp::isTlsOption);
     }
 
     /**
      * Whether the option is PDO's MYSQL_ATTR_SSL_KEY, _CERT, _CA or _CAPATH. The numbers are those of the driver that
      * is built in since PHP 5.4.
      */
-    private static boolean ofTls(String option) {
+    private static boolean isTlsOption(String option) {
         return List.of("1007", "1008", "1009", "1010").contains(option);
     }
 

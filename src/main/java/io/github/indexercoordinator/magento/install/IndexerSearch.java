@@ -68,8 +68,8 @@ public record IndexerSearch(
     }
 
     private List<String> ids(Path root, List<String> program, IndexerGraph graph) throws IOException {
-        Path file = LastFound.file(folder, root);
-        Optional<LastFound> last = LastFound.read(file);
+        Path file = CachedList.file(folder, root);
+        Optional<CachedList> last = CachedList.read(file);
         if (last.isPresent() && isCurrent(last.get(), file, graph)) {
             return last.get().ids();
         }
@@ -78,13 +78,13 @@ public record IndexerSearch(
         }
         try {
             List<String> ids = info(program, root);
-            keep(file, new LastFound(graph.toString(), ids));
+            keep(file, new CachedList(graph.toString(), ids));
             return ids;
-        } catch (IOException silent) {
+        } catch (IOException failure) {
             if (insists) {
-                throw silent;
+                throw failure;
             }
-            return withoutMagento(String.valueOf(silent.getMessage()), last, graph);
+            return withoutMagento(String.valueOf(failure.getMessage()), last, graph);
         }
     }
 
@@ -92,20 +92,20 @@ public record IndexerSearch(
      * Whether the cached list may be used. Unchanged declarations are not enough, because store settings can enable and
      * disable indexers.
      */
-    private boolean isCurrent(LastFound last, Path file, IndexerGraph graph) {
+    private boolean isCurrent(CachedList last, Path file, IndexerGraph graph) {
         return !insists
                 && last.declared().equals(graph.toString())
                 && System.currentTimeMillis() - file.toFile().lastModified() < CACHE_LIFETIME.toMillis()
                 && mentioned.stream().filter(graph.ids()::contains).allMatch(last.ids()::contains);
     }
 
-    private List<String> withoutMagento(String why, Optional<LastFound> last, IndexerGraph graph) {
+    private List<String> withoutMagento(String why, Optional<CachedList> last, IndexerGraph graph) {
         warnings.add(Installation.NOT_LISTED + " (" + why + "); "
                 + (last.isPresent() ? "using the cached list" : "using the modules' declarations"));
-        return last.map(LastFound::ids).orElseGet(() -> List.copyOf(graph.ids()));
+        return last.map(CachedList::ids).orElseGet(() -> List.copyOf(graph.ids()));
     }
 
-    private void keep(Path file, LastFound found) {
+    private void keep(Path file, CachedList found) {
         try {
             found.write(file);
         } catch (IOException e) {
@@ -145,7 +145,7 @@ public record IndexerSearch(
      * @param declared the modules' declarations at the time of the listing
      * @param ids the indexers that Magento listed
      */
-    private record LastFound(String declared, List<String> ids) {
+    private record CachedList(String declared, List<String> ids) {
         /** The cache file of an installation. Several installations can share the folder. */
         static Path file(Path folder, Path root) {
             String name = UUID.nameUUIDFromBytes(
@@ -155,13 +155,13 @@ public record IndexerSearch(
         }
 
         /** Reads the cache file; empty if it is missing, unreadable or malformed. */
-        static Optional<LastFound> read(Path file) {
+        static Optional<CachedList> read(Path file) {
             try {
                 JsonObject json = new JsonObject(UntrustedFile.read(file));
                 List<String> ids = json.getJsonArray("ids").stream()
                         .map(String.class::cast)
                         .toList();
-                return Optional.of(new LastFound(json.getString("declared"), ids));
+                return Optional.of(new CachedList(json.getString("declared"), ids));
             } catch (IOException | DecodeException | ClassCastException | NullPointerException none) {
                 return Optional.empty();
             }

@@ -21,7 +21,7 @@ public record PhpArray(Map<String, String> values, List<String> skipped) {
     /**
      * Whether the file returns a complete array with at least one known value. Individual values may still be skipped.
      */
-    public boolean whole() {
+    public boolean isComplete() {
         return !skipped.contains("") && !values.isEmpty();
     }
 

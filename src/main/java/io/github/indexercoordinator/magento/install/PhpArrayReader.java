@@ -22,7 +22,7 @@ final class PhpArrayReader {
     private static final Pattern PLAIN_DOUBLE =
             Pattern.compile("[^\\\\$]*+(?:(?:\\\\[^0-7xu]|\\$(?![A-Za-z_{]))[^\\\\$]*+)*+", Pattern.DOTALL);
     private static final String ENDS = ",]);";
-    private static final int DEEPEST = 64;
+    private static final int MAX_DEPTH = 64;
 
     private final PhpScanner php;
     private final Map<String, String> values = new LinkedHashMap<>();
@@ -51,7 +51,7 @@ final class PhpArrayReader {
 
     private void value(String path, int depth) {
         int start = php.position();
-        boolean whole = depth < DEEPEST && (array(path, depth) || scalar(path)) && php.sees(ENDS);
+        boolean whole = depth < MAX_DEPTH && (array(path, depth) || scalar(path)) && php.nextIsOneOf(ENDS);
         if (!whole) {
             php.back(start);
             values.keySet().removeIf(known -> known.equals(path) || known.startsWith(path + "/"));
@@ -83,7 +83,7 @@ final class PhpArrayReader {
             }
             Optional<String> key = key();
             value(join(path, key.isPresent() ? key.get() : String.valueOf(index++)), depth + 1);
-            if (!php.take(",") && !php.sees(end)) {
+            if (!php.take(",") && !php.nextIsOneOf(end)) {
                 php.step();
             }
         }
@@ -92,7 +92,7 @@ final class PhpArrayReader {
     /** Consumes and returns an element's key; empty if it has no literal key. */
     private Optional<String> key() {
         int start = php.position();
-        Optional<String> plain = plain();
+        Optional<String> plain = literal();
         if (plain.isPresent() && php.take("=>")) {
             return plain;
         }
@@ -101,31 +101,31 @@ final class PhpArrayReader {
     }
 
     private boolean scalar(String path) {
-        Optional<String> plain = plain();
+        Optional<String> plain = literal();
         plain.ifPresent(text -> values.put(path, text));
         return plain.isPresent();
     }
 
-    private Optional<String> plain() {
-        Matcher single = php.take(PhpScanner.single());
+    private Optional<String> literal() {
+        Matcher single = php.take(PhpScanner.singleQuoted());
         if (single.lookingAt()) {
-            return passed(single, ESCAPE_SINGLE.matcher(single.group(1)).replaceAll("$1"));
+            return consumeAs(single, ESCAPE_SINGLE.matcher(single.group(1)).replaceAll("$1"));
         }
-        Matcher dual = php.take(PhpScanner.dual());
-        if (dual.lookingAt()) {
-            String text = dual.group(1);
-            return PLAIN_DOUBLE.matcher(text).matches() ? passed(dual, unescaped(text)) : Optional.empty();
+        Matcher doubleQuoted = php.take(PhpScanner.doubleQuoted());
+        if (doubleQuoted.lookingAt()) {
+            String text = doubleQuoted.group(1);
+            return PLAIN_DOUBLE.matcher(text).matches() ? consumeAs(doubleQuoted, unescaped(text)) : Optional.empty();
         }
         Matcher number = php.take(NUMBER);
         if (number.lookingAt()) {
-            return passed(number, number.group());
+            return consumeAs(number, number.group());
         }
         Matcher word = php.take(WORD);
-        return word.lookingAt() ? passed(word, word.group().equalsIgnoreCase("true") ? "1" : "") : Optional.empty();
+        return word.lookingAt() ? consumeAs(word, word.group().equalsIgnoreCase("true") ? "1" : "") : Optional.empty();
     }
 
-    private Optional<String> passed(Matcher found, String value) {
-        php.pass(found);
+    private Optional<String> consumeAs(Matcher found, String value) {
+        php.consume(found);
         return Optional.of(value);
     }
 
@@ -147,8 +147,8 @@ final class PhpArrayReader {
     /** Skips an expression, up to the first of these characters that is outside all brackets. */
     private void skip(String ends) {
         int open = 0;
-        while (!php.atEnd() && !(open == 0 && php.sees(ends))) {
-            open += php.sees("([{") ? 1 : php.sees(")]}") ? -1 : 0;
+        while (!php.atEnd() && !(open == 0 && php.nextIsOneOf(ends))) {
+            open += php.nextIsOneOf("([{") ? 1 : php.nextIsOneOf(")]}") ? -1 : 0;
             php.step();
         }
     }

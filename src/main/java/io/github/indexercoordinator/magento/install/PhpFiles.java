@@ -33,24 +33,24 @@ public record PhpFiles(String php, BoundedProcess process, boolean root) {
             + " set_error_handler(static function ($level) { if ($level & error_reporting()) { exit(1); } });";
 
     /**
-     * Evaluates the file with PHP. Falls back to {@link #plain} if PHP is missing or fails, or if this process runs as
+     * Evaluates the file with PHP. Falls back to {@link #readLiterals} if PHP is missing or fails, or if this process runs as
      * root.
      */
-    public PhpArray worked(Path file) throws IOException {
+    public PhpArray evaluateLeniently(Path file) throws IOException {
         return evaluate(file, IGNORE_WARNINGS + SCRIPT);
     }
 
-    /** Like {@link #worked}, but trusts only literal values after a warning, such as for a missing include. */
+    /** Like {@link #evaluateLeniently}, but trusts only literal values after a warning, such as for a missing include. */
     public PhpArray evaluateStrictly(Path file) throws IOException {
         return evaluate(file, EXIT_ON_WARNING + SCRIPT);
     }
 
     private PhpArray evaluate(Path file, String script) throws IOException {
-        Optional<PhpArray> worked = root ? Optional.empty() : byPhp(file, script);
-        return worked.isPresent() ? worked.get() : plain(file);
+        Optional<PhpArray> evaluated = root ? Optional.empty() : evaluateWithPhp(file, script);
+        return evaluated.isPresent() ? evaluated.get() : readLiterals(file);
     }
 
-    private Optional<PhpArray> byPhp(Path file, String script) {
+    private Optional<PhpArray> evaluateWithPhp(Path file, String script) {
         try {
             String answer = process.ask(List.of(php, "-r", script, "--", file.toString()), file.resolveSibling(""));
             Map<String, String> values = new LinkedHashMap<>();
@@ -78,7 +78,7 @@ public record PhpFiles(String php, BoundedProcess process, boolean root) {
     }
 
     /** Reads only the file's literal values, without executing it. */
-    public PhpArray plain(Path file) throws IOException {
+    public PhpArray readLiterals(Path file) throws IOException {
         return PhpArrayReader.read(UntrustedFile.read(file));
     }
 }

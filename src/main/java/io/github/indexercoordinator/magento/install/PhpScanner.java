@@ -35,11 +35,11 @@ final class PhpScanner {
     }
 
     /** Whether one of these characters comes next. */
-    boolean sees(String characters) {
+    boolean nextIsOneOf(String characters) {
         return !atEnd() && characters.indexOf(text.charAt(at)) >= 0;
     }
 
-    /** Returns a matcher that starts at the next token. Consumes no token: call {@link #pass} after a match. */
+    /** Returns a matcher that starts at the next token. Consumes no token: call {@link #consume} after a match. */
     Matcher take(Pattern form) {
         skipBlanks();
         Matcher found = form.matcher(text).region(at, text.length());
@@ -48,15 +48,15 @@ final class PhpScanner {
     }
 
     /** Consumes a match of {@link #take(Pattern)}. */
-    void pass(Matcher found) {
+    void consume(Matcher found) {
         at = found.end();
     }
 
-    static Pattern single() {
+    static Pattern singleQuoted() {
         return SINGLE;
     }
 
-    static Pattern dual() {
+    static Pattern doubleQuoted() {
         return DOUBLE;
     }
 
@@ -65,13 +65,13 @@ final class PhpScanner {
         for (Pattern whole : new Pattern[] {SINGLE, DOUBLE, HEREDOC}) {
             Matcher found = take(whole);
             if (found.lookingAt()) {
-                pass(found);
+                consume(found);
                 return;
             }
         }
         // An unterminated string ends the file. Searching for its end again from each later quote would take quadratic
         // time.
-        at = sees("'\"") ? text.length() : Math.min(at + 1, text.length());
+        at = nextIsOneOf("'\"") ? text.length() : Math.min(at + 1, text.length());
     }
 
     /** The offset of the next token. */

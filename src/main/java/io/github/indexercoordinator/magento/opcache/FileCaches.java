@@ -36,10 +36,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class FileCaches {
     private static final Logger LOG = LoggerFactory.getLogger(FileCaches.class);
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration PREPARE_TIMEOUT = Duration.ofSeconds(2);
 
     /** Short, because a stopping node has only a few seconds for all cleanup after its jobs have ended. */
-    private static final Duration STOP_PATIENCE = Duration.ofSeconds(1);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
 
     /**
      * The free space that a new cache requires. The first PHP process writes most of the cache, and must leave room for
@@ -125,7 +125,7 @@ public final class FileCaches {
         /** Checks or creates the directory for the run's next process. Empty if there is none. Never fails. */
         Future<Optional<Path>> prepare(String program, Path release) {
             return Future.fromCompletionStage(
-                            FileAccess.to(root).within(PATIENCE).start(() -> assign(this, release)))
+                            FileAccess.to(root).within(PREPARE_TIMEOUT).start(() -> assign(this, release)))
                     .map(found -> {
                         hasWarned.set(false);
                         return Optional.of(found.directory())
@@ -186,7 +186,7 @@ public final class FileCaches {
         }
         CompletableFuture<Boolean> deleted =
                 discardAll().map(true).toCompletionStage().toCompletableFuture();
-        return Future.fromCompletionStage(Timeouts.complete(deleted, false, STOP_PATIENCE)
+        return Future.fromCompletionStage(Timeouts.complete(deleted, false, STOP_TIMEOUT)
                 .thenAccept(isDeleted -> {
                     if (!isDeleted) {
                         LOG.info(

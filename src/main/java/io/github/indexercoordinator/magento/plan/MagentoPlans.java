@@ -136,7 +136,7 @@ public record MagentoPlans(
                 clock,
                 random);
         // The script that replaces cron records its own checkpoints.
-        if (php.isEmpty() || replacesCron || !command.telling()) {
+        if (php.isEmpty() || replacesCron || !command.isReindex()) {
             return plan;
         }
         Set<String> rebuilt = new TreeSet<>(command.ids());

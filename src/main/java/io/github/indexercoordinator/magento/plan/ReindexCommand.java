@@ -33,13 +33,13 @@ public record ReindexCommand(List<String> before, String name, List<String> opti
 
     private static ReindexCommand of(List<String> words, String name, int at) {
         List<String> before = List.copyOf(words.subList(0, at));
-        List<String> behind = List.copyOf(words.subList(at + 1, words.size()));
+        List<String> after = List.copyOf(words.subList(at + 1, words.size()));
         if (name.equals(CRON)) {
-            return new ReindexCommand(before, name, behind, Set.of());
+            return new ReindexCommand(before, name, after, Set.of());
         }
         Set<String> ids =
-                new LinkedHashSet<>(behind.stream().filter(ReindexCommand::isId).toList());
-        List<String> options = behind.stream().filter(word -> !isId(word)).toList();
+                new LinkedHashSet<>(after.stream().filter(ReindexCommand::isId).toList());
+        List<String> options = after.stream().filter(word -> !isId(word)).toList();
         return new ReindexCommand(before, name, options, ids);
     }
 
@@ -50,12 +50,12 @@ public record ReindexCommand(List<String> before, String name, List<String> opti
     /**
      * Whether this is {@code indexer:reindex}, whose result can be judged from its output and Magento's indexer states.
      */
-    boolean telling() {
+    boolean isReindex() {
         return name.equals(REINDEX);
     }
 
     /** Whether this is {@code cron:run} for the {@code index} group. */
-    boolean cronOfIndexers() {
+    boolean runsIndexCronGroup() {
         return name.equals(CRON)
                 && INDEX_GROUP.matcher(String.join(" ", options)).find();
     }

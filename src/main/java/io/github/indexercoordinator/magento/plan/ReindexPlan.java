@@ -109,7 +109,7 @@ final class ReindexPlan implements RunPlan {
                     before = known.orElse(Map.of());
                     required = known.filter(states -> run.onlyInvalid()).map(ReindexPlan::invalid);
                     // Only cron:run marks views as working, so a reindex need not read them.
-                    return command.telling() ? Future.succeededFuture(Map.of()) : states.ofViews(all);
+                    return command.isReindex() ? Future.succeededFuture(Map.of()) : states.ofViews(all);
                 })
                 .compose(views -> rules(before, views)
                         .compose(rules -> repair(
@@ -134,7 +134,7 @@ final class ReindexPlan implements RunPlan {
      * limit, unless the indexer is marked as working.
      */
     private boolean commandWouldMeetLock() {
-        if (cronInterpreter.isPresent() || !command.telling()) {
+        if (cronInterpreter.isPresent() || !command.isReindex()) {
             return false;
         }
         if (command.ids().isEmpty()) {
@@ -153,7 +153,7 @@ final class ReindexPlan implements RunPlan {
      * last runs of the related jobs are added, because this run's locks exclude those jobs.
      */
     private Future<List<StaleMarkRule>> rules(Map<String, IndexerState> indexers, Map<String, IndexerState> views) {
-        StaleMarkRule own = new StaleMarkRule(run.repeats(), run.before().info());
+        StaleMarkRule own = new StaleMarkRule(run.repeats(), run.previousRun().info());
         boolean explained = Stream.concat(indexers.values().stream(), views.values().stream())
                 .filter(IndexerState::working)
                 .allMatch(own::isStale);
@@ -193,11 +193,11 @@ final class ReindexPlan implements RunPlan {
         }
         pollingStatus = commandWouldMeetLock();
         if (indexers.isEmpty() && views.isEmpty()) {
-            return Future.succeededFuture(reindex(command.telling() ? untilAnotherSecond() : Duration.ZERO));
+            return Future.succeededFuture(reindex(command.isReindex() ? untilNextSecond() : Duration.ZERO));
         }
         Set<String> left = new TreeSet<>(indexers.keySet());
         left.addAll(views.keySet());
-        told(LogLine.at(LOG, Level.WARN))
+        withRunFields(LogLine.at(LOG, Level.WARN))
                 .addKeyValue("left", left)
                 .log("resetting indexers that an interrupted run left marked as working");
         return states.unmark(indexers, views)
@@ -205,7 +205,7 @@ final class ReindexPlan implements RunPlan {
                     repaired = List.copyOf(left);
                     command = command.and(indexers.keySet());
                 })
-                .onFailure(cause -> told(LogLine.at(LOG, Level.ERROR))
+                .onFailure(cause -> withRunFields(LogLine.at(LOG, Level.ERROR))
                         .log(
                                 "cannot reset the indexers: {}; grant UPDATE on indexer_state and mview_state,"
                                         + " or run bin/magento indexer:reset",
@@ -217,7 +217,7 @@ final class ReindexPlan implements RunPlan {
      * The delay until the second of the latest state change has passed. Magento stores whole seconds, so a rebuild
      * within the same second would leave the row unchanged and appear to have been skipped.
      */
-    private Duration untilAnotherSecond() {
+    private Duration untilNextSecond() {
         Instant now = clock.instant();
         return before.values().stream()
                 .flatMap(state -> state.changedAt().stream())
@@ -266,11 +266,12 @@ final class ReindexPlan implements RunPlan {
                 return pollingStatus ? next(Verdict.MAGENTO_LOCKED, 1) : reindex(Duration.ZERO);
             });
         }
-        if (!command.telling()) {
-            return (command.cronOfIndexers() ? states.cronSince(begun) : Future.succeededFuture(CronJobs.UNKNOWN))
+        if (!command.isReindex()) {
+            return (command.runsIndexCronGroup() ? states.cronSince(begun) : Future.succeededFuture(CronJobs.UNKNOWN))
                     .map(jobs -> {
                         if (jobs.failed()) {
-                            told(LogLine.at(LOG, Level.ERROR)).log("a Magento cron job failed: {}", jobs.error());
+                            withRunFields(LogLine.at(LOG, Level.ERROR))
+                                    .log("a Magento cron job failed: {}", jobs.error());
                         }
                         return next(Verdict.ofCron(exitCode, signs.all(), jobs), exitCode);
                     });
@@ -340,7 +341,7 @@ final class ReindexPlan implements RunPlan {
     private Next next(Verdict verdict, int exitCode) {
         backoff = backoff.plus(verdict);
         Optional<Duration> again = backoff.next(verdict, random.nextDouble());
-        again.ifPresent(delay -> told(LogLine.at(LOG, Level.INFO))
+        again.ifPresent(delay -> withRunFields(LogLine.at(LOG, Level.INFO))
                 .addKeyValue("detail", verdict.detail().orElse(""))
                 .log("retrying in {} ms under the same lock", delay.toMillis()));
         return again.map(this::reindex).orElseGet(() -> done(verdict, exitCode));
@@ -348,7 +349,7 @@ final class ReindexPlan implements RunPlan {
 
     private Next done(Verdict verdict, int exitCode) {
         advice(verdict)
-                .ifPresent(advice -> told(LogLine.at(LOG, Level.ERROR))
+                .ifPresent(advice -> withRunFields(LogLine.at(LOG, Level.ERROR))
                         .addKeyValue("detail", verdict.detail().orElse(""))
                         .log(advice));
         return new Next.Done(new RunResult(exitCode, verdict == Verdict.SUCCEEDED, verdict.detail(), repaired));
@@ -380,7 +381,7 @@ final class ReindexPlan implements RunPlan {
         };
     }
 
-    private LoggingEventBuilder told(LoggingEventBuilder line) {
+    private LoggingEventBuilder withRunFields(LoggingEventBuilder line) {
         return line.addKeyValue("indexer", run.indexer()).addKeyValue("run", run.id());
     }
 }

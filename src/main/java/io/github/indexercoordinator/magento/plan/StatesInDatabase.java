@@ -64,8 +64,8 @@ public record StatesInDatabase(ShopDatabase database, Supplier<Future<HeldLocks>
 
     @Override
     public Future<Optional<Map<String, IndexerState>>> of(Set<String> indexers) {
-        return readIndexers(indexers).map(Optional::of).otherwise(silent -> {
-            LOG.warn("cannot read indexer_state; runs are judged by their output: {}", silent.getMessage());
+        return readIndexers(indexers).map(Optional::of).otherwise(cause -> {
+            LOG.warn("cannot read indexer_state; runs are judged by their output: {}", cause.getMessage());
             return Optional.empty();
         });
     }
@@ -122,10 +122,9 @@ public record StatesInDatabase(ShopDatabase database, Supplier<Future<HeldLocks>
             return Future.succeededFuture(Map.of());
         }
 
-        String question =
-                "SELECT %2$s AS id, status, DATE_FORMAT(updated, '%%Y-%%m-%%d %%H:%%i:%%s') AS updated FROM %1$s"
-                        + " WHERE %2$s IN (%3$s)";
-        return database.ask(question.formatted(database.table(table.title), table.id, quoted(ids)) + condition)
+        String query = "SELECT %2$s AS id, status, DATE_FORMAT(updated, '%%Y-%%m-%%d %%H:%%i:%%s') AS updated FROM %1$s"
+                + " WHERE %2$s IN (%3$s)";
+        return database.ask(query.formatted(database.table(table.title), table.id, quoted(ids)) + condition)
                 .map(rows -> {
                     Map<String, IndexerState> states = new HashMap<>();
                     for (Row row : rows) {

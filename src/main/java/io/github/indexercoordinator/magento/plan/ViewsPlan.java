@@ -68,7 +68,7 @@ final class ViewsPlan implements RunPlan {
 
     @Override
     public Future<Next> begin() {
-        RunInfo before = run.before().info();
+        RunInfo before = run.previousRun().info();
         List<String> options = new ArrayList<>();
         if (before.detail().startsWith(PHP_DIED)) {
             // PHP uses this option only if the previous run ended before it could recover from that death.
@@ -155,7 +155,7 @@ final class ViewsPlan implements RunPlan {
         if (!death.isRecoverable()) {
             return done(failure);
         }
-        StaleMarkRule rule = new StaleMarkRule(true, run.before().info());
+        StaleMarkRule rule = new StaleMarkRule(true, run.previousRun().info());
         return new Next.Repair(mask -> next(rule, command(death.recoveryOptions(mask))), failure);
     }
 

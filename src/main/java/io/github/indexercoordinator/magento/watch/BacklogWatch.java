@@ -45,7 +45,7 @@ public final class BacklogWatch {
     private final Source source;
     private final RepeatingTimer timer;
     /** The number of consecutive minutes in which a fault was found, keyed by the indexer's id and the fault's name. */
-    private final Map<String, Integer> seen = new ConcurrentHashMap<>();
+    private final Map<String, Integer> faultMinutes = new ConcurrentHashMap<>();
 
     private final Map<String, Stall> stalls = new HashMap<>();
 
@@ -88,7 +88,7 @@ public final class BacklogWatch {
                     backlogs.replaceAll(this::withStall);
                     latest = Map.copyOf(backlogs);
                     if (isMinute) {
-                        backlogs.forEach(this::tell);
+                        backlogs.forEach(this::logFaultChanges);
                     }
                     return null;
                 }));
@@ -120,17 +120,17 @@ public final class BacklogWatch {
         return stalled && backlog.faults().isEmpty() ? backlog.with(Fault.STALLED) : backlog;
     }
 
-    private void tell(String indexer, ViewBacklog backlog) {
+    private void logFaultChanges(String indexer, ViewBacklog backlog) {
         for (Fault fault : Fault.values()) {
-            int before = seen.getOrDefault(indexer + fault, 0);
+            int before = faultMinutes.getOrDefault(indexer + fault, 0);
             int now = backlog.faults().contains(fault) ? before + 1 : 0;
-            seen.put(indexer + fault, now);
-            if (now == fault.looks()) {
+            faultMinutes.put(indexer + fault, now);
+            if (now == fault.checksBeforeReport()) {
                 LogLine.at(LOG, Level.WARN)
                         .addKeyValue("indexer", indexer)
                         .addKeyValue("fault", fault.label())
                         .log(fault.advice(indexer));
-            } else if (now == 0 && before >= fault.looks()) {
+            } else if (now == 0 && before >= fault.checksBeforeReport()) {
                 LogLine.at(LOG, Level.INFO)
                         .addKeyValue("indexer", indexer)
                         .addKeyValue("fault", fault.label())
@@ -151,7 +151,8 @@ public final class BacklogWatch {
     public List<Problem> problems() {
         List<Problem> problems = new ArrayList<>();
         latest.forEach((indexer, backlog) -> backlog.faults().stream()
-                .filter(fault -> fault != Fault.WORKING_ALONE && seen.getOrDefault(indexer + fault, 0) >= fault.looks())
+                .filter(fault -> fault != Fault.WORKING_ALONE
+                        && faultMinutes.getOrDefault(indexer + fault, 0) >= fault.checksBeforeReport())
                 .forEach(fault -> problems.add(ShopHealth.stuck(indexer, fault))));
         return problems;
     }

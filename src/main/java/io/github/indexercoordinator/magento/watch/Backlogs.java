@@ -22,12 +22,12 @@ import java.util.stream.Collectors;
 
 /**
  * Counts the pending changes in Magento's changelogs. It lists the views with one query, and then queries the
- * changelogs of the scheduled views one at a time. At most {@value #MOST} rows of a changelog are counted.
+ * changelogs of the scheduled views one at a time. At most {@value #MAX_COUNTED_ROWS} rows of a changelog are counted.
  *
  * @param held whether a run in progress accounts for a state of an indexer or of its view
  */
 public record Backlogs(ShopDatabase database, BiFunction<String, IndexerState, Future<Boolean>> held) {
-    private static final int MOST = 100_000;
+    private static final int MAX_COUNTED_ROWS = 100_000;
     private static final Pattern TABLE_PART = Pattern.compile("[A-Za-z0-9_]{1,60}");
 
     /** Reads the backlogs of these jobs. */
@@ -152,24 +152,24 @@ public record Backlogs(ShopDatabase database, BiFunction<String, IndexerState, F
                 .map(Future::succeededFuture)
                 .orElseGet(() -> backlog(view))
                 .map(backlog -> found.put(view.indexer(), backlog))
-                .transform(looked -> each(views, index + 1, slices, found));
+                .transform(result -> each(views, index + 1, slices, found));
     }
 
     private Future<ViewBacklog> backlog(View view) {
-        Future<Boolean> alone = view.state().blocksUpdates()
+        Future<Boolean> isUnexplained = view.state().blocksUpdates()
                 ? held.apply(view.indexer(), view.state()).map(held -> !held)
                 : Future.succeededFuture(false);
-        Future<RowSet<Row>> counted = database.ask(question(view));
-        return Future.all(counted, alone).map(both -> {
+        Future<RowSet<Row>> counted = database.ask(backlogQuery(view));
+        return Future.all(counted, isUnexplained).map(both -> {
             Row row = counted.result().iterator().next();
             List<Fault> faults = new ArrayList<>();
             if (view.version() > row.getLong("last")) {
                 faults.add(Fault.VERSION_AHEAD);
             }
-            if (alone.result()) {
+            if (isUnexplained.result()) {
                 faults.add(Fault.WORKING_ALONE);
             }
-            boolean more = row.getLong("counted") >= MOST;
+            boolean more = row.getLong("counted") >= MAX_COUNTED_ROWS;
             if (more) {
                 faults.add(Fault.FAR_BEHIND);
             }
@@ -181,13 +181,13 @@ public record Backlogs(ShopDatabase database, BiFunction<String, IndexerState, F
      * The query for a view's backlog and its changelog's last version. An emptied changelog keeps that version in
      * AUTO_INCREMENT. If AUTO_INCREMENT is below the view's version too, a server restart has reset it.
      */
-    private String question(View view) {
+    private String backlogQuery(View view) {
         String log = database.table(view.id() + "_cl");
         return """
                 SELECT COUNT(DISTINCT part.entity_id) AS changes, COUNT(*) AS counted,
                   CAST(GREATEST(COALESCE((SELECT MAX(version_id) FROM %1$s), 0), COALESCE((SELECT AUTO_INCREMENT FROM
                     information_schema.TABLES WHERE TABLE_SCHEMA = DATABASE() AND TABLE_NAME = '%2$s'), 1) - 1) AS SIGNED) AS last
                 FROM (SELECT entity_id FROM %1$s WHERE version_id > %3$d ORDER BY version_id LIMIT %4$d) AS part
-                """.formatted(log, log.replace("`", ""), view.version(), MOST);
+                """.formatted(log, log.replace("`", ""), view.version(), MAX_COUNTED_ROWS);
     }
 }

@@ -45,7 +45,7 @@ final class InvalidWatch {
     private final RebuildOrder.Shop shop;
     private final RebuildWaits waits;
     private final Function<String, Future<LockStatus>> locks;
-    private final Function<Trigger, Future<JsonObject>> asked;
+    private final Function<Trigger, Future<JsonObject>> triggers;
     private final InstantSource wallClock;
 
     /**
@@ -53,7 +53,7 @@ final class InvalidWatch {
      *
      * @param waits the same instance for each poll
      * @param locks reads a lock's status by name
-     * @param asked submits a trigger, and returns the decision
+     * @param triggers submits a trigger, and returns the decision
      */
     InvalidWatch(
             Collection<IndexerSettings> indexers,
@@ -61,7 +61,7 @@ final class InvalidWatch {
             IndexerStates states,
             RebuildWaits waits,
             Function<String, Future<LockStatus>> locks,
-            Function<Trigger, Future<JsonObject>> asked,
+            Function<Trigger, Future<JsonObject>> triggers,
             InstantSource wallClock) {
         this.indexers = indexers.stream()
                 .filter(ShopJobs::rebuildsItsIndexer)
@@ -71,17 +71,17 @@ final class InvalidWatch {
         this.states = states;
         this.waits = waits;
         this.locks = locks;
-        this.asked = asked;
+        this.triggers = triggers;
         this.wallClock = wallClock;
     }
 
-    Future<?> look() {
+    Future<?> poll() {
         Set<String> ids = new HashSet<>();
         indexers.forEach(indexer -> ids.add(indexer.id()));
-        return states.of(ids).compose(known -> known.map(this::look).orElseGet(Future::succeededFuture));
+        return states.of(ids).compose(known -> known.map(this::poll).orElseGet(Future::succeededFuture));
     }
 
-    private Future<Void> look(Map<String, IndexerState> known) {
+    private Future<Void> poll(Map<String, IndexerState> known) {
         // Reads all locks first, so that the jobs that this poll triggers do not affect the result.
         Map<String, Future<LockStatus>> reads = new HashMap<>();
         indexers.forEach(job -> job.lockNames().forEach(name -> reads.computeIfAbsent(name, locks)));
@@ -93,9 +93,9 @@ final class InvalidWatch {
             RebuildOrder order = new RebuildOrder(shop, own, known, waits);
             order.endNeedlessWaits();
             order.expectQueuedRuns();
-            Map<String, IndexerState> wrong = new HashMap<>(known);
-            wrong.values().removeIf(state -> !state.invalid() && !state.working());
-            Poll poll = new Poll(wrong, read, order, new HashSet<>());
+            Map<String, IndexerState> invalidOrWorking = new HashMap<>(known);
+            invalidOrWorking.values().removeIf(state -> !state.invalid() && !state.working());
+            Poll poll = new Poll(invalidOrWorking, read, order, new HashSet<>());
             Future<Void> done = Future.succeededFuture();
             for (IndexerSettings job : indexers.stream()
                     .sorted(Comparator.comparing(IndexerSettings::id, order.takingTurns()))
@@ -108,7 +108,10 @@ final class InvalidWatch {
 
     /** @param busy the locks of jobs that are running, have been triggered, or wait for their turn */
     private record Poll(
-            Map<String, IndexerState> wrong, Map<String, LockStatus> locks, RebuildOrder order, Set<String> busy) {
+            Map<String, IndexerState> invalidOrWorking,
+            Map<String, LockStatus> locks,
+            RebuildOrder order,
+            Set<String> busy) {
         LockStatus lock(String name) {
             return Objects.requireNonNull(locks.get(name));
         }
@@ -122,7 +125,7 @@ final class InvalidWatch {
         if (!Collections.disjoint(poll.busy(), indexer.lockNames())) {
             return Future.succeededFuture();
         }
-        return ask(indexer, poll).compose(isBusy -> {
+        return triggerIfDue(indexer, poll).compose(isBusy -> {
             if (isBusy) {
                 poll.busy().addAll(indexer.lockNames());
                 if (!isFollower && holdsBackFollowers(indexer, poll.lock(indexer.id()))) {
@@ -145,15 +148,15 @@ final class InvalidWatch {
     }
 
     /** Triggers the job if it is due. Returns whether its locks count as busy for the rest of this poll. */
-    private Future<Boolean> ask(IndexerSettings indexer, Poll poll) {
+    private Future<Boolean> triggerIfDue(IndexerSettings indexer, Poll poll) {
         if (indexer.lockNames().stream()
                 .anyMatch(name -> poll.lock(name).holder().isPresent())) {
             return Future.succeededFuture(true);
         }
         RunInfo last = poll.lock(indexer.id()).ledger().last().info();
         Future<Boolean> due = last.outcome().deferred()
-                ? isDueAfterDeferral(indexer.id(), poll.wrong(), last)
-                : Future.succeededFuture(needed(indexer.id(), poll.wrong(), last));
+                ? isDueAfterDeferral(indexer.id(), poll.invalidOrWorking(), last)
+                : Future.succeededFuture(needed(indexer.id(), poll.invalidOrWorking(), last));
         return due.compose(isDue -> isDue ? triggerInTurn(indexer, poll.order()) : Future.succeededFuture(false));
     }
 
@@ -163,8 +166,9 @@ final class InvalidWatch {
      * runs only to record a new invalidation. It does not even do that after a takeover, which must remain the job's
      * last run for {@link LockProblems}.
      */
-    private Future<Boolean> isDueAfterDeferral(String indexer, Map<String, IndexerState> wrong, RunInfo deferred) {
-        IndexerState state = wrong.getOrDefault(indexer, IndexerState.UNKNOWN);
+    private Future<Boolean> isDueAfterDeferral(
+            String indexer, Map<String, IndexerState> invalidOrWorking, RunInfo deferred) {
+        IndexerState state = invalidOrWorking.getOrDefault(indexer, IndexerState.UNKNOWN);
         Instant ended = Instant.ofEpochMilli(deferred.endedAtMillis());
         boolean isNew =
                 state.invalid() && state.changedAt().filter(ended::isBefore).isPresent();
@@ -181,20 +185,20 @@ final class InvalidWatch {
             return Future.succeededFuture(true);
         }
         Trigger trigger = Trigger.from(TriggerOrigin.REINDEX_REQUIRED, indexer.id(), minute);
-        return asked.apply(trigger).map(decision -> !"paused".equals(decision.getString("reason")));
+        return triggers.apply(trigger).map(decision -> !"paused".equals(decision.getString("reason")));
     }
 
     /**
      * Whether the index is invalid, or the job's last run was interrupted and has left a related index marked as
      * working.
      */
-    private boolean needed(String indexer, Map<String, IndexerState> wrong, RunInfo last) {
+    private boolean needed(String indexer, Map<String, IndexerState> invalidOrWorking, RunInfo last) {
         StaleMarkRule rule = new StaleMarkRule(false, last);
-        return Optional.ofNullable(wrong.get(indexer))
+        return Optional.ofNullable(invalidOrWorking.get(indexer))
                         .filter(IndexerState::invalid)
                         .isPresent()
                 || shop.related().apply(indexer).stream()
-                        .flatMap(id -> Optional.ofNullable(wrong.get(id)).stream())
+                        .flatMap(id -> Optional.ofNullable(invalidOrWorking.get(id)).stream())
                         .anyMatch(rule::isStale);
     }
 }

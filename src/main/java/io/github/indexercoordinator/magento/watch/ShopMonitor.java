@@ -171,7 +171,7 @@ public final class ShopMonitor extends VerticleBase {
                         current.locks(),
                         triggers,
                         clock)
-                .look();
+                .poll();
     }
 
     /** Reruns each failing indexer job whose work is done by now. That run finds nothing to rebuild, and succeeds. */

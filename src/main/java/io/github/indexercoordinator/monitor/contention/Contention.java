@@ -33,14 +33,14 @@ public record Contention(Instant since, Instant until, List<String> partial, Map
      * Returns the report as JSON.
      *
      * @param indexers the jobs to include, in this order
-     * @param mostSkips the maximum number of individual skips listed per job
+     * @param maxSkips the maximum number of individual skips listed per job
      */
-    public JsonObject json(Collection<String> indexers, int mostSkips) {
+    public JsonObject json(Collection<String> indexers, int maxSkips) {
         JsonArray written = new JsonArray();
         int maxPeriods = indexers.size() == 1 ? PERIODS_OF_ONE_JOB : PERIODS_OF_EACH_JOB;
         for (String indexer : indexers) {
             TimelineJson job = new TimelineJson(timeline(indexer));
-            written.add(job.write(mostSkips).mergeIn(job.skipPeriods(maxPeriods)));
+            written.add(job.write(maxSkips).mergeIn(job.skipPeriods(maxPeriods)));
         }
         return new JsonObject()
                 .put("since", TO_THE_MILLISECOND.format(since))

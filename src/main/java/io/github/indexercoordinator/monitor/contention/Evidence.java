@@ -15,7 +15,7 @@ import java.util.Set;
 /** A timeline with derived facts: its trigger bursts, and which skips came early or late. Immutable. */
 final class Evidence {
     /** The minimum number of bursts from which a typical interval is derived. */
-    private static final int RHYTHM = 3;
+    private static final int MIN_BURSTS_FOR_INTERVAL = 3;
 
     private final JobTimeline timeline;
     private final List<TriggerBurst> bursts;
@@ -47,7 +47,7 @@ final class Evidence {
         for (int i = 1; i < bursts.size(); i++) {
             gaps.add(Duration.between(bursts.get(i - 1).at(), bursts.get(i).at()));
         }
-        return bursts.size() < RHYTHM
+        return bursts.size() < MIN_BURSTS_FOR_INTERVAL
                 ? Optional.empty()
                 : Optional.of(Quantiles.of(gaps).median());
     }
@@ -62,7 +62,7 @@ final class Evidence {
     }
 
     /** The skips caused by a held lock for which the age of the holder's run is known. */
-    List<Skip> placed() {
+    List<Skip> skipsWithRunAge() {
         return timeline.skips().stream()
                 .filter(skip -> skip.held() && skip.intoRun().isPresent())
                 .toList();

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 
 /** Reports a node that never wins the lock, if losing all its races by chance has a probability below 1%. */
 final class NeverWins {
-    private static final double HARDLY_CHANCE = 0.01;
+    private static final double SIGNIFICANCE_LEVEL = 0.01;
     private static final Duration SLOW_START = Duration.ofSeconds(1);
 
     private NeverWins() {}
@@ -27,7 +27,7 @@ final class NeverWins {
         races.forEach(race -> losers.addAll(race.racers()));
         losers.removeAll(winners);
         return losers.stream()
-                .filter(node -> chance(node, races) < HARDLY_CHANCE)
+                .filter(node -> chance(node, races) < SIGNIFICANCE_LEVEL)
                 .map(node -> verdict(node, races, evidence))
                 .toList();
     }
@@ -49,7 +49,7 @@ final class NeverWins {
     }
 
     private static String behind(String node, Evidence evidence) {
-        List<Duration> delays = evidence.placed().stream()
+        List<Duration> delays = evidence.skipsWithRunAge().stream()
                 .filter(skip -> skip.node().equals(node) && evidence.early(skip))
                 .flatMap(skip -> skip.intoRun().stream())
                 .toList();

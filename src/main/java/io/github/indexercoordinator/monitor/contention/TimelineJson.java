@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** Writes the statistics and verdicts of one job's timeline. */
 final class TimelineJson {
     /** The upper bounds of the histogram's buckets. One further bucket has no upper bound. */
-    private static final List<Duration> ENDS = List.of(
+    private static final List<Duration> BUCKET_BOUNDS = List.of(
             Duration.ofSeconds(1),
             Duration.ofSeconds(5),
             Duration.ofSeconds(15),
@@ -45,7 +45,7 @@ final class TimelineJson {
         totals = Totals.of(timeline);
     }
 
-    JsonObject write(int mostSkips) {
+    JsonObject write(int maxSkips) {
         return new JsonObject()
                 .put("indexer", timeline.indexer())
                 .put("tries", totals.tries())
@@ -67,7 +67,7 @@ final class TimelineJson {
                 .put("verdicts", verdicts())
                 .put(
                         "lastSkips",
-                        timeline.newestSkips().stream().limit(mostSkips).collect(toJson()));
+                        timeline.newestSkips().stream().limit(maxSkips).collect(toJson()));
     }
 
     JsonObject skipPeriods(int maxPerReason) {
@@ -153,10 +153,10 @@ final class TimelineJson {
     }
 
     private Map<Instant, Long> skippedByHour() {
-        Map<Instant, Long> told = timeline.skips().stream()
+        Map<Instant, Long> skipCounts = timeline.skips().stream()
                 .collect(Collectors.groupingBy(skip -> hourOf(skip.at()), Collectors.counting()));
-        timeline.counted().byHour().forEach((hour, count) -> told.merge(hour, count, Math::max));
-        return told;
+        timeline.counted().byHour().forEach((hour, count) -> skipCounts.merge(hour, count, Math::max));
+        return skipCounts;
     }
 
     private static Instant hourOf(Instant at) {
@@ -187,7 +187,7 @@ final class TimelineJson {
 
     /** Statistics on how far into the holder's run triggers were skipped; null if that is unknown for every skip. */
     private @Nullable JsonObject intoRun() {
-        List<Skip> placed = evidence.placed();
+        List<Skip> placed = evidence.skipsWithRunAge();
         if (placed.isEmpty()) {
             return null;
         }
@@ -210,7 +210,7 @@ final class TimelineJson {
     private static JsonArray histogram(List<Duration> into) {
         JsonArray parts = new JsonArray();
         Duration from = Duration.ZERO;
-        for (Duration to : ENDS) {
+        for (Duration to : BUCKET_BOUNDS) {
             parts.add(part(from, to, into));
             from = to;
         }

@@ -40,20 +40,20 @@ record Totals(Map<String, Long> won, Map<String, Long> queued, Map<Pair, Long> s
     }
 
     private static Map<Pair, Long> skips(JobTimeline timeline) {
-        Map<Pair, Long> told =
+        Map<Pair, Long> skipCounts =
                 timeline.skips().stream().collect(Collectors.groupingBy(Totals::pair, Collectors.counting()));
         timeline.counted()
                 .byNode()
-                .forEach((pair, count) -> told.merge(pair, unlessRevoked(pair, count, told), Math::max));
-        told.values().removeIf(count -> count == 0);
-        return told;
+                .forEach((pair, count) -> skipCounts.merge(pair, unlessRevoked(pair, count, skipCounts), Math::max));
+        skipCounts.values().removeIf(count -> count == 0);
+        return skipCounts;
     }
 
     /** Subtracts the known skips of revoked locks, which the counters do not distinguish from external locks. */
-    private static long unlessRevoked(Pair pair, long count, Map<Pair, Long> told) {
+    private static long unlessRevoked(Pair pair, long count, Map<Pair, Long> skipCounts) {
         boolean foreign = pair.holder().filter(FOREIGN::equals).isPresent();
         Pair revoked = new Pair(pair.node(), pair.reason(), Optional.of(REVOKED));
-        return foreign ? Math.max(0, count - told.getOrDefault(revoked, 0L)) : count;
+        return foreign ? Math.max(0, count - skipCounts.getOrDefault(revoked, 0L)) : count;
     }
 
     private static Pair pair(Skip skip) {

@@ -38,17 +38,17 @@ public final class Verdicts {
     }
 
     static List<Verdict> on(Evidence evidence) {
-        List<Verdict> earned = RULES.stream()
+        List<Verdict> verdicts = RULES.stream()
                 .flatMap(rule -> rule.apply(evidence).stream())
                 .sorted(Comparator.comparing(Verdict::level))
                 .toList();
-        if (earned.stream().anyMatch(verdict -> verdict.kind() == Kind.FAILING)) {
+        if (verdicts.stream().anyMatch(verdict -> verdict.kind() == Kind.FAILING)) {
             // A verdict that all is normal would be misleading next to a failure.
-            return earned.stream()
+            return verdicts.stream()
                     .filter(verdict -> verdict.level() != Verdict.Level.NORMAL)
                     .toList();
         }
-        return earned.isEmpty() ? List.of(nothing(Totals.of(evidence.timeline()))) : earned;
+        return verdicts.isEmpty() ? List.of(nothing(Totals.of(evidence.timeline()))) : verdicts;
     }
 
     private static Verdict nothing(Totals totals) {

@@ -79,7 +79,7 @@ public final class LockJson {
     /**
      * Writes the status when no lock store responds. {@code held} is null, so that it is not mistaken for a free lock.
      */
-    public static JsonObject silent(Throwable failure) {
+    public static JsonObject unreachable(Throwable failure) {
         return new JsonObject().putNull("held").put("error", "no lock store responds: " + failure.getMessage());
     }
 

@@ -23,7 +23,7 @@ public final class LastSuccesses {
      * The allowance for clock skew between nodes. A success dated further ahead is ignored, because it would hide a
      * lack of successes until that time.
      */
-    private static final Duration AHEAD = Duration.ofHours(1);
+    private static final Duration MAX_CLOCK_SKEW = Duration.ofHours(1);
 
     private final MeterRegistry registry;
     private final InstantSource clock;
@@ -44,7 +44,7 @@ public final class LastSuccesses {
 
     /** Records a successful run. Ignores a success that is older than the known one, or dated too far in the future. */
     public synchronized void succeeded(String indexer, Instant at) {
-        if (!indexers.contains(indexer) || at.isAfter(clock.instant().plus(AHEAD))) {
+        if (!indexers.contains(indexer) || at.isAfter(clock.instant().plus(MAX_CLOCK_SKEW))) {
             return;
         }
         if (last.putIfAbsent(indexer, at) == null) {
@@ -59,7 +59,7 @@ public final class LastSuccesses {
     }
 
     /** Receives an event from any node, and records it if it reports a successful run. */
-    public void heard(JsonObject event) {
+    public void onEvent(JsonObject event) {
         EventReader.read(event, Released.class).ifPresent(this::observe);
     }
 

@@ -160,7 +160,7 @@ public final class NodeMetrics implements EventPublisher, TriggerRouter.Observer
      *
      * @param changes called at each scrape, on another thread; must return immediately
      */
-    public void showBacklog(String indexer, Supplier<Number> changes) {
+    public void registerBacklog(String indexer, Supplier<Number> changes) {
         Gauge.builder("indexer.backlog", changes)
                 .description("Pending changes of the Magento view")
                 .tag(INDEXER, indexer)
@@ -172,7 +172,7 @@ public final class NodeMetrics implements EventPublisher, TriggerRouter.Observer
      *
      * @param responds called at each scrape, on another thread; must return immediately
      */
-    public void showStore(String store, BooleanSupplier responds) {
+    public void registerStore(String store, BooleanSupplier responds) {
         Gauge.builder("indexer.store.up", () -> responds.getAsBoolean() ? 1 : 0)
                 .description("Whether this node can reach the lock store")
                 .tag("store", store)
@@ -189,12 +189,12 @@ public final class NodeMetrics implements EventPublisher, TriggerRouter.Observer
     }
 
     /**
-     * Starts timing a lease renewal in a store that was passed to {@link #showStore}. Run the result when the renewal
+     * Starts timing a lease renewal in a store that was passed to {@link #registerStore}. Run the result when the renewal
      * has succeeded or failed.
      */
     public Runnable heartbeat(String store) {
-        Timer.Sample asked = Timer.start(registry);
-        return () -> asked.stop(Objects.requireNonNull(heartbeats.get(store)));
+        Timer.Sample sample = Timer.start(registry);
+        return () -> sample.stop(Objects.requireNonNull(heartbeats.get(store)));
     }
 
     @Override
@@ -212,7 +212,7 @@ public final class NodeMetrics implements EventPublisher, TriggerRouter.Observer
 
     @Override
     public void publish(CoordinatorEvent event, boolean publishedByStore) {
-        event.indexer().map(runs::get).ifPresent(run -> run.hear(event));
+        event.indexer().map(runs::get).ifPresent(run -> run.onEvent(event));
         if (event instanceof LockWon won) {
             started(won.indexerId(), won.reason()).increment();
         } else if (event instanceof Skipped skipped) {
@@ -298,7 +298,7 @@ public final class NodeMetrics implements EventPublisher, TriggerRouter.Observer
                     .register(registry);
         }
 
-        synchronized void hear(CoordinatorEvent event) {
+        synchronized void onEvent(CoordinatorEvent event) {
             if (event instanceof LockWon won) {
                 if (startedAt == 0) {
                     show("indexer.run.started.timestamp", "Start time of the last run on this node", this::startedAt);

@@ -24,7 +24,7 @@ import java.util.List;
 
 /** Creates a process's meter registry, and adds the JVM and Vert.x metrics to it. */
 public final class NodeRegistry {
-    private static final List<MeterBinder> OF_THE_JVM = List.of(
+    private static final List<MeterBinder> JVM_METRICS = List.of(
             new JvmMemoryMetrics(),
             new JvmThreadMetrics(),
             new ClassLoaderMetrics(),
@@ -32,7 +32,7 @@ public final class NodeRegistry {
             new FileDescriptorMetrics(),
             new UptimeMetrics());
 
-    private static final int FIRST_SIZE = 64 * 1024;
+    private static final int INITIAL_BUFFER_SIZE = 64 * 1024;
 
     private NodeRegistry() {}
 
@@ -44,12 +44,12 @@ public final class NodeRegistry {
     /** Creates a registry with the JVM's metrics. */
     public static PrometheusMeterRegistry ofThisProcess() {
         PrometheusMeterRegistry registry = empty();
-        OF_THE_JVM.forEach(binder -> binder.bindTo(registry));
+        JVM_METRICS.forEach(binder -> binder.bindTo(registry));
         return registry;
     }
 
     /** Creates a Vert.x instance that records its metrics in the registry. */
-    public static Vertx counting(VertxOptions options, PrometheusMeterRegistry registry) {
+    public static Vertx vertxWithMetrics(VertxOptions options, PrometheusMeterRegistry registry) {
         // Use no label whose values an external client could choose, such as the HTTP method.
         MicrometerMetricsOptions metrics = new MicrometerMetricsOptions()
                 .setEnabled(true)
@@ -59,7 +59,7 @@ public final class NodeRegistry {
 
     /** Returns all meters in the Prometheus text format. This is slow if there are thousands. */
     public static Buffer scrape(PrometheusMeterRegistry registry) {
-        ByteArrayOutputStream text = new ByteArrayOutputStream(FIRST_SIZE);
+        ByteArrayOutputStream text = new ByteArrayOutputStream(INITIAL_BUFFER_SIZE);
         try {
             registry.scrape(text);
         } catch (IOException never) {

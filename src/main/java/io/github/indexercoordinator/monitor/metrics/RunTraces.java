@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * OpenTelemetry's Java agent or an SDK. Thread-safe.
  */
 public final class RunTraces implements EventPublisher, TriggerRouter.Observer {
-    private static final List<String> TOLD = List.of("reason", "holder", "remainingMs", "intoRunMs");
+    private static final List<String> DECISION_FIELDS = List.of("reason", "holder", "remainingMs", "intoRunMs");
 
     private final InstantSource clock;
     private final BooleanSupplier enabled;
@@ -75,8 +75,8 @@ public final class RunTraces implements EventPublisher, TriggerRouter.Observer {
         return decision -> decided(trigger.job(), at, root, decision);
     }
 
-    private synchronized void decided(String indexer, Instant came, Span trigger, JsonObject decision) {
-        Span race = span(inside(trigger), "race", indexer, came).startSpan();
+    private synchronized void decided(String indexer, Instant triggeredAt, Span trigger, JsonObject decision) {
+        Span race = span(inside(trigger), "race", indexer, triggeredAt).startSpan();
         String event = String.valueOf(decision.getValue("event"));
         Run run = runs.get(indexer);
         if (run != null && run.won.run().runId().equals(decision.getValue("runId"))) {
@@ -88,7 +88,7 @@ public final class RunTraces implements EventPublisher, TriggerRouter.Observer {
         Instant now = clock.instant();
         race.end(now);
         trigger.setAttribute("indexer.decision", event);
-        TOLD.stream()
+        DECISION_FIELDS.stream()
                 .filter(field -> decision.getValue(field) != null)
                 .forEach(field -> trigger.setAttribute("indexer." + field, String.valueOf(decision.getValue(field))));
         trigger.end(now);

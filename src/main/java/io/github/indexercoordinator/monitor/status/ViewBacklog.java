@@ -103,12 +103,12 @@ public record ViewBacklog(
                 "If no other process is indexing, run bin/magento indexer:reset INDEXER. The index is then rebuilt"
                         + " automatically. If no rebuild has started after 2 minutes: indexer-coordinator reindex INDEXER");
 
-        private final int looks;
+        private final int checksBeforeReport;
         private final String meaning;
         private final String remedy;
 
-        Fault(int looks, String meaning, String remedy) {
-            this.looks = looks;
+        Fault(int checksBeforeReport, String meaning, String remedy) {
+            this.checksBeforeReport = checksBeforeReport;
             this.meaning = meaning;
             this.remedy = remedy;
         }
@@ -122,8 +122,8 @@ public record ViewBacklog(
         }
 
         /** The number of consecutive checks, a minute apart, that must find the fault before it is reported. */
-        public int looks() {
-            return looks;
+        public int checksBeforeReport() {
+            return checksBeforeReport;
         }
 
         /** The meaning of the fault, followed by its remedy. */

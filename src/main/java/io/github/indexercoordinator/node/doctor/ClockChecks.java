@@ -9,7 +9,7 @@ import java.util.Map;
 /** Checks that the clocks of this host and the lock stores agree. */
 public final class ClockChecks {
     /** With a larger difference, fencing tokens can decrease across stores, and servers can select different slots. */
-    static final Duration TOLERATED = Duration.ofSeconds(1);
+    static final Duration MAX_SKEW = Duration.ofSeconds(1);
 
     private ClockChecks() {}
 
@@ -34,14 +34,14 @@ public final class ClockChecks {
      * Returns how far a store's clock is ahead of this host's, assuming that it was read halfway through the round
      * trip.
      */
-    public static Duration ahead(Instant asked, Instant told, Instant answered) {
-        return Duration.between(asked.plus(Duration.between(asked, answered).dividedBy(2)), told);
+    public static Duration ahead(Instant sentAt, Instant storeTime, Instant receivedAt) {
+        return Duration.between(sentAt.plus(Duration.between(sentAt, receivedAt).dividedBy(2)), storeTime);
     }
 
     private static Finding of(String one, String other, Duration ahead) {
         String apart =
                 "the clocks of " + one + " and " + other + " are " + ahead.abs().toMillis() + " ms apart";
-        return ahead.abs().compareTo(TOLERATED) <= 0
+        return ahead.abs().compareTo(MAX_SKEW) <= 0
                 ? Finding.ok("clock", apart)
                 : Finding.warning(
                         "clock",

@@ -186,7 +186,7 @@ public record CommandChecks(String searchPath, String user, boolean asNodeUser, 
         }
         // Code that root owns is deployed read-only on purpose, and says nothing about the application's user.
         Optional<String> owner =
-                owner(file).filter(name -> ofTheShop(start) && !name.equals(user) && !name.equals("root"));
+                owner(file).filter(name -> isRelativePath(start) && !name.equals(user) && !name.equals("root"));
         return owner.map(name -> Finding.warning(
                         "command",
                         file + " belongs to " + name
@@ -222,7 +222,7 @@ public record CommandChecks(String searchPath, String user, boolean asNodeUser, 
         }
     }
 
-    private static boolean ofTheShop(Start start) {
+    private static boolean isRelativePath(Start start) {
         return start.program().contains("/") && !start.program().startsWith("/");
     }
 

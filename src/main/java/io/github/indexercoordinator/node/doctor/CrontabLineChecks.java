@@ -9,7 +9,7 @@ import io.github.indexercoordinator.config.crontab.CoordinatorCall;
 import io.github.indexercoordinator.config.crontab.CronHost;
 import io.github.indexercoordinator.config.crontab.Crontab;
 import io.github.indexercoordinator.config.crontab.Invocation;
-import io.github.indexercoordinator.config.yaml.UnfitException;
+import io.github.indexercoordinator.config.yaml.InvalidValueException;
 import io.github.indexercoordinator.store.StoreConnections;
 import io.github.indexercoordinator.trigger.TriggerSlot;
 import java.time.Duration;
@@ -100,7 +100,7 @@ final class CrontabLineChecks {
             if (slot.isPresent() && sharesSlots(line, new TriggerSlot(Durations.read(slot.get())), job)) {
                 return Optional.empty();
             }
-        } catch (UnfitException | IllegalArgumentException callIsRejected) {
+        } catch (InvalidValueException | IllegalArgumentException callIsRejected) {
             return Optional.empty();
         }
         // The crontab import creates a separate job for each user's line, even if the commands are equal.

@@ -50,7 +50,7 @@ public final class DoctorReading {
 
     /** Runs the checks. Stores that could not be connected come first in the findings. Never fails. */
     public Future<Result> read() {
-        stores.locks().members().forEach(this::silence);
+        stores.locks().members().forEach(this::checkConnection);
         return redis().compose(done -> mysql())
                 .compose(done -> fleet())
                 .compose(done -> magento())
@@ -60,10 +60,10 @@ public final class DoctorReading {
                 });
     }
 
-    private void silence(Member member) {
+    private void checkConnection(Member member) {
         Throwable cause = stores.health().firstAttempt(member.name()).cause();
         if (cause != null) {
-            findings.add(StoreChecks.silence(member.name(), cause, String.valueOf(cause.getMessage())));
+            findings.add(StoreChecks.connectionFailure(member.name(), cause, String.valueOf(cause.getMessage())));
         }
     }
 
@@ -71,7 +71,7 @@ public final class DoctorReading {
         return stores.redis()
                 .any()
                 .filter(link -> responds(RedisLockStore.NAME))
-                .map(link -> unlessLost(RedisLockStore.NAME, () -> redis(link)))
+                .map(link -> reportingFailure(RedisLockStore.NAME, () -> redis(link)))
                 .orElseGet(Future::succeededFuture);
     }
 
@@ -79,8 +79,8 @@ public final class DoctorReading {
         return stores.health().error(store).isEmpty();
     }
 
-    private Future<@Nullable Void> unlessLost(String store, Supplier<Future<@Nullable Void>> questions) {
-        return questions.get().recover(cause -> {
+    private Future<@Nullable Void> reportingFailure(String store, Supplier<Future<@Nullable Void>> checks) {
+        return checks.get().recover(cause -> {
             findings.add(Finding.silent(
                     store, "a check failed: " + cause.getMessage(), "check whether the server is overloaded"));
             return Future.succeededFuture();
@@ -90,28 +90,28 @@ public final class DoctorReading {
     private Future<@Nullable Void> redis(RedisLink redis) {
         Context context = Objects.requireNonNull(Vertx.currentContext());
         return inspect(redis)
-                .compose(done -> others(redis))
+                .compose(done -> inspectOtherServers(redis))
                 .compose(done -> RedisTrial.subscription(context, configuration))
                 .onSuccess(refusal -> refusal.ifPresent(findings::add))
                 .compose(done -> clock(redis))
                 .compose(done -> stores.redis().failoverDelay())
-                .onSuccess(patience -> patience.filter(
-                                watched -> configuration.mysql().isEmpty())
-                        .flatMap(watched -> StoreChecks.failover(
-                                watched, configuration.indexers().values()))
+                .onSuccess(failoverDelay -> failoverDelay
+                        .filter(delay -> configuration.mysql().isEmpty())
+                        .flatMap(delay -> StoreChecks.failover(
+                                delay, configuration.indexers().values()))
                         .ifPresent(findings::add))
                 .mapEmpty();
     }
 
     /** Checks the other Redis servers that are up, because Redlock relies on all of them. */
-    private Future<?> others(RedisLink first) {
-        Future<?> told = Future.succeededFuture();
+    private Future<?> inspectOtherServers(RedisLink first) {
+        Future<?> inspected = Future.succeededFuture();
         for (RedisLink other : stores.redis().all()) {
             if (other != first && other.isUp()) {
-                told = told.compose(before -> inspect(other));
+                inspected = inspected.compose(before -> inspect(other));
             }
         }
-        return told;
+        return inspected;
     }
 
     private Future<?> inspect(RedisLink redis) {
@@ -125,8 +125,8 @@ public final class DoctorReading {
     }
 
     private Future<?> clock(RedisLink redis) {
-        Instant asked = Instant.now();
-        return redis.time().onSuccess(time -> clocks.put("redis", ClockChecks.ahead(asked, time, Instant.now())));
+        Instant sentAt = Instant.now();
+        return redis.time().onSuccess(time -> clocks.put("redis", ClockChecks.ahead(sentAt, time, Instant.now())));
     }
 
     private Future<RedisFacts> facts(RedisLink redis) {
@@ -191,16 +191,16 @@ public final class DoctorReading {
     private Future<@Nullable Void> mysql() {
         return stores.mysql()
                 .filter(store -> responds(store.name()))
-                .map(store -> unlessLost(store.name(), () -> mysql(store)))
+                .map(store -> reportingFailure(store.name(), () -> mysql(store)))
                 .orElseGet(Future::succeededFuture);
     }
 
     private Future<@Nullable Void> mysql(MysqlLockStore store) {
-        Instant asked = Instant.now();
+        Instant sentAt = Instant.now();
         boolean socket =
                 configuration.magento().filter(MagentoSettings::databaseSocket).isPresent();
-        return MysqlServer.ask(store.link()).compose(server -> {
-            clocks.put("mysql", ClockChecks.ahead(asked, server.now(), Instant.now()));
+        return MysqlServer.query(store.link()).compose(server -> {
+            clocks.put("mysql", ClockChecks.ahead(sentAt, server.now(), Instant.now()));
             return stores.sessions().orElseThrow().canIdentify().map(identifies -> {
                 findings.addAll(MysqlChecks.of(server, stores.sharesMysqlUserWithMagento(), identifies, socket));
                 return null;

@@ -69,7 +69,7 @@ record FileCacheChecks(Configuration configuration, Map<String, String> environm
      * first starts.
      */
     private Optional<Path> stateDirectory() {
-        Path state = StateFolder.usual(environment, Path.of(System.getProperty("user.home")));
+        Path state = StateFolder.defaultPath(environment, Path.of(System.getProperty("user.home")));
         return Optional.of(state).filter(path -> environment.containsKey("XDG_STATE_HOME") || Files.isReadable(path));
     }
 

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /** Checks a MySQL server that responds and grants leases. A server that does not is reported by its own error. */
 public final class MysqlChecks {
     private static final String MYSQL = "mysql";
-    private static final Pattern ON_THE_SERVER = Pattern.compile("GRANT ([A-Za-z_, ]+) ON \\*\\.\\* TO ");
+    private static final Pattern GLOBAL_GRANT = Pattern.compile("GRANT ([A-Za-z_, ]+) ON \\*\\.\\* TO ");
 
     private static final Finding UNIDENTIFIABLE_SESSIONS = Finding.warning(
             MYSQL,
@@ -88,15 +88,15 @@ public final class MysqlChecks {
     private static boolean granted(MysqlServer facts, String... privileges) {
         List<String> enough = new ArrayList<>(List.of(privileges));
         enough.add("ALL PRIVILEGES");
-        return facts.grants().stream().flatMap(MysqlChecks::everywhere).anyMatch(enough::contains);
+        return facts.grants().stream().flatMap(MysqlChecks::globalPrivileges).anyMatch(enough::contains);
     }
 
     /**
      * Returns the global privileges in a line of {@code SHOW GRANTS}. Only the privilege list is read, because the name
      * of a user, schema or table can look like a privilege.
      */
-    private static Stream<String> everywhere(String grant) {
-        Matcher line = ON_THE_SERVER.matcher(grant);
+    private static Stream<String> globalPrivileges(String grant) {
+        Matcher line = GLOBAL_GRANT.matcher(grant);
         return line.lookingAt()
                 ? Arrays.stream(line.group(1).toUpperCase(Locale.ROOT).split(","))
                         .map(String::strip)

@@ -23,7 +23,7 @@ public record MysqlServer(String address, String version, Instant now, long flus
     }
 
     /** Queries a server for its properties. */
-    public static Future<MysqlServer> ask(MysqlLink link) {
+    public static Future<MysqlServer> query(MysqlLink link) {
         return link.query("SELECT VERSION(), CAST(UNIX_TIMESTAMP(NOW(6)) * 1000000 AS SIGNED),"
                         + " @@innodb_flush_log_at_trx_commit")
                 .map(rows -> rows.iterator().next())

@@ -63,7 +63,7 @@ public final class NodeChecks {
 
     private static Finding version(Member node, String version) {
         String what = node.name() + " (" + node.host() + ", version " + node.version() + ")";
-        return Versions.neighbours(node.version(), version)
+        return Versions.areAdjacent(node.version(), version)
                 ? Finding.ok(NODES, what + " is running")
                 : Finding.warning(
                         NODES,

@@ -28,7 +28,7 @@ public final class RedisChecks {
         findings.add(eviction(facts));
         findings.add(persistence(facts, advice));
         findings.add(permissions(facts));
-        neighbours(facts).ifPresent(findings::add);
+        sharedDatabase(facts).ifPresent(findings::add);
         return findings;
     }
 
@@ -54,7 +54,7 @@ public final class RedisChecks {
                     "check that it is noeviction in the service's settings");
         }
         if (policy.isEmpty()) {
-            return unasked("the eviction policy");
+            return uncheckedWithoutInfo("the eviction policy");
         }
         if (policy.get().equals("noeviction") && facts.nearlyFull()) {
             return Finding.problem(
@@ -76,7 +76,9 @@ public final class RedisChecks {
 
     private static Finding persistence(RedisFacts facts, PersistenceAdvice advice) {
         if (facts.of("aof_enabled").isEmpty()) {
-            return hasInfo(facts) ? advice.withUnknownPersistence() : unasked("persistence or detect restarts");
+            return hasInfo(facts)
+                    ? advice.withUnknownPersistence()
+                    : uncheckedWithoutInfo("persistence or detect restarts");
         }
         if (facts.is("aof_last_write_status", "err") || facts.is("rdb_last_bgsave_status", "err")) {
             return Finding.problem(
@@ -107,7 +109,7 @@ public final class RedisChecks {
                 : Finding.problem(REDIS, denied, LinkAdvice.GRANT);
     }
 
-    private static Optional<Finding> neighbours(RedisFacts facts) {
+    private static Optional<Finding> sharedDatabase(RedisFacts facts) {
         String separate = "use a separate server for the locks, or at least a different database number in redis.uris"
                 + Warning.STOP_NODES_FIRST;
         return switch (facts.magentoKeys()) {
@@ -135,7 +137,7 @@ public final class RedisChecks {
         return facts.info().size() > 1;
     }
 
-    private static Finding unasked(String what) {
+    private static Finding uncheckedWithoutInfo(String what) {
         return Finding.warning(
                 REDIS,
                 "without INFO, cannot check " + what,

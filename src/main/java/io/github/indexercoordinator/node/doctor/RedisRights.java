@@ -15,13 +15,14 @@ import java.util.stream.Stream;
 
 /** Asks Redis which of the required commands the connected user may not run, without running them. */
 final class RedisRights {
-    private static final RedisScript MAY = RedisScript.ofResource("/lua/may.lua");
+    private static final RedisScript PERMISSION_CHECK = RedisScript.ofResource("/lua/may.lua");
 
     private RedisRights() {}
 
     /** Returns the refused commands, or an empty optional if the server cannot check permissions. */
     static Future<Optional<List<String>>> refused(RedisLink redis, Configuration configuration, EventNames events) {
-        Request question = Request.cmd(Command.EVAL).arg(MAY.text()).arg(0);
+        Request question =
+                Request.cmd(Command.EVAL).arg(PERMISSION_CHECK.text()).arg(0);
         commands(configuration, events).forEach(question::arg);
         return redis.send(question)
                 .map(answer -> Optional.ofNullable(answer)

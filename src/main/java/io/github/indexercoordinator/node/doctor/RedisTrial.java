@@ -43,7 +43,7 @@ final class RedisTrial {
                                 .apply(redis::run)
                                 .map(Optional.<Finding>empty())
                         : Future.succeededFuture(Optional.of(lacks(redis, missing))))
-                .otherwise(cause -> Optional.of(StoreChecks.silence(
+                .otherwise(cause -> Optional.of(StoreChecks.connectionFailure(
                         RedisLockStore.NAME,
                         cause,
                         redis.hostAndPort() + " rejects lock operations: " + cause.getMessage())));

@@ -23,7 +23,7 @@ public final class StoreChecks {
      *
      * @param why the cause, worded for the operator
      */
-    public static Finding silence(String store, Throwable cause, String why) {
+    public static Finding connectionFailure(String store, Throwable cause, String why) {
         LinkFailure failure = cause instanceof LinkFailure known ? known : LinkFailure.unknown(why);
         String advice = LinkAdvice.forStore(store).on(failure);
         return Set.of("READONLY", "1290", "CROSSSLOT", "NOPERM").contains(failure.code())
@@ -34,10 +34,10 @@ public final class StoreChecks {
     /**
      * Whether runs survive a failover.
      *
-     * @param patience how long the sentinels wait before they replace an unreachable primary
+     * @param failoverDelay how long the sentinels wait before they replace an unreachable primary
      */
-    public static Optional<Finding> failover(Duration patience, Collection<IndexerSettings> indexers) {
-        Duration outage = patience.plus(SWITCH);
+    public static Optional<Finding> failover(Duration failoverDelay, Collection<IndexerSettings> indexers) {
+        Duration outage = failoverDelay.plus(SWITCH);
         return indexers.stream()
                 .min(Comparator.comparing(StoreChecks::tolerated))
                 .map(weakest -> {

@@ -13,7 +13,7 @@ final class Versions {
 
     private Versions() {}
 
-    static boolean neighbours(String one, String other) {
+    static boolean areAdjacent(String one, String other) {
         Matcher first = MAJOR_MINOR.matcher(one);
         Matcher second = MAJOR_MINOR.matcher(other);
         if (!first.matches() || !second.matches()) {

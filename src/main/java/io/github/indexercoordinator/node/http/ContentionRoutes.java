@@ -23,7 +23,7 @@ import java.util.function.Function;
  * into the lock holder's run, and recommends changes.
  */
 public final class ContentionRoutes implements HttpRoutes {
-    private static final Duration USUAL = Duration.ofHours(24);
+    private static final Duration DEFAULT_PERIOD = Duration.ofHours(24);
     private static final int SKIPS_OF_NAMED = 10;
     private static final int SKIPS_OF_EACH = 3;
 
@@ -63,9 +63,9 @@ public final class ContentionRoutes implements HttpRoutes {
         Instant since = since(request);
         // The cache key uses the parameter's text, because a relative time resolves to a different instant in each
         // request.
-        String question = Parameters.text(request, "since").orElse("");
+        String sinceText = Parameters.text(request, "since").orElse("");
         // A reload changes the set of jobs, and can also do so while the answer is being read.
-        String key = question + " " + Set.copyOf(indexers.ids()).hashCode();
+        String key = sinceText + " " + Set.copyOf(indexers.ids()).hashCode();
         limiter.submit(() ->
                         cache.get(key, () -> contention.apply(since)).compose(known -> render(known, named, skips)))
                 .onSuccess(json -> {
@@ -84,7 +84,7 @@ public final class ContentionRoutes implements HttpRoutes {
 
     private Instant since(RoutingContext request) {
         Instant now = clock.instant();
-        Instant since = Parameters.since(request, now).orElse(now.minus(USUAL));
+        Instant since = Parameters.since(request, now).orElse(now.minus(DEFAULT_PERIOD));
         if (since.isBefore(now.minus(Limits.CONTENTION_TIME)) || since.isAfter(now)) {
             throw new HttpException(
                     400,

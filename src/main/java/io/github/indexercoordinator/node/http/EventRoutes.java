@@ -38,9 +38,9 @@ public final class EventRoutes implements HttpRoutes {
     private final String node;
     private final Map<EventStream, SubscriberFeed> clients = new HashMap<>();
     /** Whether a send to the subscribers is already scheduled, so that a burst of events causes only one. */
-    private final AtomicBoolean due = new AtomicBoolean();
+    private final AtomicBoolean sendScheduled = new AtomicBoolean();
 
-    private Runnable unfollow = () -> {};
+    private Runnable unsubscribe = () -> {};
     private boolean stopping;
 
     /** Without a journal, subscribers can resume only on this node, and only until it restarts. */
@@ -55,7 +55,7 @@ public final class EventRoutes implements HttpRoutes {
     public void mount(Router router) {
         router.get("/api/events").handler(this::get);
         Context here = vertx.getOrCreateContext();
-        unfollow = events.subscribe(event -> told(event, here));
+        unsubscribe = events.subscribe(event -> onEvent(event, here));
         // The timer stops when the calling verticle is undeployed.
         RepeatingTimer.of(new VertxTimers(vertx), "the keep-alive of event streams", () -> KEEP_ALIVE, this::keepAlive)
                 .start();
@@ -70,7 +70,7 @@ public final class EventRoutes implements HttpRoutes {
     @Override
     public void end() {
         stopping = true;
-        unfollow.run();
+        unsubscribe.run();
         List.copyOf(clients.keySet()).forEach(EventStream::end);
     }
 
@@ -100,11 +100,12 @@ public final class EventRoutes implements HttpRoutes {
     }
 
     private void open(RoutingContext request, Optional<EventId> after) {
-        EventStream.Wish wish = new EventStream.Wish(
+        EventStream.Filter filter = new EventStream.Filter(
                 Parameters.text(request, "indexer").orElse(""),
                 Parameters.flag(request, "heartbeats"),
                 TokenRule.known(request));
-        EventStream client = new EventStream(request.request().connection(), request.response(), wish, this::gapEvent);
+        EventStream client =
+                new EventStream(request.request().connection(), request.response(), filter, this::gapEvent);
         SubscriberFeed feed = journal.isPresent()
                 ? new JournalFeed(vertx, journal.get(), events, client)
                 : new MemoryFeed(events, client);
@@ -112,7 +113,7 @@ public final class EventRoutes implements HttpRoutes {
         request.response().drainHandler(drained -> feed.send());
         feed.start(after);
         request.addEndHandler(ended -> {
-            client.gone();
+            client.onDisconnect();
             clients.remove(client);
         });
     }
@@ -128,12 +129,12 @@ public final class EventRoutes implements HttpRoutes {
     }
 
     /** Schedules the delivery of an event on the HTTP verticle's context. May be called from any thread. */
-    private void told(EncodedEvent event, Context here) {
+    private void onEvent(EncodedEvent event, Context here) {
         if (event.isHeartbeat()) {
             here.runOnContext(hop -> clients.keySet().forEach(client -> client.heartbeat(event)));
-        } else if (due.compareAndSet(false, true)) {
+        } else if (sendScheduled.compareAndSet(false, true)) {
             here.runOnContext(hop -> {
-                due.set(false);
+                sendScheduled.set(false);
                 clients.values().forEach(SubscriberFeed::send);
             });
         }

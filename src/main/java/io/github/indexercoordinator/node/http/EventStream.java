@@ -18,7 +18,7 @@ final class EventStream {
     private final HttpConnection connection;
     private final HttpServerResponse response;
     private final Function<Gap, JsonObject> gapEvent;
-    private final Wish wish;
+    private final Filter filter;
     private Optional<EventId> lastFilteredOut = Optional.empty();
     private boolean over;
 
@@ -28,7 +28,7 @@ final class EventStream {
      * @param indexer the job whose events are sent; empty for all jobs
      * @param outputs whether the subscriber may see command output
      */
-    record Wish(String indexer, boolean heartbeats, boolean outputs) {
+    record Filter(String indexer, boolean heartbeats, boolean outputs) {
         boolean fits(EncodedEvent event) {
             return indexer.isEmpty() || indexer.equals(event.indexer());
         }
@@ -49,10 +49,11 @@ final class EventStream {
         UNAVAILABLE
     }
 
-    EventStream(HttpConnection connection, HttpServerResponse response, Wish wish, Function<Gap, JsonObject> gapEvent) {
+    EventStream(
+            HttpConnection connection, HttpServerResponse response, Filter filter, Function<Gap, JsonObject> gapEvent) {
         this.connection = connection;
         this.response = response;
-        this.wish = wish;
+        this.filter = filter;
         this.gapEvent = gapEvent;
     }
 
@@ -72,9 +73,9 @@ final class EventStream {
     }
 
     void event(EventId id, EncodedEvent event) {
-        lastFilteredOut = wish.fits(event) ? Optional.empty() : Optional.of(id);
+        lastFilteredOut = filter.fits(event) ? Optional.empty() : Optional.of(id);
         if (lastFilteredOut.isEmpty()) {
-            write("id: " + id + "\ndata: " + wish.data(event) + "\n\n");
+            write("id: " + id + "\ndata: " + filter.data(event) + "\n\n");
         }
     }
 
@@ -94,18 +95,18 @@ final class EventStream {
 
     /** Sends a heartbeat event if the subscriber wants it. The event is dropped if the stream is not writable. */
     void heartbeat(EncodedEvent event) {
-        if (wish.heartbeats() && wish.fits(event)) {
-            beside("data: " + event.text() + "\n\n");
+        if (filter.heartbeats() && filter.fits(event)) {
+            writeIfWritable("data: " + event.text() + "\n\n");
         }
     }
 
     /** Sends a comment line, so that proxies do not close the connection as idle. */
     void keepAlive() {
         // Moves a subscriber with a filter past the events that it did not ask for.
-        beside(":\n" + idLine(lastFilteredOut) + "\n");
+        writeIfWritable(":\n" + idLine(lastFilteredOut) + "\n");
     }
 
-    private void beside(String frame) {
+    private void writeIfWritable(String frame) {
         if (writable()) {
             write(frame);
         }
@@ -113,7 +114,7 @@ final class EventStream {
 
     private void write(String frame) {
         if (!over) {
-            unwatched(response.write(frame));
+            logFailure(response.write(frame));
         }
     }
 
@@ -126,21 +127,21 @@ final class EventStream {
             drop();
         } else {
             over = true;
-            unwatched(response.end());
+            logFailure(response.end());
         }
     }
 
     void drop() {
         over = true;
-        unwatched(connection.close());
+        logFailure(connection.close());
     }
 
     /** Records that the client has disconnected. */
-    void gone() {
+    void onDisconnect() {
         over = true;
     }
 
-    private static void unwatched(Future<Void> sent) {
+    private static void logFailure(Future<Void> sent) {
         sent.onFailure(gone -> LOG.debug("a subscriber of /api/events disconnected: {}", gone.getMessage()));
     }
 }

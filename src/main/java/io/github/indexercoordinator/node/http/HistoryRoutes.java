@@ -16,7 +16,7 @@ import java.util.Optional;
 
 /** {@code GET /api/history?indexer=&since=&until=&limit=&skips=}: returns past events, newest first. */
 public final class HistoryRoutes implements HttpRoutes {
-    private static final int USUAL = 100;
+    private static final int DEFAULT_LIMIT = 100;
 
     private final History history;
     private final InstantSource clock;
@@ -58,7 +58,7 @@ public final class HistoryRoutes implements HttpRoutes {
                 Parameters.text(request, "indexer"),
                 Parameters.since(request, clock.instant()).orElse(Instant.EPOCH),
                 before(request),
-                Parameters.text(request, "limit").map(HistoryRoutes::limit).orElse(USUAL),
+                Parameters.text(request, "limit").map(HistoryRoutes::limit).orElse(DEFAULT_LIMIT),
                 Parameters.flag(request, "skips"));
     }
 

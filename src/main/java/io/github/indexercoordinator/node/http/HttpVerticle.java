@@ -39,7 +39,7 @@ public final class HttpVerticle extends VerticleBase {
     private final Optional<URI> publicUrl;
     private final Secret token;
     private final ChallengeKeys keys;
-    private final Duration patience;
+    private final Duration requestTimeout;
     private final List<HttpRoutes> routes;
     private @Nullable HttpServer server;
     private volatile int port;
@@ -48,16 +48,16 @@ public final class HttpVerticle extends VerticleBase {
      * Creates a server that starts to listen when it is deployed.
      *
      * @param token the configured token, or the one from the {@link TokenFile}
-     * @param patience how long a request may take to arrive
+     * @param requestTimeout how long a request may take to arrive
      */
     public HttpVerticle(
-            HttpSettings settings, Secret token, ChallengeKeys keys, Duration patience, List<HttpRoutes> routes) {
+            HttpSettings settings, Secret token, ChallengeKeys keys, Duration requestTimeout, List<HttpRoutes> routes) {
         this.settings = settings;
         this.publicUrl =
                 Optional.of(settings.publicUrl()).filter(url -> !url.isEmpty()).map(URI::create);
         this.token = token;
         this.keys = keys;
-        this.patience = patience;
+        this.requestTimeout = requestTimeout;
         this.routes = List.copyOf(routes);
     }
 
@@ -66,7 +66,7 @@ public final class HttpVerticle extends VerticleBase {
     public Future<?> start() {
         keys.poll();
         TokenRule tokenRule = new TokenRule(settings, token, keys);
-        SlowClients slowClients = new SlowClients(vertx, patience, tokenRule::loadKeys);
+        SlowClients slowClients = new SlowClients(vertx, requestTimeout, tokenRule::loadKeys);
         Router router = router(slowClients, tokenRule);
         return vertx.createHttpServer(options())
                 .connectionHandler(slowClients::connected)
@@ -97,7 +97,7 @@ public final class HttpVerticle extends VerticleBase {
     private HttpServerOptions options() {
         return new HttpServerOptions()
                 .setHttp2ClearTextEnabled(false)
-                .setIdleTimeout((int) patience.multipliedBy(2).toMillis())
+                .setIdleTimeout((int) requestTimeout.multipliedBy(2).toMillis())
                 .setIdleTimeoutUnit(TimeUnit.MILLISECONDS);
     }
 
@@ -164,7 +164,7 @@ public final class HttpVerticle extends VerticleBase {
         if (authority == null) {
             throw new HttpException(400, "The Host header is missing or invalid.");
         }
-        if (!ours(authority.host()) && !tokenRule.knows(request.request())) {
+        if (!isOwnHost(authority.host()) && !tokenRule.knows(request.request())) {
             throw new HttpException(
                     421,
                     "Host \"%s\" is not this node: send the token, or use an IP address, localhost, or the name set as http.host or in http.publicUrl."
@@ -173,7 +173,7 @@ public final class HttpVerticle extends VerticleBase {
         request.next();
     }
 
-    private boolean ours(String host) {
+    private boolean isOwnHost(String host) {
         return host.equalsIgnoreCase("localhost")
                 || host.equalsIgnoreCase(settings.host())
                 || publicUrl.map(URI::getHost).filter(host::equalsIgnoreCase).isPresent()

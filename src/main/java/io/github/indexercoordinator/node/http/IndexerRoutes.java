@@ -27,7 +27,7 @@ import java.util.function.Function;
  * </ul>
  */
 public final class IndexerRoutes implements HttpRoutes {
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
 
     private final String node;
     private final KnownJobs indexers;
@@ -67,7 +67,7 @@ public final class IndexerRoutes implements HttpRoutes {
     private void one(RoutingContext request) {
         String indexer = Parameters.known(request.pathParam("indexer"), indexers);
         Future<JsonObject> here = onThisNode(indexer);
-        Future<JsonObject> anywhere = anywhere(indexer, Parameters.text(request, "triggerId"));
+        Future<JsonObject> anywhere = lockState(indexer, Parameters.text(request, "triggerId"));
         Future.all(here, anywhere)
                 .map(known -> {
                     TokenRule.hideOutput(request, anywhere.result());
@@ -77,7 +77,7 @@ public final class IndexerRoutes implements HttpRoutes {
                 .onFailure(request::fail);
     }
 
-    private Future<JsonObject> anywhere(String indexer, Optional<String> triggerId) {
+    private Future<JsonObject> lockState(String indexer, Optional<String> triggerId) {
         return locks.status(indexer)
                 .map(status -> {
                     JsonObject json = LockJson.write(status);
@@ -87,12 +87,12 @@ public final class IndexerRoutes implements HttpRoutes {
                             .put("cancelledBy", status.cancelledBy(id).orElse(null)));
                     return json;
                 })
-                .otherwise(LockJson::silent);
+                .otherwise(LockJson::unreachable);
     }
 
     private Future<JsonObject> onThisNode(String indexer) {
         DeliveryOptions options =
-                new DeliveryOptions().setSendTimeout(PATIENCE.toMillis()).setLocalOnly(true);
+                new DeliveryOptions().setSendTimeout(STATUS_TIMEOUT.toMillis()).setLocalOnly(true);
         JsonObject identity = new JsonObject().put("indexer", indexer);
         return eventBus.<JsonObject>request(IndexerVerticle.statusAddress(indexer), new JsonObject(), options)
                 .map(Message::body)

@@ -1,6 +1,6 @@
 package io.github.indexercoordinator.node.http;
 
-import io.github.indexercoordinator.config.yaml.UnfitException;
+import io.github.indexercoordinator.config.yaml.InvalidValueException;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
@@ -14,8 +14,8 @@ final class JsonBody {
     /** Converts the body to a value. An empty body is passed as an empty object. */
     @FunctionalInterface
     interface Reader<T> {
-        /** Throws {@link UnfitException} if {@code for} is not a duration. */
-        T read(JsonObject body) throws UnfitException;
+        /** Throws {@link InvalidValueException} if {@code for} is not a duration. */
+        T read(JsonObject body) throws InvalidValueException;
     }
 
     /** @param expected the message for a body that is not a JSON object, or whose fields have the wrong types */
@@ -23,7 +23,7 @@ final class JsonBody {
         Buffer body = request.body().buffer();
         try {
             return reader.read(body == null || body.length() == 0 ? new JsonObject() : new JsonObject(body));
-        } catch (UnfitException e) {
+        } catch (InvalidValueException e) {
             throw new HttpException(400, "\"for\" " + e.getMessage());
         } catch (DecodeException | ClassCastException e) {
             throw new HttpException(400, expected);

@@ -42,7 +42,7 @@ public record LockRoutes(KnownJobs indexers, LockOperations locks, Revoker revok
                 .compose(status -> status.holder()
                         .filter(held -> now || !held.revoked())
                         .map(held -> revoker.revoke(held, now, by).compose(answer -> response(indexer, answer)))
-                        .orElseGet(() -> Future.succeededFuture(asItIs(status))))
+                        .orElseGet(() -> Future.succeededFuture(unchanged(status))))
                 .onSuccess(request::json)
                 .onFailure(failure -> request.fail(httpError(failure)));
     }
@@ -54,7 +54,7 @@ public record LockRoutes(KnownJobs indexers, LockOperations locks, Revoker revok
         return ErrorResponses.storesUnavailable(failure);
     }
 
-    private static JsonObject asItIs(LockStatus status) {
+    private static JsonObject unchanged(LockStatus status) {
         return new JsonObject()
                 .put("indexer", status.name())
                 .put("revoked", false)

@@ -180,7 +180,7 @@ public final class OverviewRoutes implements HttpRoutes {
     private void locks(RoutingContext request) {
         readLocks()
                 .map(entries -> locks(entries, request))
-                .compose(answer -> programs.get("", operations::applicationLocks)
+                .compose(answer -> programs.get("", operations::namedSocketLocks)
                         .map(held -> answer.put("programs", LockJson.programs(held))))
                 .onSuccess(request::json)
                 .onFailure(request::fail);
@@ -209,7 +209,7 @@ public final class OverviewRoutes implements HttpRoutes {
 
     private JsonObject lockJson(Entry entry, Function<LockStatus, JsonObject> writer) {
         AsyncResult<LockStatus> status = entry.status();
-        JsonObject lock = status.succeeded() ? writer.apply(status.result()) : LockJson.silent(status.cause());
+        JsonObject lock = status.succeeded() ? writer.apply(status.result()) : LockJson.unreachable(status.cause());
         return lock.put("ageMs", ledgers.age(entry).toMillis());
     }
 

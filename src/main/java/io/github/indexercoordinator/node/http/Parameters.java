@@ -1,7 +1,7 @@
 package io.github.indexercoordinator.node.http;
 
 import io.github.indexercoordinator.config.Durations;
-import io.github.indexercoordinator.config.yaml.UnfitException;
+import io.github.indexercoordinator.config.yaml.InvalidValueException;
 import io.github.indexercoordinator.event.PrintableText;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.monitor.fleet.RemovedJob;
@@ -59,7 +59,7 @@ final class Parameters {
         try {
             Instant time = text.contains("T") ? Instant.parse(text) : now.minus(Durations.read(text));
             return time.isBefore(Instant.EPOCH) ? Instant.EPOCH : time.isAfter(LATEST) ? LATEST : time;
-        } catch (DateTimeParseException | UnfitException unfit) {
+        } catch (DateTimeParseException | InvalidValueException unfit) {
             throw new HttpException(
                     400,
                     "%s must be a duration such as 24h or a time such as 2026-11-30T16:05:00Z, not \"%s\"."

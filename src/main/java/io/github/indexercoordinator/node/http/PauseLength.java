@@ -1,7 +1,7 @@
 package io.github.indexercoordinator.node.http;
 
 import io.github.indexercoordinator.config.Durations;
-import io.github.indexercoordinator.config.yaml.UnfitException;
+import io.github.indexercoordinator.config.yaml.InvalidValueException;
 import io.github.indexercoordinator.event.PrintableText;
 import io.github.indexercoordinator.lock.Pause;
 import io.vertx.core.json.JsonObject;
@@ -29,7 +29,7 @@ final class PauseLength {
     private PauseLength() {}
 
     /** The body wins over the query. */
-    static Duration of(RoutingContext request, JsonObject body) throws UnfitException {
+    static Duration of(RoutingContext request, JsonObject body) throws InvalidValueException {
         if (body.getValue("forMs") != null) {
             return Duration.ofMillis(body.getLong("forMs"));
         }

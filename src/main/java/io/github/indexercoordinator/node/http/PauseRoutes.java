@@ -41,11 +41,11 @@ public record PauseRoutes(
     private void put(RoutingContext request) {
         String indexer = Parameters.known(request.pathParam("indexer"), indexers);
         String by = ProxyLogin.declaredOperator(request, "http:");
-        PauseRequest asked = read(request, by);
-        Pause.Order order = asked.order();
+        PauseRequest pause = read(request, by);
+        Pause.Order order = pause.order();
         answer(
                 request,
-                asked.keepLonger() ? locks.pauseAtLeast(indexer, order) : locks.pause(indexer, order),
+                pause.keepLonger() ? locks.pauseAtLeast(indexer, order) : locks.pause(indexer, order),
                 changed -> ActionText.paused(changed, order.length()));
     }
 

@@ -43,7 +43,7 @@ final class ResponseCache<T> {
         long begun = System.nanoTime();
         Future<T> result = loader.get();
         entries.put(key, result);
-        return result.onComplete(made -> {
+        return result.onComplete(loaded -> {
             long ttlMillis = Duration.ofNanos(System.nanoTime() - begun).toMillis() * TTL_PER_LOAD_TIME;
             vertx.setTimer(Math.max(1, ttlMillis), over -> entries.remove(key));
         });

@@ -2,7 +2,7 @@ package io.github.indexercoordinator.node.http;
 
 import io.github.indexercoordinator.config.Durations;
 import io.github.indexercoordinator.config.Limits;
-import io.github.indexercoordinator.config.yaml.UnfitException;
+import io.github.indexercoordinator.config.yaml.InvalidValueException;
 import io.github.indexercoordinator.monitor.fleet.Silence;
 import io.github.indexercoordinator.monitor.fleet.Silences;
 import io.github.indexercoordinator.monitor.poll.FleetMonitor;
@@ -58,7 +58,7 @@ public record SilenceRoutes(Silences silences, FleetMonitor monitor) implements 
                 .onFailure(request::fail);
     }
 
-    private static Silences.Order order(JsonObject body, String by) throws UnfitException {
+    private static Silences.Order order(JsonObject body, String by) throws InvalidValueException {
         if (body.getValue("for") == null) {
             throw new HttpException(400, EXPECTED_BODY);
         }

@@ -29,7 +29,7 @@ final class SlowClients implements HttpRoutes {
     private static final Logger LOG = LoggerFactory.getLogger(SlowClients.class);
 
     private final Vertx vertx;
-    private final Duration patience;
+    private final Duration requestTimeout;
     private final Function<HttpServerRequest, Future<Void>> preparation;
     /** Ordered by last activity, oldest first. */
     private final Map<HttpConnection, Client> clients = new LinkedHashMap<>();
@@ -41,14 +41,14 @@ final class SlowClients implements HttpRoutes {
      *
      * @param finished whether its last request has fully arrived and still awaits a response
      * @param timer the id of the timer that fires when the request is overdue
-     * @param answer the size of the last response in bytes, which counts as unread until the next request arrives
+     * @param responseBytes the size of the last response in bytes, which counts as unread until the next request arrives
      */
-    private record Client(BooleanSupplier finished, long timer, long answer) {}
+    private record Client(BooleanSupplier finished, long timer, long responseBytes) {}
 
     /** @param preparation completes when a request may be routed; its body is held back until then */
-    SlowClients(Vertx vertx, Duration patience, Function<HttpServerRequest, Future<Void>> preparation) {
+    SlowClients(Vertx vertx, Duration requestTimeout, Function<HttpServerRequest, Future<Void>> preparation) {
         this.vertx = vertx;
-        this.patience = patience;
+        this.requestTimeout = requestTimeout;
         this.preparation = preparation;
     }
 
@@ -81,7 +81,7 @@ final class SlowClients implements HttpRoutes {
 
     private void arrived(RoutingContext request) {
         HttpConnection connection = request.request().connection();
-        know(connection, request.request()::isEnded, () -> endUnlessWhole(request), 0);
+        track(connection, request.request()::isEnded, () -> failIfIncomplete(request), 0);
         request.addEndHandler(ended -> {
             if (ended.succeeded() && clients.containsKey(connection)) {
                 awaitRequest(connection, request.response().bytesWritten());
@@ -92,7 +92,7 @@ final class SlowClients implements HttpRoutes {
         preparation.apply(request.request()).onComplete(prepared -> {
             // An event stream would never notice that its client had already left.
             if (!request.response().closed()) {
-                inItsTurn(request);
+                routeAfterYield(request);
             }
         });
     }
@@ -101,7 +101,7 @@ final class SlowClients implements HttpRoutes {
      * Yields the event loop before routing a request. Otherwise a client that pipelines a hundred requests would have
      * all of them handled before any other client's.
      */
-    private void inItsTurn(RoutingContext request) {
+    private void routeAfterYield(RoutingContext request) {
         vertx.runOnContext(turn -> {
             request.next();
             request.request().resume();
@@ -115,7 +115,7 @@ final class SlowClients implements HttpRoutes {
     private void closeUnread(HttpConnection last) {
         while (unread > Limits.UNREAD_BYTES) {
             Optional<HttpConnection> oldest = clients.entrySet().stream()
-                    .filter(client -> client.getValue().answer() > 0)
+                    .filter(client -> client.getValue().responseBytes() > 0)
                     .map(Map.Entry::getKey)
                     .filter(connection -> !connection.equals(last))
                     .findFirst();
@@ -126,28 +126,28 @@ final class SlowClients implements HttpRoutes {
         }
     }
 
-    private static void endUnlessWhole(RoutingContext request) {
+    private static void failIfIncomplete(RoutingContext request) {
         if (!request.request().isEnded()) {
             request.fail(408);
         }
     }
 
-    private void awaitRequest(HttpConnection connection, long answer) {
-        know(connection, () -> false, () -> close(connection), answer);
+    private void awaitRequest(HttpConnection connection, long responseBytes) {
+        track(connection, () -> false, () -> close(connection), responseBytes);
     }
 
-    private void know(HttpConnection connection, BooleanSupplier finished, Runnable whenLate, long answer) {
+    private void track(HttpConnection connection, BooleanSupplier finished, Runnable whenLate, long responseBytes) {
         forget(connection);
-        long timer = vertx.setTimer(patience.toMillis(), late -> whenLate.run());
-        clients.put(connection, new Client(finished, timer, answer));
-        unread += answer;
+        long timer = vertx.setTimer(requestTimeout.toMillis(), late -> whenLate.run());
+        clients.put(connection, new Client(finished, timer, responseBytes));
+        unread += responseBytes;
     }
 
     private void forget(HttpConnection connection) {
         @Nullable Client known = clients.remove(connection);
         if (known != null) {
             vertx.cancelTimer(known.timer());
-            unread -= known.answer();
+            unread -= known.responseBytes();
         }
     }
 }

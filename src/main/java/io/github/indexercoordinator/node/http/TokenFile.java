@@ -46,7 +46,7 @@ public final class TokenFile {
     }
 
     static TokenFile usual(Map<String, String> environment, Path home, Path system) {
-        return new TokenFile(StateFolder.usual(environment, home, system).resolve("http-token"));
+        return new TokenFile(StateFolder.defaultPath(environment, home, system).resolve("http-token"));
     }
 
     public Path path() {

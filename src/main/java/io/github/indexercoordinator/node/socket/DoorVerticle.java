@@ -108,7 +108,7 @@ public final class DoorVerticle extends VerticleBase {
             locks.members().stream()
                     .filter(member -> health.error(member.name()).isEmpty())
                     .forEach(member -> member.store()
-                            .deleteExpiredApplicationLocks()
+                            .deleteExpiredSocketLocks()
                             .onFailure(cause -> LOG.warn(
                                     "cannot remove expired named socket locks from {}: {}",
                                     member.name(),

@@ -102,8 +102,10 @@ final class RelayedCommand implements Exec.Workload {
     public GuardedProcess start(LastRun run, GuardTerm first) {
         if (!resumes) {
             // The client waits this many seconds for a renewal, which leaves it time to resume the lease elsewhere.
-            long patience = first.killBy().minus(clock.now()).dividedBy(2).toSeconds() + 1;
-            toClient.accept("guard " + patience + "\0" + (locksInMemory ? "INDEXER_LOCKS_IN_MEMORY=1\0" : "")
+            long renewalTimeoutSeconds =
+                    first.killBy().minus(clock.now()).dividedBy(2).toSeconds() + 1;
+            toClient.accept("guard " + renewalTimeoutSeconds + "\0"
+                    + (locksInMemory ? "INDEXER_LOCKS_IN_MEMORY=1\0" : "")
                     + String.join("\0", guards.recipe(target.command(run, List.of())))
                             .replace('\n', '\r'));
         }
@@ -112,7 +114,7 @@ final class RelayedCommand implements Exec.Workload {
     }
 
     @Override
-    public void happened(CoordinatorEvent event) {
+    public void onRunEvent(CoordinatorEvent event) {
         history.publish(event, /* publishedByStore= */ false);
     }
 

@@ -182,7 +182,7 @@ final class SocketClient {
 
     private Future<String> lock(List<String> words) {
         double seconds = Double.parseDouble(words.get(0));
-        Duration patience = seconds < 0 ? ENDLESS : Durations.ofSeconds(seconds);
+        Duration timeout = seconds < 0 ? ENDLESS : Durations.ofSeconds(seconds);
         List<String> names = names(words);
         if (lock != null && lock.held()) {
             return lock.names().containsAll(names)
@@ -194,7 +194,7 @@ final class SocketClient {
             if (disconnected) {
                 return Future.failedFuture("the client has disconnected");
             }
-            ClientLock requested = locks.lock(names, patience, client, program);
+            ClientLock requested = locks.lock(names, timeout, client, program);
             lock = requested;
             return requested
                     .answer()

@@ -31,7 +31,7 @@ import java.util.function.Supplier;
 /** Takes locks for socket clients and for {@code exec} without a JVM. Used from the socket's context. */
 final class SocketLocks {
     /** How long a client waits before it receives the error that the lock stores are down. */
-    private static final Duration STORE_PATIENCE = Duration.ofSeconds(2);
+    private static final Duration STORE_TIMEOUT = Duration.ofSeconds(2);
 
     private final LiveConfiguration configuration;
     private final WorkHost host;
@@ -65,10 +65,10 @@ final class SocketLocks {
     }
 
     /** @param program the client's name in {@code status} and the history */
-    ClientLock lock(List<String> names, Duration patience, Optional<ClientIdentity> client, String program) {
+    ClientLock lock(List<String> names, Duration timeout, Optional<ClientIdentity> client, String program) {
         ClientLock lock = new ClientLock(names, client, files, host.timers(), host.clock());
         Exec.Order order = new Exec.Order(
-                target(names), patience, STORE_PATIENCE, RunInfo.exec(node(), program), /* resumes= */ false);
+                target(names), timeout, STORE_TIMEOUT, RunInfo.exec(node(), program), /* resumes= */ false);
         Exec exec = create(order, this::newToken, lock);
         track(exec, lock.acquire(exec));
         return lock;
@@ -96,9 +96,9 @@ final class SocketLocks {
         if (target.locks().stream().anyMatch(LockKeys::isChosen)) {
             throw new IllegalArgumentException("exec accepts only configured jobs and groups");
         }
-        Duration patience = resumed.isPresent() ? target.terms().ttl() : Duration.ZERO;
+        Duration timeout = resumed.isPresent() ? target.terms().ttl() : Duration.ZERO;
         RunInfo info = RunInfo.exec(node(), LockTarget.execKind(configuration.current(), names));
-        Exec.Order order = new Exec.Order(target, patience, patience, info, resumed.isPresent());
+        Exec.Order order = new Exec.Order(target, timeout, timeout, info, resumed.isPresent());
         return start(order, names, resumed, lines);
     }
 

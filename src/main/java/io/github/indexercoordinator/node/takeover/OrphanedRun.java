@@ -42,7 +42,7 @@ final class OrphanedRun {
      * A session must be seen idle this many times, because it also appears idle between two statements that its client
      * sent together.
      */
-    private static final int IDLE_SIGHTINGS = 2;
+    private static final int IDLE_OBSERVATIONS = 2;
 
     private final RunRecord run;
     private final Services node;
@@ -179,7 +179,8 @@ final class OrphanedRun {
     private Set<Session> narrowSuspects(Map<Session, Boolean> busy) {
         if (suspects == null) {
             suspects = busy.keySet().stream()
-                    .collect(Collectors.toMap(session -> session, session -> IDLE_SIGHTINGS, Math::max, HashMap::new));
+                    .collect(Collectors.toMap(
+                            session -> session, session -> IDLE_OBSERVATIONS, Math::max, HashMap::new));
         }
         suspects.keySet().retainAll(busy.keySet());
         suspects.replaceAll((session, needed) -> busy.getOrDefault(session, true) ? needed : needed - 1);

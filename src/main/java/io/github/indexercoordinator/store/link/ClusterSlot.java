@@ -44,7 +44,7 @@ public record ClusterSlot(List<RedisAddress> nodes, String key) implements Redis
                         .findFirst()
                         .orElseThrow()
                         .result())
-                .recover(silent -> Future.failedFuture(LinkFailure.combine(answers.stream()
+                .recover(allFailed -> Future.failedFuture(LinkFailure.combine(answers.stream()
                         .map(answer -> RedisErrors.of(answer.cause()))
                         .toList())));
     }

@@ -36,7 +36,7 @@ final class DeadlineQueue {
             restart();
         }
         queue.addLast(promise);
-        promise.future().onComplete(replied -> letGo());
+        promise.future().onComplete(replied -> removeAnswered());
         if (timer == NO_TIMER) {
             arm(limit.toNanos());
         }
@@ -44,7 +44,7 @@ final class DeadlineQueue {
 
     /** Whether every request has been answered. */
     boolean isEmpty() {
-        letGo();
+        removeAnswered();
         return queue.isEmpty();
     }
 
@@ -52,7 +52,7 @@ final class DeadlineQueue {
      * Removes the answered requests. This runs after each reply to free memory, because replies can be large and many
      * can arrive before the timer fires.
      */
-    private void letGo() {
+    private void removeAnswered() {
         while (!queue.isEmpty() && queue.getFirst().future().isComplete()) {
             queue.removeFirst();
             restart();
@@ -72,18 +72,18 @@ final class DeadlineQueue {
     }
 
     private void arm(long nanos) {
-        timer = vertx.setTimer(Math.max(1, nanos / 1_000_000 + 1), id -> look(this::lookOnceMore));
+        timer = vertx.setTimer(Math.max(1, nanos / 1_000_000 + 1), id -> checkDeadline(this::recheckDeadline));
     }
 
     /**
      * Checks again a millisecond later before reporting a timeout. If this process has stalled, the reply may already
      * be waiting in the socket.
      */
-    private void lookOnceMore() {
-        timer = vertx.setTimer(1, id -> look(overdue));
+    private void recheckDeadline() {
+        timer = vertx.setTimer(1, id -> checkDeadline(overdue));
     }
 
-    private void look(Runnable ifLate) {
+    private void checkDeadline(Runnable ifLate) {
         timer = NO_TIMER;
         if (!isEmpty()) {
             long left = deadline - System.nanoTime();

@@ -44,7 +44,7 @@ final class Link<S extends Link.Session> {
     private static final Duration MIN_BACKOFF = Duration.ofMillis(100);
     private static final Duration MAX_BACKOFF = Duration.ofSeconds(2);
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
-    private static final int MOST_FAULTS = 20;
+    private static final int MAX_LOGGED_FAULTS = 20;
 
     private final Vertx vertx;
     private final Context context;
@@ -379,7 +379,7 @@ final class Link<S extends Link.Session> {
     private void reportFault(LinkFailure cause) {
         if (cause.kind() == Kind.FAULT
                 && up
-                && faults.size() < MOST_FAULTS
+                && faults.size() < MAX_LOGGED_FAULTS
                 && faults.add(String.valueOf(cause.getMessage()))) {
             log(cause);
         }

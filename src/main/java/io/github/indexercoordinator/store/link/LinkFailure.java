@@ -111,14 +111,16 @@ public final class LinkFailure extends Exception {
             }
         }
         Throwable root = FailureText.rootCause(cause);
-        String words = FailureText.printable(FailureText.describe(root));
+        String description = FailureText.printable(FailureText.describe(root));
         if (cause instanceof SSLException || root instanceof SSLException || root instanceof GeneralSecurityException) {
             return new LinkFailure(
-                    Kind.FAULT, isInterruption(root) ? TLS_INTERRUPTED : TLS, "the TLS handshake failed: " + words);
+                    Kind.FAULT,
+                    isInterruption(root) ? TLS_INTERRUPTED : TLS,
+                    "the TLS handshake failed: " + description);
         }
         return root instanceof FileContent.Unreadable
-                ? new LinkFailure(Kind.FAULT, "FILE", words)
-                : new LinkFailure(Kind.UNKNOWN, "", words, root instanceof UnknownHostException);
+                ? new LinkFailure(Kind.FAULT, "FILE", description)
+                : new LinkFailure(Kind.UNKNOWN, "", description, root instanceof UnknownHostException);
     }
 
     private static boolean isInterruption(Throwable root) {

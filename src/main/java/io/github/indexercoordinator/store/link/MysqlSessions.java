@@ -49,7 +49,7 @@ public final class MysqlSessions implements DatabaseSessions {
     private final MysqlLink link;
     private final Function<String, Stream<InetAddress>> resolver;
     private final TcpTable tcp = new TcpTable(Path.of("/proc"));
-    private final AtomicBoolean missingRightsTold = new AtomicBoolean();
+    private final AtomicBoolean missingPrivilegesLogged = new AtomicBoolean();
 
     /** @param clients the MySQL user name of those programs; empty if it is unknown */
     public MysqlSessions(Vertx vertx, MysqlLink link, String clients) {
@@ -93,7 +93,7 @@ public final class MysqlSessions implements DatabaseSessions {
     @Override
     public Future<Optional<Set<Session>>> identifyClosed(Set<TcpConnection> connections) {
         Future<?> visible = sameUser ? Future.succeededFuture() : requireProcess();
-        return visible.compose(allowed -> match(() -> stillClosed(connections))).onFailure(this::tell);
+        return visible.compose(allowed -> match(() -> stillClosed(connections))).onFailure(this::logKillFailure);
     }
 
     /**
@@ -162,7 +162,7 @@ public final class MysqlSessions implements DatabaseSessions {
                                 .filter(row -> sessions.contains(row.session()))
                                 .toList())
                         .compose(rows -> kill(own, rows)))
-                .onFailure(this::tell);
+                .onFailure(this::logKillFailure);
     }
 
     private Future<Remaining> kill(MysqlSession own, List<Entry> rows) {
@@ -191,7 +191,7 @@ public final class MysqlSessions implements DatabaseSessions {
 
     private Future<?> kill(MysqlSession own, Session session) {
         LOG.debug("killing session {}, whose client is gone", session.id());
-        return own.query(MysqlSession.killStatement(session.id())).onFailure(this::tell);
+        return own.query(MysqlSession.killStatement(session.id())).onFailure(this::logKillFailure);
     }
 
     @Override
@@ -280,10 +280,10 @@ public final class MysqlSessions implements DatabaseSessions {
                 .recover(cause -> isRefusal(cause) ? Future.succeededFuture(false) : Future.failedFuture(cause));
     }
 
-    private void tell(Throwable cause) {
+    private void logKillFailure(Throwable cause) {
         if (!isRefusal(cause)) {
             LOG.debug("cannot kill the sessions of a stopped command", cause);
-        } else if (missingRightsTold.compareAndSet(false, true)) {
+        } else if (missingPrivilegesLogged.compareAndSet(false, true)) {
             LOG.atWarn()
                     .addKeyValue("cause", cause.getMessage())
                     .log(

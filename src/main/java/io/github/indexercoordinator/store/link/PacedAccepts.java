@@ -42,17 +42,17 @@ public final class PacedAccepts extends NioTransport {
 
     /** Intercepts each accepted connection, and suspends accepting until the connection's event loop has handled it. */
     private static final class Pace extends ChannelInboundHandlerAdapter {
-        private final AtomicInteger unseen = new AtomicInteger();
+        private final AtomicInteger unhandled = new AtomicInteger();
 
         @Override
         public void channelRead(ChannelHandlerContext server, Object connection) {
             server.fireChannelRead(connection);
-            Channel taken = (Channel) connection;
-            if (taken.isOpen()) { // Otherwise the server is being closed.
+            Channel accepted = (Channel) connection;
+            if (accepted.isOpen()) { // Otherwise the server is being closed.
                 ChannelConfig accepts = server.channel().config().setAutoRead(false);
-                unseen.incrementAndGet();
-                taken.eventLoop().execute(() -> {
-                    if (unseen.decrementAndGet() == 0) {
+                unhandled.incrementAndGet();
+                accepted.eventLoop().execute(() -> {
+                    if (unhandled.decrementAndGet() == 0) {
                         accepts.setAutoRead(true);
                     }
                 });

@@ -52,8 +52,8 @@ final class RedisClient {
 
     // The client sends the name in HELLO, so the server never lists an established connection without it.
     static String named(RedisAddress address) {
-        String joint = address.uri().contains("?") ? "&" : "?";
-        return address.uri() + joint + "client=" + URLEncoder.encode(address.name(), StandardCharsets.UTF_8);
+        String separator = address.uri().contains("?") ? "&" : "?";
+        return address.uri() + separator + "client=" + URLEncoder.encode(address.name(), StandardCharsets.UTF_8);
     }
 
     private static NetClientOptions network(RedisAddress address, Duration readIdle) {

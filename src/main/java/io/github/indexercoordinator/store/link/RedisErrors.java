@@ -28,12 +28,12 @@ final class RedisErrors {
         if (cause instanceof ErrorType
                 && !message.startsWith("CONNECTION_CLOSED")
                 && !message.startsWith("ILLEGAL_STATE")) {
-            return answered(message);
+            return fromErrorReply(message);
         }
         return NEVER_SENT.contains(message) ? LinkFailure.notSent(message) : LinkFailure.of(cause);
     }
 
-    private static LinkFailure answered(String message) {
+    private static LinkFailure fromErrorReply(String message) {
         // A server that requires a password rejects a long command before authentication with a protocol error instead
         // of NOAUTH.
         if (message.contains("Protocol error: unauthenticated")) {

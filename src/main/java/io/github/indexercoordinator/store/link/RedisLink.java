@@ -75,7 +75,7 @@ public final class RedisLink {
             LinkListener listener,
             Function<RedisSession, Future<Void>> setup,
             HealthCheck<RedisSession> health) {
-        Link.Server<RedisSession> goal = new Link.Server<>(
+        Link.Server<RedisSession> linkServer = new Link.Server<>(
                 server.title(),
                 server.name(),
                 server.timeout(),
@@ -83,7 +83,7 @@ public final class RedisLink {
                 health,
                 RedisErrors::of,
                 LinkAdvice.REDIS);
-        link = new Link<>(vertx, goal, random, listener);
+        link = new Link<>(vertx, linkServer, random, listener);
         watch = server.watch(vertx, random, () -> relocate(vertx, server));
     }
 

@@ -26,12 +26,12 @@ import org.jspecify.annotations.Nullable;
  */
 public record SentinelGroup(List<RedisAddress> sentinels, String group, RedisAddress primary) implements RedisServer {
     /** How long to wait for the other sentinels after the first one has replied. */
-    private static final Duration FOR_THE_OTHERS = Duration.ofMillis(250);
+    private static final Duration WAIT_FOR_OTHER_SENTINELS = Duration.ofMillis(250);
 
     private static final int LONGEST_MESSAGE = 1024;
 
     /** One sentinel's reply. Each failover increases the epoch. */
-    private record Answer(String host, int port, long epoch, Duration patience) {}
+    private record Answer(String host, int port, long epoch, Duration failoverDelay) {}
 
     @Override
     public String title() {
@@ -54,15 +54,15 @@ public record SentinelGroup(List<RedisAddress> sentinels, String group, RedisAdd
     }
 
     /** How long the primary must be unreachable before the sentinels replace it ({@code down-after-milliseconds}). */
-    public Future<Duration> patience(Vertx vertx) {
-        return newest(vertx).map(Answer::patience);
+    public Future<Duration> failoverDelay(Vertx vertx) {
+        return newest(vertx).map(Answer::failoverDelay);
     }
 
     private Future<Answer> newest(Vertx vertx) {
         List<Future<Answer>> answers =
                 sentinels.stream().map(sentinel -> ask(vertx, sentinel)).toList();
         Future<?> all = Future.join(answers).otherwiseEmpty();
-        Future<?> enough = Future.any(answers).compose(first -> vertx.timer(FOR_THE_OTHERS.toMillis()));
+        Future<?> enough = Future.any(answers).compose(first -> vertx.timer(WAIT_FOR_OTHER_SENTINELS.toMillis()));
         return Future.any(all, enough)
                 .compose(asked -> answers.stream()
                         .filter(Future::succeeded)
@@ -76,15 +76,15 @@ public record SentinelGroup(List<RedisAddress> sentinels, String group, RedisAdd
 
     private Future<Answer> ask(Vertx vertx, RedisAddress sentinel) {
         return RedisSession.once(vertx, sentinel, session -> {
-                    Future<@Nullable Response> address = session.send(question("GET-MASTER-ADDR-BY-NAME"));
-                    Future<@Nullable Response> state = session.send(question("MASTER"));
+                    Future<@Nullable Response> address = session.send(sentinelCommand("GET-MASTER-ADDR-BY-NAME"));
+                    Future<@Nullable Response> state = session.send(sentinelCommand("MASTER"));
                     return Future.all(address, state).map(both -> answer(address.result(), state.result()));
                 })
                 .recover(cause -> Future.failedFuture(refusal(sentinel, RedisErrors.of(cause))));
     }
 
-    private Request question(String what) {
-        return Request.cmd(Command.SENTINEL).arg(what).arg(group);
+    private Request sentinelCommand(String subcommand) {
+        return Request.cmd(Command.SENTINEL).arg(subcommand).arg(group);
     }
 
     private static Answer answer(@Nullable Response address, @Nullable Response state) {

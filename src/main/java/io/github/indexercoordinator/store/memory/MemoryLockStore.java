@@ -24,7 +24,7 @@ public final class MemoryLockStore implements LockStore {
     private final Map<String, Held> locks = new HashMap<>();
     private final Map<String, String> ledgers = new HashMap<>();
     /** Released named socket locks, oldest first, with the time at which each one's ledger may be deleted. */
-    private final Map<String, Long> leaving = new LinkedHashMap<>();
+    private final Map<String, Long> ledgerExpiries = new LinkedHashMap<>();
 
     private record Held(String owner, long end) {}
 
@@ -49,7 +49,7 @@ public final class MemoryLockStore implements LockStore {
                 && (!write.acquires()
                         || write.names().stream().allMatch(name -> free(name) || owns(name, write.ownerToken())));
         if (fits) {
-            forget();
+            deleteExpiredLedgers();
             ledgers.put(write.names().get(0), write.newLedger());
             write.names().forEach(name -> change(name, write));
         }
@@ -57,7 +57,7 @@ public final class MemoryLockStore implements LockStore {
     }
 
     @Override
-    public synchronized Future<List<String>> applicationLocks() {
+    public synchronized Future<List<String>> namedSocketLocks() {
         return Future.succeededFuture(
                 locks.keySet().stream().filter(LockKeys::isChosen).toList());
     }
@@ -70,8 +70,8 @@ public final class MemoryLockStore implements LockStore {
             if (write.newOwner().isEmpty()) {
                 locks.remove(name);
                 if (LockKeys.isChosen(name)) {
-                    leaving.remove(name);
-                    leaving.put(name, clock.getAsLong() + APPLICATION_LEDGER_RETENTION.toNanos() / 1000);
+                    ledgerExpiries.remove(name);
+                    ledgerExpiries.put(name, clock.getAsLong() + SOCKET_LOCK_LEDGER_RETENTION.toNanos() / 1000);
                 }
             } else {
                 locks.computeIfPresent(name, (same, held) -> new Held(write.newOwner(), held.end()));
@@ -79,8 +79,8 @@ public final class MemoryLockStore implements LockStore {
         }
     }
 
-    private void forget() {
-        Iterator<Map.Entry<String, Long>> oldest = leaving.entrySet().iterator();
+    private void deleteExpiredLedgers() {
+        Iterator<Map.Entry<String, Long>> oldest = ledgerExpiries.entrySet().iterator();
         while (oldest.hasNext()) {
             Map.Entry<String, Long> freed = oldest.next();
             if (freed.getValue() > clock.getAsLong()) {

@@ -51,27 +51,27 @@ public final class MigratingStore implements LockStore {
 
     @Override
     public Future<View> read(List<String> names) {
-        return needsImport(names.get(0)) ? lookAndMigrate(names, 1) : store.read(names);
+        return needsImport(names.get(0)) ? readAndMigrate(names, 1) : store.read(names);
     }
 
     /** An import needs requests of its own, so only the other names are read together. */
     @Override
     public List<Future<View>> readEach(List<String> names) {
         Map<Boolean, List<String>> byNeed = names.stream().collect(Collectors.partitioningBy(this::needsImport));
-        Map<String, Future<View>> looks = new HashMap<>();
+        Map<String, Future<View>> reads = new HashMap<>();
         List<String> ready = byNeed.getOrDefault(false, List.of());
         if (!ready.isEmpty()) {
             Iterator<Future<View>> batch = store.readEach(ready).iterator();
-            ready.forEach(name -> looks.put(name, batch.next()));
+            ready.forEach(name -> reads.put(name, batch.next()));
         }
         Queue<Future<?>> inFlight =
                 new ArrayDeque<>(Collections.nCopies(MAX_PARALLEL_IMPORTS, Future.succeededFuture()));
         for (String job : byNeed.getOrDefault(true, List.of())) {
-            Future<View> look = inFlight.remove().transform(previous -> read(List.of(job)));
-            inFlight.add(look);
-            looks.put(job, look);
+            Future<View> pendingRead = inFlight.remove().transform(previous -> read(List.of(job)));
+            inFlight.add(pendingRead);
+            reads.put(job, pendingRead);
         }
-        return names.stream().map(looks::get).toList();
+        return names.stream().map(reads::get).toList();
     }
 
     private boolean needsImport(String name) {
@@ -84,7 +84,7 @@ public final class MigratingStore implements LockStore {
      * Reads the locks and imports the job's old state. The old state is read after the lock, so if the lock was free,
      * the old state includes the end of the last run.
      */
-    private Future<View> lookAndMigrate(List<String> names, int attempt) {
+    private Future<View> readAndMigrate(List<String> names, int attempt) {
         String job = names.get(0);
         if (attempt > MAX_ATTEMPTS) {
             return Future.failedFuture("could not import the format 1 state of " + job + ": it keeps changing");
@@ -92,7 +92,7 @@ public final class MigratingStore implements LockStore {
         return store.read(names)
                 .compose(view -> source.read(job).compose(old -> {
                     if (old.isPresent() && addsInformation(old.get(), view)) {
-                        return importJob(job, old.get(), view).compose(written -> lookAndMigrate(names, attempt + 1));
+                        return importJob(job, old.get(), view).compose(written -> readAndMigrate(names, attempt + 1));
                     }
                     if (old.isEmpty() || !awaitsOldLease(job, old.get(), view)) {
                         migrated.add(job);
@@ -168,13 +168,13 @@ public final class MigratingStore implements LockStore {
     }
 
     @Override
-    public Future<List<String>> applicationLocks() {
-        return store.applicationLocks();
+    public Future<List<String>> namedSocketLocks() {
+        return store.namedSocketLocks();
     }
 
     @Override
-    public Future<Void> deleteExpiredApplicationLocks() {
-        return store.deleteExpiredApplicationLocks();
+    public Future<Void> deleteExpiredSocketLocks() {
+        return store.deleteExpiredSocketLocks();
     }
 
     @Override

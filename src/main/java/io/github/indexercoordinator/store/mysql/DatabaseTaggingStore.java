@@ -120,13 +120,13 @@ public final class DatabaseTaggingStore implements LockStore {
     }
 
     @Override
-    public Future<List<String>> applicationLocks() {
-        return store.applicationLocks();
+    public Future<List<String>> namedSocketLocks() {
+        return store.namedSocketLocks();
     }
 
     @Override
-    public Future<Void> deleteExpiredApplicationLocks() {
-        return store.deleteExpiredApplicationLocks();
+    public Future<Void> deleteExpiredSocketLocks() {
+        return store.deleteExpiredSocketLocks();
     }
 
     @Override

@@ -23,7 +23,7 @@ final class KnownLedgers {
 
     private long bytes;
 
-    /** A ledger, with the checksum that {@link Statements#lookForChanges} computes on the server. */
+    /** A ledger, with the checksum that {@link Statements#readChanges} computes on the server. */
     record Known(String text, String checksum) {
         private long bytes() {
             return BYTES_PER_ENTRY + (long) text.length();

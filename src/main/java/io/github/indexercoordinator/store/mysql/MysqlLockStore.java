@@ -234,7 +234,7 @@ public final class MysqlLockStore implements LockStore {
             return Future.succeededFuture();
         }
         String row = names.row(write.names().get(0));
-        return session.run(statements.look(List.of(row)))
+        return session.run(statements.read(List.of(row)))
                 .compose(rows -> rows.iterator().next().getValue("ledger") instanceof Buffer stored
                         ? session.run(statements.reencode(row, stored))
                         : Future.succeededFuture());
@@ -298,7 +298,7 @@ public final class MysqlLockStore implements LockStore {
     }
 
     private Future<LockRows> read(MysqlSession session, List<String> wanted, List<String> getLockNames) {
-        return session.run(statements.look(rowNames(wanted), getLockNames))
+        return session.run(statements.read(rowNames(wanted), getLockNames))
                 .map(result -> lockRows(wanted, result, Map.of()));
     }
 
@@ -306,7 +306,7 @@ public final class MysqlLockStore implements LockStore {
         List<String> rows = rowNames(wanted);
         Map<String, Known> known = knownLedgers.of(rows);
         List<String> checksums = known.values().stream().map(Known::checksum).toList();
-        return session.run(statements.lookForChanges(rows, getLockNames, checksums))
+        return session.run(statements.readChanges(rows, getLockNames, checksums))
                 .map(result -> {
                     for (Row row : result) {
                         if (row.getValue("ledger") != null) {
@@ -356,8 +356,8 @@ public final class MysqlLockStore implements LockStore {
     }
 
     @Override
-    public Future<List<String>> applicationLocks() {
-        return reads.run(List.of(statements.chosen(names.row(LockKeys.chosen("")))))
+    public Future<List<String>> namedSocketLocks() {
+        return reads.run(List.of(statements.heldNamedLocks(names.row(LockKeys.chosen("")))))
                 .map(answer -> answer.get(0).stream()
                         .map(row -> LockRows.text(row, "name"))
                         .map(names.keys()::chosenOf)
@@ -366,7 +366,7 @@ public final class MysqlLockStore implements LockStore {
     }
 
     @Override
-    public Future<Void> deleteExpiredApplicationLocks() {
+    public Future<Void> deleteExpiredSocketLocks() {
         return writes.change(statements.sweep(names.row(LockKeys.chosen("")))).mapEmpty();
     }
 

@@ -15,7 +15,7 @@ import java.nio.charset.StandardCharsets;
  */
 public record MysqlNames(String database, LockKeys keys, boolean getLock, String lockName, String table) {
     /** The longest GET_LOCK name that MySQL accepts. MariaDB accepts 192 bytes. */
-    private static final int LONGEST = 64;
+    private static final int MAX_LOCK_NAME_BYTES = 64;
 
     private static final int HASH_DIGITS = 32;
 
@@ -37,24 +37,24 @@ public record MysqlNames(String database, LockKeys keys, boolean getLock, String
     }
 
     private static String shortened(String name) {
-        if (name.getBytes(StandardCharsets.UTF_8).length <= LONGEST) {
+        if (name.getBytes(StandardCharsets.UTF_8).length <= MAX_LOCK_NAME_BYTES) {
             return name;
         }
         String hash = "#" + Digest.hex("SHA-256", name).substring(0, HASH_DIGITS);
-        return beginning(name, LONGEST - hash.length()) + hash;
+        return truncate(name, MAX_LOCK_NAME_BYTES - hash.length()) + hash;
     }
 
     /** The longest prefix of whole characters that fits into this number of UTF-8 bytes. */
-    private static String beginning(String text, int bytes) {
-        StringBuilder begun = new StringBuilder();
+    private static String truncate(String text, int bytes) {
+        StringBuilder prefix = new StringBuilder();
         int left = bytes;
         for (int character : text.codePoints().toArray()) {
             left -= Character.toString(character).getBytes(StandardCharsets.UTF_8).length;
             if (left < 0) {
                 break;
             }
-            begun.appendCodePoint(character);
+            prefix.appendCodePoint(character);
         }
-        return begun.toString();
+        return prefix.toString();
     }
 }

@@ -41,7 +41,7 @@ final class SessionInitializer {
 
     /** Fails if the table cannot be read. */
     Future<Void> checkTable(MysqlSession session) {
-        return session.run(List.of(statements.look(List.of("")))).mapEmpty();
+        return session.run(List.of(statements.read(List.of("")))).mapEmpty();
     }
 
     private Future<Void> createTable(MysqlSession session, LinkFailure missing, int knownCreations) {

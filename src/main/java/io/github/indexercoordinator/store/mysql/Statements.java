@@ -29,26 +29,26 @@ final class Statements {
 
     private final String name;
     private final String table;
-    private final String look;
+    private final String read;
     private final String take;
     private final String takeOne;
     private final String free;
     private final String freeOne;
     private final String identity;
     private final String sweep;
-    private final String chosen;
+    private final String heldNamedLocks;
 
     Statements(String table) {
         name = table;
         this.table = "`" + table + "`";
-        look = file("look.sql");
+        read = file("look.sql");
         take = file("take.sql");
         takeOne = file("take-one.sql");
         free = file("free.sql");
         freeOne = file("free-one.sql");
         identity = file("identity.sql");
         sweep = file("sweep.sql");
-        chosen = file("chosen.sql");
+        heldNamedLocks = file("chosen.sql");
     }
 
     private String file(String name) {
@@ -65,32 +65,32 @@ final class Statements {
         return file("schema.sql");
     }
 
-    Statement look(List<String> rows) {
-        return look(rows, List.of());
+    Statement read(List<String> rows) {
+        return read(rows, List.of());
     }
 
     /**
      * Reads the rows, and also returns the column {@code in_use}, with the digit 1 or 0 for each of these GET_LOCK
      * names. Trailing zeros are omitted, because every row repeats that column.
      */
-    Statement look(List<String> rows, List<String> getLocks) {
-        return look("ledger", List.of(), rows, getLocks);
+    Statement read(List<String> rows, List<String> getLocks) {
+        return read("ledger", List.of(), rows, getLocks);
     }
 
     /**
-     * Like {@link #look(List, List)}, but a ledger is null if it has one of these checksums. The last name is repeated
+     * Like {@link #read(List, List)}, but a ledger is null if it has one of these checksums. The last name is repeated
      * until the number of names is a power of two, so that batches of all sizes share a few prepared statements.
      */
-    Statement lookForChanges(List<String> rows, List<String> getLocks, List<String> checksums) {
-        return look(CHANGED_LEDGER, List.of(String.join(",", checksums)), padded(rows), padded(getLocks));
+    Statement readChanges(List<String> rows, List<String> getLocks, List<String> checksums) {
+        return read(CHANGED_LEDGER, List.of(String.join(",", checksums)), padded(rows), padded(getLocks));
     }
 
-    private Statement look(String ledger, List<String> ledgerValues, List<String> rows, List<String> getLocks) {
+    private Statement read(String ledger, List<String> ledgerValues, List<String> rows, List<String> getLocks) {
         String digits = "CONCAT(''" + ", IS_USED_LOCK(?) IS NOT NULL".repeat(getLocks.size()) + ")";
         List<Object> values = new ArrayList<>(ledgerValues);
         values.addAll(getLocks);
         values.addAll(rows);
-        String sql = forSo(look, rows)
+        String sql = withNamePlaceholders(read, rows)
                 .replace("{ledger}", ledger)
                 .replace("{in_use}", "TRIM(TRAILING '0' FROM " + digits + ")");
         return new Statement(sql, Tuple.wrap(values));
@@ -116,7 +116,7 @@ final class Statements {
         List<Object> values = new ArrayList<>(rows);
         values.add(token);
         String select = "SELECT name FROM " + table + " WHERE name IN ({names}) AND owner = ?";
-        return new Statement(forSo(select, rows), Tuple.wrap(values));
+        return new Statement(withNamePlaceholders(select, rows), Tuple.wrap(values));
     }
 
     Statement identity() {
@@ -126,19 +126,19 @@ final class Statements {
     /**
      * Deletes the expired rows of named socket locks.
      *
-     * @param beginning the prefix of their row names
+     * @param prefix the prefix of their row names
      */
-    Statement sweep(String beginning) {
-        return new Statement(sweep, Tuple.of(beginning, beginning + '\u007f'));
+    Statement sweep(String prefix) {
+        return new Statement(sweep, Tuple.of(prefix, prefix + '\u007f'));
     }
 
     /**
      * Selects the row names of the named socket locks that are held.
      *
-     * @param beginning the prefix of their row names
+     * @param prefix the prefix of their row names
      */
-    Statement chosen(String beginning) {
-        return new Statement(chosen, Tuple.of(beginning, beginning + '\u007f'));
+    Statement heldNamedLocks(String prefix) {
+        return new Statement(heldNamedLocks, Tuple.of(prefix, prefix + '\u007f'));
     }
 
     Statement write(Write write, List<String> rows) {
@@ -173,7 +173,7 @@ final class Statements {
                 write.ownerToken(),
                 micros));
         values.addAll(rows);
-        return new Statement(forSo(take, rows), Tuple.wrap(values));
+        return new Statement(withNamePlaceholders(take, rows), Tuple.wrap(values));
     }
 
     private Statement free(Write write, List<String> rows) {
@@ -185,7 +185,7 @@ final class Statements {
                 write.ownerToken(),
                 write.newOwner()));
         values.addAll(rows);
-        return new Statement(forSo(free, rows), Tuple.wrap(values));
+        return new Statement(withNamePlaceholders(free, rows), Tuple.wrap(values));
     }
 
     /** Creates the rows that are missing. The statements that write locks only update existing rows. */
@@ -194,7 +194,7 @@ final class Statements {
         return new Statement("INSERT IGNORE INTO " + table + " (name) VALUES " + values, Tuple.wrap(rows.toArray()));
     }
 
-    private static String forSo(String text, List<String> rows) {
+    private static String withNamePlaceholders(String text, List<String> rows) {
         return text.replace("{names}", String.join(", ", Collections.nCopies(rows.size(), "?")));
     }
 }

@@ -8,7 +8,7 @@ import java.time.Duration;
  *
  * @param channels the channel prefix, such as {@code indexer:events}, to which {@code :EVENT:JOB} is appended
  * @param history the stream of run events
- * @param applicationLockHistory the stream for named socket locks, whose many events would displace the runs
+ * @param socketLockHistory the stream for named socket locks, whose many events would displace the runs
  * @param maxEntries the approximate limit of a stream's length
  * @param keep how long a stream keeps an entry
  * @param tag added to each event
@@ -17,7 +17,7 @@ public record RedisKeys(
         LockKeys locks,
         String channels,
         String history,
-        String applicationLockHistory,
+        String socketLockHistory,
         int maxEntries,
         Duration keep,
         DatabaseTag tag) {
@@ -55,11 +55,11 @@ public record RedisKeys(
 
     /** The stream for a lock's events. */
     String history(String lock) {
-        return LockKeys.isChosen(lock) ? applicationLockHistory : history;
+        return LockKeys.isChosen(lock) ? socketLockHistory : history;
     }
 
     /** {@code indexer:history:locks:held}: a sorted set of the keys of named socket locks, scored by their expiry. */
     String held() {
-        return applicationLockHistory + ":held";
+        return socketLockHistory + ":held";
     }
 }

@@ -164,7 +164,7 @@ public final class RedisLockStore implements LockStore {
     }
 
     @Override
-    public Future<List<String>> applicationLocks() {
+    public Future<List<String>> namedSocketLocks() {
         return reads.send(Request.cmd(Command.ZRANGE).arg(keys.held()).arg(0).arg(-1))
                 .map(held -> held == null
                         ? List.of()
@@ -176,7 +176,7 @@ public final class RedisLockStore implements LockStore {
 
     private static Duration ledgerRetention(Write write) {
         return LockKeys.isChosen(write.names().get(0))
-                ? write.ttl().plus(APPLICATION_LEDGER_RETENTION)
+                ? write.ttl().plus(SOCKET_LOCK_LEDGER_RETENTION)
                 : LEDGER_RETENTION;
     }
 

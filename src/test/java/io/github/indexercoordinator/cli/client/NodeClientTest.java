@@ -33,13 +33,13 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class NodeClientTest {
     private static final Secret TOKEN = new Secret("known-to-nodes");
 
-    private final List<String> shown = new CopyOnWriteArrayList<>();
+    private final List<String> received = new CopyOnWriteArrayList<>();
 
     @Test
     void nodeAcceptsAProofWithoutReceivingTheToken(Vertx vertx) throws Exception {
         assertEquals(new JsonObject().put("a", 1), ask(vertx, node(vertx), TOKEN));
-        assertEquals(1, shown.size());
-        assertFalse(shown.get(0).contains(TOKEN.value()), shown.get(0));
+        assertEquals(1, received.size());
+        assertFalse(received.get(0).contains(TOKEN.value()), received.get(0));
     }
 
     @Test
@@ -47,26 +47,26 @@ class NodeClientTest {
         int port = node(vertx);
         Exception refused = assertThrows(CommandFailure.class, () -> ask(vertx, port, new Secret("a guess")));
         assertTrue(String.valueOf(refused.getMessage()).contains("http.token"), refused.getMessage());
-        assertEquals(List.of(), shown);
+        assertEquals(List.of(), received);
     }
 
     @Test
     void impostorOnTheNodesPortNeverReceivesTheToken(Vertx vertx) throws Exception {
         int port = vertx.createHttpServer()
-                .requestHandler(NodeClientTest.this::wantTheToken)
+                .requestHandler(NodeClientTest.this::demandToken)
                 .listen(0, "127.0.0.1")
                 .await(10, TimeUnit.SECONDS)
                 .actualPort();
         assertThrows(CommandFailure.class, () -> ask(vertx, port, TOKEN));
-        assertEquals(2, shown.size());
-        assertTrue(shown.stream().noneMatch(header -> header.contains(TOKEN.value())), shown.toString());
+        assertEquals(2, received.size());
+        assertTrue(received.stream().noneMatch(header -> header.contains(TOKEN.value())), received.toString());
     }
 
     @Test
     void namedSocketLockKeepsSpecialCharactersInAQuery(Vertx vertx) throws Exception {
         int port = vertx.createHttpServer()
                 .requestHandler(request -> {
-                    shown.add(request.getParam("indexer"));
+                    received.add(request.getParam("indexer"));
                     request.response().end("{\"events\": []}").onFailure(Throwable::printStackTrace);
                 })
                 .listen(0, "127.0.0.1")
@@ -75,11 +75,11 @@ class NodeClientTest {
         new NodeApiHistory(client(vertx, port, Secret.NONE)::find)
                 .read(new History.Query(Optional.of("app_lock:a&b#c+d%20"), Instant.EPOCH, 10, false))
                 .await(20, TimeUnit.SECONDS);
-        assertEquals(List.of("app_lock:a&b#c+d%20"), shown);
+        assertEquals(List.of("app_lock:a&b#c+d%20"), received);
     }
 
-    private void wantTheToken(HttpServerRequest request) {
-        shown.add(request.headers().toString());
+    private void demandToken(HttpServerRequest request) {
+        received.add(request.headers().toString());
         request.response()
                 .setStatusCode(401)
                 .putHeader("WWW-Authenticate", "Proof 1-2")
@@ -95,7 +95,7 @@ class NodeClientTest {
                 TestKeys.inMemory(),
                 Duration.ofSeconds(10),
                 List.of(router -> router.get("/api/indexers").handler(request -> {
-                    shown.add(request.request().getHeader("Authorization"));
+                    received.add(request.request().getHeader("Authorization"));
                     request.json(new JsonObject().put("a", 1));
                 })));
         vertx.deployVerticle(node).await(10, TimeUnit.SECONDS);

@@ -47,7 +47,7 @@ class LogSetupIT {
         List<String> command = new ArrayList<>(
                 List.of(Path.of(System.getProperty("java.home"), "bin/java").toString()));
         command.addAll(options);
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), Speaker.class.getName(), argument));
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), LoggingProcess.class.getName(), argument));
         Process process = new ProcessBuilder(command)
                 .redirectOutput(folder.resolve("out").toFile())
                 .redirectError(folder.resolve("err").toFile())
@@ -71,11 +71,11 @@ class LogSetupIT {
     }
 
     /** A process that logs, as a command or as a node. */
-    static final class Speaker {
-        private Speaker() {}
+    static final class LoggingProcess {
+        private LoggingProcess() {}
 
         public static void main(String[] args) {
-            Logger log = LoggerFactory.getLogger(Speaker.class);
+            Logger log = LoggerFactory.getLogger(LoggingProcess.class);
             if (args[0].equals("node")) {
                 LogSetup.forNode("logfmt", Level.INFO);
                 LoggerFactory.getLogger("io.netty.channel.AbstractChannelHandlerContext")

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 @Tag("slow")
 class EventFuzzTest {
     @FuzzTest
-    void everyEventIsALine(byte[] message) {
+    void renderedEventContainsNoEscapeCharacter(byte[] message) {
         JsonObject event;
         try {
             event = new JsonObject(new String(message, StandardCharsets.UTF_8));

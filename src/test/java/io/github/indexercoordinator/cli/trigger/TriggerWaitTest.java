@@ -125,7 +125,7 @@ final class TriggerWaitTest implements TriggerWait.Source {
 
     private void startSlotCall(boolean waitsForStore) {
         TriggerRequest request = new TriggerRequest(List.of("price"), ID, Optional.empty())
-                .as(new TriggerRequest.Call(time.now(), waitsForStore));
+                .withCall(new TriggerRequest.Call(time.now(), waitsForStore));
         wait = new TriggerWait("price", request, this, time, time, event -> {});
         state = Future.failedFuture("down");
     }
@@ -201,7 +201,7 @@ final class TriggerWaitTest implements TriggerWait.Source {
     @Test
     void slotCallSendsItsAgeOverRedisAndHttp() {
         TriggerRequest request = new TriggerRequest(List.of("price"), ID, Optional.empty())
-                .as(new TriggerRequest.Call(Duration.ofSeconds(1), /* waitsForStore= */ false));
+                .withCall(new TriggerRequest.Call(Duration.ofSeconds(1), /* waitsForStore= */ false));
         Duration now = Duration.ofSeconds(6);
 
         assertThat(List.of(request.messageAt(now), request.bodyAt(now)))

@@ -58,7 +58,7 @@ final class FileAccessTest {
         FileAccess access = FileAccess.to(path).within(Duration.ofMillis(50));
         assertThatThrownBy(() -> access.call(this::hang)).isInstanceOf(FileAccess.NoResponseException.class);
 
-        assertThat(Eventually.persistently(() -> access.call(() -> "new mount")))
+        assertThat(Eventually.retryUntilSuccess(() -> access.call(() -> "new mount")))
                 .isEqualTo("new mount");
         assertThat(FileAccess.to(path).call(() -> "again")).isEqualTo("again");
     }

@@ -12,9 +12,9 @@ class StateFolderTest {
     void stateFolderIsNeverARelativePath(@TempDir Path folder) {
         Path unwritable = folder.resolve("missing");
         Path noPasswdEntry = Path.of("?");
-        assertThat(StateFolder.usual(Map.of("HOME", "/home/app"), noPasswdEntry, unwritable))
+        assertThat(StateFolder.defaultPath(Map.of("HOME", "/home/app"), noPasswdEntry, unwritable))
                 .isEqualTo(Path.of("/home/app/.local/state/indexer-coordinator"));
-        assertThat(StateFolder.usual(Map.of("HOME", ".", "XDG_STATE_HOME", "state"), noPasswdEntry, unwritable))
+        assertThat(StateFolder.defaultPath(Map.of("HOME", ".", "XDG_STATE_HOME", "state"), noPasswdEntry, unwritable))
                 .isEqualTo(unwritable.resolve("indexer-coordinator"));
     }
 }

@@ -25,12 +25,12 @@ final class IdleLoadTest {
                 .collect(Collectors.joining(", "));
         fleet.start("indexers: { " + jobs + " }", "web1");
         fleet.advanceSeconds(30);
-        fleet.store().asked.set(0);
+        fleet.store().requests.set(0);
 
         fleet.advanceSeconds(60);
 
         // Each job also polls for a pending run once per TTL.
-        assertThat(fleet.store().asked).hasValue(60 + JOBS);
+        assertThat(fleet.store().requests).hasValue(60 + JOBS);
     }
 
     @Test
@@ -41,10 +41,10 @@ final class IdleLoadTest {
                 .collect(Collectors.joining(", "));
         fleet.start("jobs: { " + jobs + " }", "web1");
         fleet.advanceSeconds(30);
-        fleet.store().asked.set(0);
+        fleet.store().requests.set(0);
 
         fleet.advanceSeconds(60);
 
-        assertThat(fleet.store().asked).hasValue(24 + JOBS);
+        assertThat(fleet.store().requests).hasValue(24 + JOBS);
     }
 }

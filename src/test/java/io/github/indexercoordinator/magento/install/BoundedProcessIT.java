@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.indexercoordinator.config.Limits;
-import io.github.indexercoordinator.testing.Traces;
+import io.github.indexercoordinator.testing.ProcessFinder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,7 +38,7 @@ final class BoundedProcessIT {
                 IOException.class,
                 () -> process.ask(List.of("/bin/sh", "-c", "sh -c 'sleep 600; echo' " + mark + "; echo"), folder));
         assertTrue(String.valueOf(late.getMessage()).contains("did not finish within"), late.getMessage());
-        eventually("nothing is left", () -> Traces.of(mark).isEmpty());
+        eventually("nothing is left", () -> ProcessFinder.of(mark).isEmpty());
     }
 
     @Test

@@ -107,10 +107,10 @@ final class PhpArrayReaderTest {
     @Tag("gate")
     void truncatedPhpFileIsNeverReportedAsComplete() throws Exception {
         String whole = Files.readString(Path.of("src/test/magento/app/etc/env.php"));
-        assertTrue(PhpArrayReader.read(whole).whole());
+        assertTrue(PhpArrayReader.read(whole).isComplete());
         assertEquals(Optional.of("mysql4"), PhpArrayReader.read(whole).text("db/connection/default/model"));
         for (int length = 0; length <= whole.lastIndexOf(']'); length++) {
-            assertFalse(PhpArrayReader.read(whole.substring(0, length)).whole(), "the first " + length);
+            assertFalse(PhpArrayReader.read(whole.substring(0, length)).isComplete(), "the first " + length);
         }
     }
 

@@ -363,10 +363,10 @@ final class ReindexPlanTest {
     @Test
     void cronRunFailsIfACronJobFailsOrCronIsDisabled() {
         jobs = new CronJobs(2, 0, true, "no such table");
-        assertEquals(Optional.of("job-failed"), cronEnds("Ran jobs by schedule."));
+        assertEquals(Optional.of("job-failed"), cronFailureDetail("Ran jobs by schedule."));
         jobs = CronJobs.UNKNOWN;
-        assertEquals(Optional.of("cron-disabled"), cronEnds("Cron is disabled. Jobs were not run."));
-        assertEquals(Optional.empty(), cronEnds("Ran jobs by schedule."));
+        assertEquals(Optional.of("cron-disabled"), cronFailureDetail("Cron is disabled. Jobs were not run."));
+        assertEquals(Optional.empty(), cronFailureDetail("Ran jobs by schedule."));
     }
 
     @Test
@@ -382,10 +382,10 @@ final class ReindexPlanTest {
                 plan.ended(0).result());
     }
 
-    private Optional<String> cronEnds(String saying) {
+    private Optional<String> cronFailureDetail(String output) {
         ReindexPlan plan = plan(List.of("bin/magento", "cron:run", "--group=index"), RunInfo.NONE);
         assertEquals("cron:run", words(plan.begin().result()).get(1));
-        plan.onOutput(saying);
+        plan.onOutput(output);
         return ((Next.Done) plan.ended(0).result()).result().detail();
     }
 

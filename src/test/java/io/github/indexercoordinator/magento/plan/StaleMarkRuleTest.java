@@ -34,7 +34,7 @@ final class StaleMarkRuleTest {
                 RunInfo.Failures.NONE);
     }
 
-    private static StaleMarkRule behind(RunOutcome outcome) {
+    private static StaleMarkRule afterRun(RunOutcome outcome) {
         return new StaleMarkRule(false, run(outcome, ""));
     }
 
@@ -46,20 +46,20 @@ final class StaleMarkRuleTest {
 
     @Test
     void markSetDuringATimedOutOrFailedRunIsStale() {
-        assertTrue(behind(RunOutcome.TIMED_OUT).isStale(IN_THE_RUN));
-        assertTrue(behind(RunOutcome.FAILED).isStale(IN_THE_RUN));
+        assertTrue(afterRun(RunOutcome.TIMED_OUT).isStale(IN_THE_RUN));
+        assertTrue(afterRun(RunOutcome.FAILED).isStale(IN_THE_RUN));
     }
 
     @Test
     void markSetOutsideThePreviousRunIsNotStale() {
-        assertFalse(behind(RunOutcome.TIMED_OUT).isStale(LONG_BEFORE));
-        assertFalse(behind(RunOutcome.TIMED_OUT).isStale(AFTER_THE_RUN));
-        assertFalse(behind(RunOutcome.TIMED_OUT).isStale(working("")));
+        assertFalse(afterRun(RunOutcome.TIMED_OUT).isStale(LONG_BEFORE));
+        assertFalse(afterRun(RunOutcome.TIMED_OUT).isStale(AFTER_THE_RUN));
+        assertFalse(afterRun(RunOutcome.TIMED_OUT).isStale(working("")));
     }
 
     @Test
     void markIsNotStaleIfThePreviousRunSucceededOrWasLockedOut() {
-        assertFalse(behind(RunOutcome.SUCCEEDED).isStale(IN_THE_RUN));
+        assertFalse(afterRun(RunOutcome.SUCCEEDED).isStale(IN_THE_RUN));
         assertFalse(new StaleMarkRule(false, run(RunOutcome.FAILED, "magento-locked")).isStale(IN_THE_RUN));
     }
 

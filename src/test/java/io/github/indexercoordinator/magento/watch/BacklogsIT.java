@@ -64,7 +64,7 @@ final class BacklogsIT {
         answer(vertx.close());
     }
 
-    private Map<String, ViewBacklog> look() {
+    private Map<String, ViewBacklog> readBacklogs() {
         return read().backlogs();
     }
 
@@ -82,37 +82,37 @@ final class BacklogsIT {
 
     @Test
     void backlogCountsEachChangedEntityOnce() throws Exception {
-        assertEquals(price(0), look());
-        shop.tell("UPDATE @PREFIX@catalog_product_entity SET price = 5 WHERE entity_id <= 3");
-        shop.tell("UPDATE @PREFIX@catalog_product_entity SET price = 6 WHERE entity_id <= 2");
-        assertEquals(price(3), look());
-        shop.tell("UPDATE @PREFIX@mview_state SET version_id = 3 WHERE view_id = '" + PRICE + "'");
-        assertEquals(price(2), look());
+        assertEquals(price(0), readBacklogs());
+        shop.execute("UPDATE @PREFIX@catalog_product_entity SET price = 5 WHERE entity_id <= 3");
+        shop.execute("UPDATE @PREFIX@catalog_product_entity SET price = 6 WHERE entity_id <= 2");
+        assertEquals(price(3), readBacklogs());
+        shop.execute("UPDATE @PREFIX@mview_state SET version_id = 3 WHERE view_id = '" + PRICE + "'");
+        assertEquals(price(2), readBacklogs());
     }
 
     @Test
     void onlyChangesThatNoRebuildWillTakeWaitForAnUpdate() throws Exception {
         assertThat(read().waiting()).isEmpty();
-        shop.tell("UPDATE @PREFIX@catalog_product_entity SET price = 5 WHERE entity_id <= 3");
-        shop.tell("UPDATE @PREFIX@indexer_state SET status = 'valid'");
+        shop.execute("UPDATE @PREFIX@catalog_product_entity SET price = 5 WHERE entity_id <= 3");
+        shop.execute("UPDATE @PREFIX@indexer_state SET status = 'valid'");
         assertThat(read().waiting()).isEqualTo(Map.of(PRICE, 0L));
 
         for (String status : List.of("invalid", "working", "suspended")) {
-            shop.tell("UPDATE @PREFIX@indexer_state SET status = '%s'".formatted(status));
+            shop.execute("UPDATE @PREFIX@indexer_state SET status = '%s'".formatted(status));
             assertThat(read().waiting()).as(status).isEmpty();
         }
     }
 
     @Test
     void viewThatWaitsForTheCatalogIsNeitherStalledNorFarBehind() throws Exception {
-        shop.tell("""
+        shop.execute("""
                 CREATE TABLE @PREFIX@flag SELECT 'indexer_coordinator_waiting' AS flag_code,
                   '{"views": ["catalog_product_price"]}' AS flag_data;
                 UPDATE @PREFIX@indexer_state SET status = 'valid';
                 INSERT INTO @PREFIX@catalog_product_price_cl (entity_id) SELECT 7 FROM seq_1_to_100000""");
 
         assertThat(read().waiting()).isEmpty();
-        assertThat(look()).isEqualTo(Map.of(PRICE, new ViewBacklog(1, true, List.of())));
+        assertThat(readBacklogs()).isEqualTo(Map.of(PRICE, new ViewBacklog(1, true, List.of())));
     }
 
     @Test
@@ -120,47 +120,47 @@ final class BacklogsIT {
         String record = """
                 REPLACE @PREFIX@flag VALUES ('indexer_coordinator_progress',
                   '{"time": %d, "views": {"catalog_product_price": {"remaining": 250000, "seconds": 90}}}')""";
-        shop.tell("CREATE TABLE @PREFIX@flag (flag_code VARCHAR(100) PRIMARY KEY, flag_data TEXT)");
-        shop.tell("UPDATE @PREFIX@indexer_state SET status = 'valid'");
+        shop.execute("CREATE TABLE @PREFIX@flag (flag_code VARCHAR(100) PRIMARY KEY, flag_data TEXT)");
+        shop.execute("UPDATE @PREFIX@indexer_state SET status = 'valid'");
 
-        shop.tell(record.formatted(995));
-        assertThat(look().values())
+        shop.execute(record.formatted(995));
+        assertThat(readBacklogs().values())
                 .extracting(backlog -> backlog.text(PRICE))
                 .containsExactly("250000 changes behind, about " + TimeText.of(Duration.ofSeconds(90)) + " left");
         assertThat(read().waiting()).isEmpty();
 
-        shop.tell(record.formatted(900));
-        assertEquals(price(0), look(), "its run was killed");
+        shop.execute(record.formatted(900));
+        assertEquals(price(0), readBacklogs(), "its run was killed");
     }
 
     @Test
     void cleanedUpChangelogIsNotAFault() throws Exception {
-        shop.tell("UPDATE @PREFIX@catalog_product_entity SET price = 5 WHERE entity_id <= 3");
-        shop.tell("UPDATE @PREFIX@mview_state SET version_id = 3 WHERE view_id = '" + PRICE + "'");
-        shop.tell("DELETE FROM @PREFIX@catalog_product_price_cl");
-        assertEquals(price(0), look());
+        shop.execute("UPDATE @PREFIX@catalog_product_entity SET price = 5 WHERE entity_id <= 3");
+        shop.execute("UPDATE @PREFIX@mview_state SET version_id = 3 WHERE view_id = '" + PRICE + "'");
+        shop.execute("DELETE FROM @PREFIX@catalog_product_price_cl");
+        assertEquals(price(0), readBacklogs());
     }
 
     @Test
     void aVersionAheadOfTheChangelogIsAFault() throws Exception {
-        shop.tell("UPDATE @PREFIX@mview_state SET version_id = 500 WHERE view_id = '" + PRICE + "'");
-        shop.tell("UPDATE @PREFIX@catalog_product_entity SET price = 5 WHERE entity_id <= 3");
-        assertEquals(price(0, Fault.VERSION_AHEAD), look());
+        shop.execute("UPDATE @PREFIX@mview_state SET version_id = 500 WHERE view_id = '" + PRICE + "'");
+        shop.execute("UPDATE @PREFIX@catalog_product_entity SET price = 5 WHERE entity_id <= 3");
+        assertEquals(price(0, Fault.VERSION_AHEAD), readBacklogs());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"working", "suspended"})
     void workingOrSuspendedViewWithoutALockHolderIsAFault(String mark) throws Exception {
-        shop.tell("UPDATE @PREFIX@mview_state SET status = '" + mark + "' WHERE view_id = '" + PRICE + "'");
-        assertEquals(price(0, Fault.WORKING_ALONE), look());
+        shop.execute("UPDATE @PREFIX@mview_state SET status = '" + mark + "' WHERE view_id = '" + PRICE + "'");
+        assertEquals(price(0, Fault.WORKING_ALONE), readBacklogs());
         held = true;
-        assertEquals(price(0), look());
+        assertEquals(price(0), readBacklogs());
     }
 
     @Test
     void abandonedIndexerIsAFaultEvenIfItIsNotOnSchedule() throws Exception {
-        shop.tell("UPDATE @PREFIX@indexer_state SET status = 'working' WHERE indexer_id = 'customer_grid'");
-        assertThat(look())
+        shop.execute("UPDATE @PREFIX@indexer_state SET status = 'working' WHERE indexer_id = 'customer_grid'");
+        assertThat(readBacklogs())
                 .hasEntrySatisfying(
                         "customer_grid",
                         backlog -> assertThat(backlog.text("price")).contains("working-alone", "indexer:reset price"));
@@ -170,14 +170,14 @@ final class BacklogsIT {
     void watchSeesOnlyViewsThatARunCanAdvance() throws Exception {
         ShopDatabase database = new ShopDatabase(reads::query, reads::change, "m2_");
         Changelogs changelogs = new Changelogs(InstantSource.system());
-        shop.tell("UPDATE @PREFIX@mview_state SET mode = 'enabled'");
+        shop.execute("UPDATE @PREFIX@mview_state SET mode = 'enabled'");
         assertThat(answer(changelogs.pending(database))).isEmpty();
-        shop.tell("UPDATE @PREFIX@catalog_product_entity SET price = 5 WHERE entity_id = 3");
+        shop.execute("UPDATE @PREFIX@catalog_product_entity SET price = 5 WHERE entity_id = 3");
         assertThat(answer(changelogs.pending(database))).isEqualTo(Map.of(PRICE, 0L));
-        shop.tell("UPDATE @PREFIX@indexer_state SET status = 'suspended'");
+        shop.execute("UPDATE @PREFIX@indexer_state SET status = 'suspended'");
         assertThat(answer(changelogs.pending(database))).isEmpty();
-        shop.tell("UPDATE @PREFIX@indexer_state SET status = 'working'");
-        shop.tell("UPDATE @PREFIX@mview_state SET status = 'suspended'");
+        shop.execute("UPDATE @PREFIX@indexer_state SET status = 'working'");
+        shop.execute("UPDATE @PREFIX@mview_state SET status = 'suspended'");
         assertThat(answer(changelogs.pending(database))).isEmpty();
     }
 
@@ -185,37 +185,37 @@ final class BacklogsIT {
     void watchSeesALateCommit() throws Exception {
         ShopDatabase database = new ShopDatabase(reads::query, reads::change, "m2_");
         Changelogs changelogs = new Changelogs(InstantSource.system());
-        shop.tell("INSERT INTO @PREFIX@catalog_product_price_cl (version_id, entity_id) VALUES (9, 1)");
-        shop.tell("UPDATE @PREFIX@mview_state SET version_id = 9");
+        shop.execute("INSERT INTO @PREFIX@catalog_product_price_cl (version_id, entity_id) VALUES (9, 1)");
+        shop.execute("UPDATE @PREFIX@mview_state SET version_id = 9");
         assertThat(answer(changelogs.pending(database))).isEmpty();
-        shop.tell("INSERT INTO @PREFIX@catalog_product_price_cl (version_id, entity_id) VALUES (8, 2)");
+        shop.execute("INSERT INTO @PREFIX@catalog_product_price_cl (version_id, entity_id) VALUES (8, 2)");
         assertThat(answer(changelogs.pending(database))).isEqualTo(Map.of(PRICE, 9L));
     }
 
     @Test
     void backlogBeyondTheCountLimitIsReportedAsFarBehind() throws Exception {
-        shop.tell(
+        shop.execute(
                 "INSERT INTO @PREFIX@catalog_product_price_cl (entity_id) SELECT 7 FROM @PREFIX@catalog_product_entity a"
                         + " JOIN @PREFIX@catalog_product_entity b JOIN (SELECT 1 UNION SELECT 2 UNION SELECT 3) AS c");
-        assertEquals(Map.of(PRICE, new ViewBacklog(1, true, List.of(Fault.FAR_BEHIND))), look());
+        assertEquals(Map.of(PRICE, new ViewBacklog(1, true, List.of(Fault.FAR_BEHIND))), readBacklogs());
     }
 
     @Test
     void missingChangelogDoesNotHideOtherBacklogs() throws Exception {
-        shop.tell("UPDATE @PREFIX@mview_state SET mode = 'enabled' WHERE view_id = 'cataloginventory_stock'");
-        assertEquals(price(0), look());
+        shop.execute("UPDATE @PREFIX@mview_state SET mode = 'enabled' WHERE view_id = 'cataloginventory_stock'");
+        assertEquals(price(0), readBacklogs());
     }
 
     @Test
     void viewThatIsNotOnScheduleHasNoBacklog() throws Exception {
-        shop.tell("UPDATE @PREFIX@mview_state SET mode = 'disabled'");
-        assertEquals(Map.of(), look());
+        shop.execute("UPDATE @PREFIX@mview_state SET mode = 'disabled'");
+        assertEquals(Map.of(), readBacklogs());
     }
 
     @Test
     void resettingAKilledReindexAlsoResumesItsView() throws Exception {
-        shop.tell("UPDATE @PREFIX@indexer_state SET status = 'working'");
-        shop.tell("UPDATE @PREFIX@mview_state SET status = 'suspended'");
+        shop.execute("UPDATE @PREFIX@indexer_state SET status = 'working'");
+        shop.execute("UPDATE @PREFIX@mview_state SET status = 'suspended'");
         StatesInDatabase states = new StatesInDatabase(
                 new ShopDatabase(reads::query, reads::change, "m2_", Map.of("customer_grid", "customer_dummy")));
         Map<String, IndexerState> marks =
@@ -224,7 +224,7 @@ final class BacklogsIT {
         answer(states.unmark(marks, Map.of()));
         assertEquals(
                 List.of("catalog_product_price", "customer_dummy"),
-                shop.ask("SELECT view_id FROM @PREFIX@mview_state WHERE status = 'idle' ORDER BY view_id"));
+                shop.query("SELECT view_id FROM @PREFIX@mview_state WHERE status = 'idle' ORDER BY view_id"));
         assertEquals("invalid working", shop.state(PRICE) + " " + shop.state("inventory"));
     }
 
@@ -233,7 +233,7 @@ final class BacklogsIT {
         assertEquals(
                 true,
                 answer(reads.query("UPDATE m2_mview_state SET version_id = 1")
-                        .transform(told -> Future.succeededFuture(told.failed()))));
+                        .transform(result -> Future.succeededFuture(result.failed()))));
     }
 
     @Test
@@ -241,9 +241,9 @@ final class BacklogsIT {
         String price = "SELECT price FROM m2_catalog_product_entity WHERE entity_id = 1";
         Future<?> refused = reads.change("UPDATE m2_catalog_product_entity SET price = missing");
         var waiting = reads.query(price);
-        assertEquals(true, answer(refused.transform(told -> Future.succeededFuture(told.failed()))));
+        assertEquals(true, answer(refused.transform(result -> Future.succeededFuture(result.failed()))));
         assertEquals(1, answer(waiting).size());
-        shop.tell("UPDATE @PREFIX@catalog_product_entity SET price = 77");
+        shop.execute("UPDATE @PREFIX@catalog_product_entity SET price = 77");
         assertEquals(
                 77,
                 answer(reads.query(price)).iterator().next().getBigDecimal(0).intValue(),

@@ -97,7 +97,7 @@ final class CronMonitorIT {
     private void insert(String job, String status, int... minutesAgo) throws Exception {
         for (int minutes : minutesAgo) {
             String time = "NOW() - INTERVAL " + minutes + " MINUTE";
-            shop.tell("INSERT INTO @PREFIX@cron_schedule (job_code, status, messages, scheduled_at, executed_at)"
+            shop.execute("INSERT INTO @PREFIX@cron_schedule (job_code, status, messages, scheduled_at, executed_at)"
                     + " VALUES ('%s', '%s', 'password hunter2 refused\\n#0 trace', %s, %s)"
                             .formatted(job, status, time, status.matches("missed|pending") ? "NULL" : time));
         }
@@ -115,7 +115,7 @@ final class CronMonitorIT {
 
         insert("mail", "success", 2);
         assertThat(poll(newNode())).isEmpty();
-        shop.tell("DELETE FROM @PREFIX@cron_schedule WHERE status = 'success'");
+        shop.execute("DELETE FROM @PREFIX@cron_schedule WHERE status = 'success'");
         assertThat(poll(newNode())).isEmpty();
         assertThat(poll(first)).isEmpty();
     }
@@ -144,7 +144,7 @@ final class CronMonitorIT {
 
     @Test
     void missedJobIsFoundInALargeTable() throws Exception {
-        shop.tell("INSERT INTO @PREFIX@cron_schedule (job_code, status, scheduled_at)"
+        shop.execute("INSERT INTO @PREFIX@cron_schedule (job_code, status, scheduled_at)"
                 + " SELECT 'odd job', 'missed', NOW() - INTERVAL (30000 - seq) MINUTE FROM seq_1_to_30000");
         assertThat(poll(newNode())).extracting(Problem::subject).containsExactly("odd_job");
     }
@@ -161,7 +161,7 @@ final class CronMonitorIT {
         assertThat(monitor.faults()).isEmpty();
 
         reachable = true;
-        shop.tell("DROP TABLE @PREFIX@cron_schedule");
+        shop.execute("DROP TABLE @PREFIX@cron_schedule");
         assertThat(poll(monitor)).extracting(Problem::subject).containsExactly("cron_schedule", "mail");
     }
 }

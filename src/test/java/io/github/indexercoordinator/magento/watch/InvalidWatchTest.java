@@ -51,7 +51,7 @@ final class InvalidWatchTest {
     private final Map<String, HeldLocks.Lock> lockedInMagento = new HashMap<>();
     private final Set<String> paused = new HashSet<>();
     private final Map<String, RunInfo> last = new HashMap<>();
-    private final List<String> asked = new ArrayList<>();
+    private final List<String> triggered = new ArrayList<>();
     private final InvalidWatch watch = new InvalidWatch(
             List.of(indexer("rule", "g"), indexer("price", "g"), indexer("search", "g"), indexer("grid", "grid")),
             new RebuildOrder.Shop(
@@ -59,7 +59,7 @@ final class InvalidWatchTest {
             new Shop(),
             new RebuildWaits(),
             lock -> Future.succeededFuture(status(lock)),
-            this::ask,
+            this::sendTrigger,
             Clock.fixed(NOW, ZoneOffset.UTC));
 
     static IndexerSettings indexer(String id, String group) {
@@ -98,8 +98,8 @@ final class InvalidWatchTest {
                 Map.of());
     }
 
-    private Future<JsonObject> ask(Trigger trigger) {
-        asked.add(trigger.job() + " " + trigger.id().orElse(""));
+    private Future<JsonObject> sendTrigger(Trigger trigger) {
+        triggered.add(trigger.job() + " " + trigger.id().orElse(""));
         return Future.succeededFuture(
                 new JsonObject().put("reason", paused.contains(trigger.job()) ? "paused" : "trigger"));
     }
@@ -111,9 +111,9 @@ final class InvalidWatchTest {
     }
 
     private List<String> look() {
-        asked.clear();
-        assertTrue(watch.look().succeeded());
-        return List.copyOf(asked);
+        triggered.clear();
+        assertTrue(watch.poll().succeeded());
+        return List.copyOf(triggered);
     }
 
     @Test
@@ -188,13 +188,15 @@ final class InvalidWatchTest {
                 new Shop(),
                 new RebuildWaits(),
                 lock -> Future.succeededFuture(status(lock)),
-                trigger -> ask(trigger).onSuccess(decision -> held.add("group.catalog")),
+                trigger -> sendTrigger(trigger).onSuccess(decision -> held.add("group.catalog")),
                 () -> NOW);
 
-        assertThat(extended.look().compose(first -> extended.look()).succeeded())
+        assertThat(extended.poll().compose(first -> extended.poll()).succeeded())
                 .isTrue();
 
-        assertThat(asked).map(line -> line.substring(0, line.indexOf(' '))).containsExactly("price", "feed", "words");
+        assertThat(triggered)
+                .map(line -> line.substring(0, line.indexOf(' ')))
+                .containsExactly("price", "feed", "words");
     }
 
     @Test
@@ -206,12 +208,12 @@ final class InvalidWatchTest {
                 new Shop(),
                 new RebuildWaits(),
                 lock -> Future.succeededFuture(status(lock)),
-                this::ask,
+                this::sendTrigger,
                 () -> NOW);
 
-        assertThat(extended.look().succeeded()).isTrue();
+        assertThat(extended.poll().succeeded()).isTrue();
 
-        assertThat(asked).containsExactly("catalog_product_flat 2026-11-30T10:00Z");
+        assertThat(triggered).containsExactly("catalog_product_flat 2026-11-30T10:00Z");
     }
 
     @Test
@@ -228,10 +230,10 @@ final class InvalidWatchTest {
                 new Shop(),
                 new RebuildWaits(),
                 lock -> Future.succeededFuture(status(lock)),
-                this::ask,
+                this::sendTrigger,
                 () -> NOW);
 
-        assertThat(configured.look().succeeded()).isTrue();
-        assertThat(asked).containsExactly("price 2026-11-30T10:00Z");
+        assertThat(configured.poll().succeeded()).isTrue();
+        assertThat(triggered).containsExactly("price 2026-11-30T10:00Z");
     }
 }

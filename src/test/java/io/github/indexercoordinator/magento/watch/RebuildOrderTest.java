@@ -333,7 +333,7 @@ final class RebuildOrderTest {
                 lock -> Future.succeededFuture(status(lock)),
                 this::decide,
                 () -> now);
-        assertThat(watch.look().succeeded()).isTrue();
+        assertThat(watch.poll().succeeded()).isTrue();
         return List.copyOf(triggered);
     }
 

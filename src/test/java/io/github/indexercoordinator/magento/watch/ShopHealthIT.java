@@ -97,7 +97,7 @@ final class ShopHealthIT {
     private void mark(String index, String status, VirtualFleet fleet) throws Exception {
         String now =
                 fleet.wallClock().instant().toString().replaceAll("[TZ]", " ").trim();
-        shop.tell("UPDATE m2_indexer_state SET status = '%s', updated = '%s' WHERE indexer_id = '%s'"
+        shop.execute("UPDATE m2_indexer_state SET status = '%s', updated = '%s' WHERE indexer_id = '%s'"
                 .formatted(status, now, index));
     }
 

@@ -17,13 +17,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class SkipPeriodsTest {
-    private final Sketch sketch = new Sketch();
-    private Optional<Instant> runsSince = Optional.of(Sketch.START);
+    private final HistoryBuilder sketch = new HistoryBuilder();
+    private Optional<Instant> runsSince = Optional.of(HistoryBuilder.START);
 
     @Test
     void lostRacesCreateNoSkipPeriod() {
-        sketch.heardByTwo(ofMinutes(1), "web1", "web2", ofMillis(40), "a");
-        sketch.heardByTwo(ofMinutes(2), "web1", "web2", ofSeconds(20), "b");
+        sketch.receivedByTwoNodes(ofMinutes(1), "web1", "web2", ofMillis(40), "a");
+        sketch.receivedByTwoNodes(ofMinutes(2), "web1", "web2", ofSeconds(20), "b");
         sketch.skipped(ofMinutes(3), "web2", "duplicate");
 
         assertThat(periods()).isEmpty();
@@ -50,7 +50,7 @@ final class SkipPeriodsTest {
 
     @Test
     void pausesStaySeparateAfterTheRunBetweenThemWasTrimmed() {
-        runsSince = Optional.of(Sketch.START.plus(ofHours(12)));
+        runsSince = Optional.of(HistoryBuilder.START.plus(ofHours(12)));
         onBothNodes("skipped", "paused", 1, 2, 3, 5, 6, 7);
         sketch.held(ofSeconds(390), "web2", "web1", ofMillis(40));
 
@@ -113,9 +113,9 @@ final class SkipPeriodsTest {
     @Test
     void waitForALockOfADeploymentNamesTheDeployment() {
         String run = "0123456789abcdef";
-        sketch.tell("lock-won", ofMinutes(1), "ci", JsonObject.of("source", "exec", "scope", "all", "runId", run));
-        sketch.tell("queued", ofMinutes(2), "web1", heldBy(run).put("reason", "held"));
-        sketch.begunForThoseWhoWaited(ofMinutes(3), "web1");
+        sketch.addEvent("lock-won", ofMinutes(1), "ci", JsonObject.of("source", "exec", "scope", "all", "runId", run));
+        sketch.addEvent("queued", ofMinutes(2), "web1", heldBy(run).put("reason", "held"));
+        sketch.queuedRunStarted(ofMinutes(3), "web1");
 
         assertThat(periods()).containsExactly("QUEUED deployment 00:02-00:03 x1");
     }
@@ -162,7 +162,7 @@ final class SkipPeriodsTest {
         onBothNodes("skipped", "paused", 1, 2);
 
         assertThat(periods()).containsExactly("SKIPPED paused 00:01-00:02 x2");
-        assertThat(json().getInstant("skipPeriodsCompleteSince")).isEqualTo(Sketch.START);
+        assertThat(json().getInstant("skipPeriodsCompleteSince")).isEqualTo(HistoryBuilder.START);
     }
 
     @Test
@@ -185,7 +185,7 @@ final class SkipPeriodsTest {
     private void onBothNodes(String event, String reason, int... minutes) {
         for (int minute : minutes) {
             for (String node : List.of("web1", "web2")) {
-                sketch.tell(
+                sketch.addEvent(
                         event, ofMinutes(minute), node, JsonObject.of("reason", reason, "triggerId", "slot-" + minute));
             }
         }

@@ -16,7 +16,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class TimelineJsonTest {
-    private final Sketch sketch = new Sketch();
+    private final HistoryBuilder sketch = new HistoryBuilder();
 
     @Test
     void triesAreTheWonAndSkippedTriggersOfEachHost() {
@@ -54,7 +54,7 @@ class TimelineJsonTest {
     @Test
     void queuedRunCountsAsWonAfterWaiting() {
         sketch.waited(ofMinutes(1), "web1");
-        sketch.begunForThoseWhoWaited(ofMinutes(2), "web2");
+        sketch.queuedRunStarted(ofMinutes(2), "web2");
         JsonObject json = json(sketch.timeline());
         assertEquals(0, json.getLong("won"));
         assertEquals(1, json.getLong("queued"));
@@ -79,7 +79,7 @@ class TimelineJsonTest {
     @Test
     void eventsWithImpossibleTimesAreIgnored() {
         for (Instant never : List.of(Instant.MIN, Instant.MAX)) {
-            Duration at = Duration.between(Sketch.START, never);
+            Duration at = Duration.between(HistoryBuilder.START, never);
             sketch.ended(at, sketch.won(at, "web1"), Duration.ofMillis(Long.MAX_VALUE));
             sketch.skipped(at, "web1", "held");
         }
@@ -94,7 +94,8 @@ class TimelineJsonTest {
 
     @Test
     void revokedLockIsNotReportedAsAForeignHolder() {
-        sketch.held(ofMinutes(61), "web1", Sketch.event().put("holderOwner", "revoked:web3:7:0123456789abcdef"));
+        sketch.held(
+                ofMinutes(61), "web1", HistoryBuilder.event().put("holderOwner", "revoked:web3:7:0123456789abcdef"));
         sketch.countedHeld(Duration.ofHours(1), "web1", Optional.empty(), 1);
         JobTimeline timeline = sketch.timeline();
         JsonObject json = json(timeline);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests each verdict with a history that causes it, and with a similar history that does not. */
 class VerdictsTest {
-    private final Sketch sketch = new Sketch();
+    private final HistoryBuilder sketch = new HistoryBuilder();
 
     @Test
     void historyWithoutContentionGetsANormalVerdict() {
@@ -58,13 +58,13 @@ class VerdictsTest {
 
     @Test
     void skipsInTheMiddleOfARunDoNotCountAsSimultaneous() {
-        lateEveryOther(10);
+        skipEverySecondTrigger(10);
         assertEquals(List.of(), of(Kind.SAME_MOMENT));
     }
 
     @Test
     void runThatOutlastsTheScheduleGetsARecommendedInterval() {
-        lateEveryOther(10);
+        skipEverySecondTrigger(10);
         Verdict verdict = only(Kind.OUTLASTS_SCHEDULE);
         assertEquals(Level.CHANGE, verdict.level());
         assertEquals(Optional.of(ofMinutes(10)), verdict.interval());
@@ -107,13 +107,13 @@ class VerdictsTest {
 
     @Test
     void skipDuringADeadNodesLeaseDoesNotCountAsALongRun() {
-        lateEveryOther(3);
+        skipEverySecondTrigger(3);
         int before = late();
         String dead = sketch.won(ofMinutes(100), "web2");
         sketch.held(
                 ofMinutes(101),
                 "web1",
-                Sketch.event()
+                HistoryBuilder.event()
                         .put("holder", "web2")
                         .put("holderOwner", "web2:7:" + dead)
                         .put("intoRunMs", 60_000));
@@ -128,14 +128,14 @@ class VerdictsTest {
 
     @Test
     void verdictOnFewRunsGivesTheMedianInsteadOfThe95thPercentile() {
-        lateEveryOther(10);
+        skipEverySecondTrigger(10);
         String few = only(Kind.OUTLASTS_SCHEDULE).text();
         assertTrue(few.contains("Of 10 completed runs, the median took 8 min and the longest 8 min."), few);
     }
 
     @Test
     void revokedLockGetsANormalVerdictOfItsOwn() {
-        sketch.held(ofMinutes(1), "web1", Sketch.event().put("holderOwner", "revoked:web3:7:0123456789abcdef"));
+        sketch.held(ofMinutes(1), "web1", HistoryBuilder.event().put("holderOwner", "revoked:web3:7:0123456789abcdef"));
         Verdict verdict = only(Kind.REVOKED);
         assertEquals(Level.NORMAL, verdict.level());
         assertTrue(verdict.text().startsWith("1 skip because the lock was revoked"), verdict.text());
@@ -156,14 +156,14 @@ class VerdictsTest {
         sketch.held(
                 ofMinutes(1).plusSeconds(9),
                 "web2",
-                Sketch.event()
+                HistoryBuilder.event()
                         .put("holder", "web1")
                         .put("holderOwner", "web1:7:" + run)
                         .put("intoRunMs", 9_000));
         assertEquals(List.of(), of(Kind.SAME_MOMENT), "without an id nobody knows");
 
-        Sketch known = new Sketch();
-        known.heardByTwo(ofMinutes(1), "web1", "web2", ofSeconds(9), "nightly");
+        HistoryBuilder known = new HistoryBuilder();
+        known.receivedByTwoNodes(ofMinutes(1), "web1", "web2", ofSeconds(9), "nightly");
         assertEquals(Kind.SAME_MOMENT, known.verdicts().get(0).kind());
     }
 
@@ -232,9 +232,9 @@ class VerdictsTest {
 
     @Test
     void onlyAnotherProgramsLockIsReportedAsAForeignHolder() {
-        sketch.held(ofMinutes(1), "web1", Sketch.event().put("holderOwner", "shell:42:9981"));
+        sketch.held(ofMinutes(1), "web1", HistoryBuilder.event().put("holderOwner", "shell:42:9981"));
         assertEquals(Level.LOOK, of(Kind.FOREIGN_HOLDER).get(0).level());
-        Sketch ours = new Sketch();
+        HistoryBuilder ours = new HistoryBuilder();
         ours.held(ofMinutes(1), "web1", "web2", ofSeconds(1));
         assertTrue(ours.verdicts().stream().noneMatch(verdict -> verdict.kind() == Kind.FOREIGN_HOLDER));
     }
@@ -286,7 +286,7 @@ class VerdictsTest {
     }
 
     /** Triggers the job every 5 min. Each run takes 8 min, so every second trigger is skipped. */
-    private void lateEveryOther(int times) {
+    private void skipEverySecondTrigger(int times) {
         for (int i = 0; i < times; i++) {
             Duration at = ofMinutes(10L * i);
             String run = sketch.won(at, "web1");

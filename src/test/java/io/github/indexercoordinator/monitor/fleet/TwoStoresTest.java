@@ -315,13 +315,13 @@ final class TwoStoresTest {
         }
 
         void lose(Link link) {
-            link.locks.silent = true;
+            link.locks.unreachable = true;
             link.records.down = true;
             monitor.storesChanged();
         }
 
         void regain(Link link) {
-            link.locks.silent = false;
+            link.locks.unreachable = false;
             link.records.down = false;
             monitor.storesChanged();
         }

@@ -51,7 +51,7 @@ final class UnreadableRecordsIT {
         malformedTexts().forEach(text -> fields.add("1 " + FUTURE + " " + text));
 
         for (String field : fields) {
-            stores.redis().tell("HSET", "indexer:history:records:node", "web2", field);
+            stores.redis().command("HSET", "indexer:history:records:node", "web2", field);
             assertSkippedUntilRewritten(reader, "Redis hash indexer:history:records:node");
         }
     }
@@ -64,7 +64,7 @@ final class UnreadableRecordsIT {
         malformedTexts().forEach(text -> changes.add("ledger = '" + text + "'"));
 
         for (String change : changes) {
-            stores.mysql().tell("UPDATE indexer_lock SET " + change + " WHERE name LIKE '%:web2'");
+            stores.mysql().query("UPDATE indexer_lock SET " + change + " WHERE name LIKE '%:web2'");
             assertSkippedUntilRewritten(reader, "MySQL table indexer_lock");
         }
     }
@@ -72,7 +72,7 @@ final class UnreadableRecordsIT {
     @Test
     void anIntactCopyInTheOtherStoreIsUsed() throws Exception {
         Reader reader = connect(Setup.BOTH);
-        stores.redis().tell("HSET", "indexer:history:records:node", "web2", "garbage");
+        stores.redis().command("HSET", "indexer:history:records:node", "web2", "garbage");
 
         assertThat(reader.read().liveNodes()).hasSize(2);
         assertThat(reader.problems()).extracting(Problem::kind).containsExactly("unreadable-state");
@@ -84,7 +84,8 @@ final class UnreadableRecordsIT {
     @Test
     void aFleetWithoutAReadableHeartbeatIsCritical() throws Exception {
         Reader reader = connect(Setup.REDIS);
-        stores.redis().tell("HSET", "indexer:history:records:node", "web1", "", "web2", "", "\n".repeat(100_000), "");
+        stores.redis()
+                .command("HSET", "indexer:history:records:node", "web1", "", "web2", "", "\n".repeat(100_000), "");
 
         List<Problem> problems = reader.problems();
         assertThat(problems).extracting(Problem::kind).containsExactly("no-nodes", "unreadable-state");
@@ -104,7 +105,7 @@ final class UnreadableRecordsIT {
                 .isFalse();
         assertThat(reader.problems()).extracting(Problem::subject).containsExactly("records:expected");
 
-        stores.redis().tell("HDEL", "indexer:history:records:expected", "feed");
+        stores.redis().command("HDEL", "indexer:history:records:expected", "feed");
         assertThat(reader.problems()).isEmpty();
     }
 

@@ -101,7 +101,7 @@ final class HistoryContractIT {
     void fill(@TempDir Path folder) throws Exception {
         redis.start();
         // The entries are older than the server, which would otherwise count as restarted.
-        redis.ask("ACL", "SETUSER", "default", "-info");
+        redis.command("ACL", "SETUSER", "default", "-info");
         RedisAddress address = RedisAddress.of(redis.uri(), Duration.ofSeconds(20), "history");
         RedisLink link =
                 closedWith(vertx, new RedisLink(vertx, address, new Random(1), LinkListener.NONE), RedisLink::close);
@@ -142,7 +142,7 @@ final class HistoryContractIT {
         publisher.publish(event, false);
         try (RespConnection connection = new RespConnection(redis.port())) {
             String json = SampleRun.JSON.write(event).encode();
-            assertThat(connection.ask("XADD", NAMES.stream(), now.toEpochMilli() + "-0", "event", json))
+            assertThat(connection.command("XADD", NAMES.stream(), now.toEpochMilli() + "-0", "event", json))
                     .isNotNull();
         }
     }

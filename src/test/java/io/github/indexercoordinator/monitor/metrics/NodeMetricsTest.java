@@ -29,17 +29,17 @@ class NodeMetricsTest {
 
     @Test
     void eventsAreCountedUnderTheDocumentedMetricNames() {
-        tell(SampleEvents.won());
-        tell(SampleEvents.skipped());
-        tell(SampleEvents.skipped());
-        tell(SampleEvents.lost());
-        tell(SampleEvents.released());
+        publish(SampleEvents.won());
+        publish(SampleEvents.skipped());
+        publish(SampleEvents.skipped());
+        publish(SampleEvents.lost());
+        publish(SampleEvents.released());
 
-        shows("indexer_lock_won_total{indexer=\"price\",reason=\"trigger\"} 1.0");
-        shows("indexer_lock_skipped_total{indexer=\"price\",reason=\"held\"} 2.0");
-        shows("indexer_lock_lost_total{cause=\"stores-silent\",indexer=\"price\"} 1.0");
-        shows("indexer_run_seconds_count{indexer=\"price\",outcome=\"failed\"} 1");
-        shows("indexer_run_seconds_sum{indexer=\"price\",outcome=\"failed\"} 1.2");
+        assertScraped("indexer_lock_won_total{indexer=\"price\",reason=\"trigger\"} 1.0");
+        assertScraped("indexer_lock_skipped_total{indexer=\"price\",reason=\"held\"} 2.0");
+        assertScraped("indexer_lock_lost_total{cause=\"stores-silent\",indexer=\"price\"} 1.0");
+        assertScraped("indexer_run_seconds_count{indexer=\"price\",outcome=\"failed\"} 1");
+        assertScraped("indexer_run_seconds_sum{indexer=\"price\",outcome=\"failed\"} 1.2");
     }
 
     @Test
@@ -60,11 +60,11 @@ class NodeMetricsTest {
     @Test
     void reloadKeepsTheCountsAndDropsTheSeriesOfARemovedJob() {
         metrics.setJobs(Map.of("price", HEARTBEAT, "feed", HEARTBEAT));
-        tell(SampleEvents.lost());
+        publish(SampleEvents.lost());
 
         metrics.setJobs(Map.of("price", HEARTBEAT));
 
-        shows("indexer_lock_lost_total{cause=\"stores-silent\",indexer=\"price\"} 1.0");
+        assertScraped("indexer_lock_lost_total{cause=\"stores-silent\",indexer=\"price\"} 1.0");
         assertThat(seriesOf("feed")).isEmpty();
     }
 
@@ -79,73 +79,73 @@ class NodeMetricsTest {
 
     @Test
     void aHeldLockIsShownWithItsAgeUntilItIsReleased() {
-        shows("indexer_lock_held_seconds{indexer=\"price\"} 0.0");
-        tell(SampleEvents.won());
+        assertScraped("indexer_lock_held_seconds{indexer=\"price\"} 0.0");
+        publish(SampleEvents.won());
         pass(HEARTBEAT);
-        shows("indexer_lock_held_seconds{indexer=\"price\"} 10.0");
-        shows("indexer_run_started_timestamp_seconds{indexer=\"price\"} 1.7960547E9");
-        shows("indexer_runs_active 1.0");
-        tell(SampleEvents.released());
-        shows("indexer_lock_held_seconds{indexer=\"price\"} 0.0");
-        shows("indexer_runs_active 0.0");
+        assertScraped("indexer_lock_held_seconds{indexer=\"price\"} 10.0");
+        assertScraped("indexer_run_started_timestamp_seconds{indexer=\"price\"} 1.7960547E9");
+        assertScraped("indexer_runs_active 1.0");
+        publish(SampleEvents.released());
+        assertScraped("indexer_lock_held_seconds{indexer=\"price\"} 0.0");
+        assertScraped("indexer_runs_active 0.0");
     }
 
     @Test
     void lockLeftToExpireStopsCountingAsAnActiveRun() {
-        tell(SampleEvents.won());
+        publish(SampleEvents.won());
         pass(Duration.ofSeconds(60));
-        shows("indexer_runs_active 0.0");
+        assertScraped("indexer_runs_active 0.0");
     }
 
     @Test
     void aHeartbeatIsLateAfterOneAndAHalfIntervals() {
-        tell(SampleEvents.won());
+        publish(SampleEvents.won());
         pass(Duration.ofSeconds(15));
-        tell(SampleEvents.heartbeat());
-        shows("indexer_lock_heartbeat_late_total{indexer=\"price\"} 0.0");
+        publish(SampleEvents.heartbeat());
+        assertScraped("indexer_lock_heartbeat_late_total{indexer=\"price\"} 0.0");
         pass(Duration.ofSeconds(16));
-        tell(SampleEvents.heartbeat());
-        shows("indexer_lock_heartbeat_late_total{indexer=\"price\"} 1.0");
+        publish(SampleEvents.heartbeat());
+        assertScraped("indexer_lock_heartbeat_late_total{indexer=\"price\"} 1.0");
     }
 
     @Test
     void leaseLostToUnresponsiveStoresCountsAsALateHeartbeat() {
-        tell(SampleEvents.won());
+        publish(SampleEvents.won());
         pass(Duration.ofSeconds(50));
-        tell(SampleEvents.lost());
-        shows("indexer_lock_heartbeat_late_total{indexer=\"price\"} 1.0");
+        publish(SampleEvents.lost());
+        assertScraped("indexer_lock_heartbeat_late_total{indexer=\"price\"} 1.0");
     }
 
     @Test
     void storeMetricsExistBeforeTheFirstHeartbeat() {
-        metrics.showStore("redis", () -> true);
-        metrics.showStore("mysql", () -> false);
-        shows("indexer_store_up{store=\"redis\"} 1.0");
-        shows("indexer_store_up{store=\"mysql\"} 0.0");
-        shows("indexer_lock_heartbeat_seconds_count{store=\"redis\"} 0");
+        metrics.registerStore("redis", () -> true);
+        metrics.registerStore("mysql", () -> false);
+        assertScraped("indexer_store_up{store=\"redis\"} 1.0");
+        assertScraped("indexer_store_up{store=\"mysql\"} 0.0");
+        assertScraped("indexer_lock_heartbeat_seconds_count{store=\"redis\"} 0");
         metrics.heartbeat("redis").run();
-        shows("indexer_lock_heartbeat_seconds_count{store=\"redis\"} 1");
-        shows("indexer_lock_heartbeat_seconds_count{store=\"mysql\"} 0");
+        assertScraped("indexer_lock_heartbeat_seconds_count{store=\"redis\"} 1");
+        assertScraped("indexer_lock_heartbeat_seconds_count{store=\"mysql\"} 0");
     }
 
     @Test
     void lastSuccessMetricCoversAllNodesAndNeverDecreases() {
         assertFalse(registry.scrape().contains("indexer_last_success_timestamp_seconds"), "none is known");
         assertEquals(List.of("price"), List.copyOf(successes.unknown()));
-        successes.heard(success("price", "2026-11-30T16:05:00.000Z"));
-        shows("indexer_last_success_timestamp_seconds{indexer=\"price\"} 1.7960547E9");
+        successes.onEvent(success("price", "2026-11-30T16:05:00.000Z"));
+        assertScraped("indexer_last_success_timestamp_seconds{indexer=\"price\"} 1.7960547E9");
         successes.succeeded("price", Instant.EPOCH);
-        shows("indexer_last_success_timestamp_seconds{indexer=\"price\"} 1.7960547E9");
+        assertScraped("indexer_last_success_timestamp_seconds{indexer=\"price\"} 1.7960547E9");
         assertEquals(List.of(), List.copyOf(successes.unknown()));
     }
 
     @Test
     void invalidOrFailedRunEventsCreateNoSuccessSeries() {
         String before = registry.scrape();
-        successes.heard(success("nobody", "2026-11-30T16:05:00.000Z"));
-        successes.heard(success("price", "yesterday"));
-        successes.heard(success("price", "2027-11-30T16:05:00.000Z"));
-        successes.heard(new EventJson("web2").write(SampleEvents.released()));
+        successes.onEvent(success("nobody", "2026-11-30T16:05:00.000Z"));
+        successes.onEvent(success("price", "yesterday"));
+        successes.onEvent(success("price", "2027-11-30T16:05:00.000Z"));
+        successes.onEvent(new EventJson("web2").write(SampleEvents.released()));
         assertEquals(before, registry.scrape());
     }
 
@@ -157,7 +157,7 @@ class NodeMetricsTest {
                 .put("at", at);
     }
 
-    private void tell(CoordinatorEvent event) {
+    private void publish(CoordinatorEvent event) {
         metrics.publish(event, false);
     }
 
@@ -165,7 +165,7 @@ class NodeMetricsTest {
         nanos += time.toNanos();
     }
 
-    private void shows(String line) {
+    private void assertScraped(String line) {
         String scrape = registry.scrape();
         assertTrue(scrape.lines().anyMatch(line::equals), () -> line + " is not in\n" + scrape);
     }

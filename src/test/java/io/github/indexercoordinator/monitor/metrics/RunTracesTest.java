@@ -20,17 +20,17 @@ class RunTracesTest {
 
     @Test
     void spanOfARunLeftToExpireEndsWhenTheNextRunBegins() {
-        tell(SampleEvents.won());
+        publish(SampleEvents.won());
         assertEquals(List.of(), TELEMETRY.getSpans());
-        tell(SampleEvents.won());
+        publish(SampleEvents.won());
         assertEquals("left to run out", run().getStatus().getDescription());
     }
 
     @Test
     void spanRecordsWhyTheRunLostItsLease() {
-        tell(SampleEvents.won());
-        tell(SampleEvents.lost());
-        tell(SampleEvents.released());
+        publish(SampleEvents.won());
+        publish(SampleEvents.lost());
+        publish(SampleEvents.released());
         assertEquals(
                 List.of("stores-silent"),
                 run().getEvents().stream()
@@ -38,7 +38,7 @@ class RunTracesTest {
                         .toList());
     }
 
-    private void tell(CoordinatorEvent event) {
+    private void publish(CoordinatorEvent event) {
         traces.publish(event, false);
     }
 

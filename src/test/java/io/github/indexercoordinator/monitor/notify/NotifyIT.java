@@ -81,7 +81,7 @@ final class NotifyIT {
     @Test
     void unreadableLedgerOfARemovedJobIsNotRecovered() throws Exception {
         site.startRedis();
-        site.redis().ask("HSET", "{indexer_lock:broken}:ledger", "ledger", "{\"format\":99}");
+        site.redis().command("HSET", "{indexer_lock:broken}:ledger", "ledger", "{\"format\":99}");
         String jobs = "indexers: { broken: {} }\n";
         site.startNodes(sink.settings() + "redis: { uris: '" + site.redis().uri() + "' }\n" + jobs, "web1");
         eventually(

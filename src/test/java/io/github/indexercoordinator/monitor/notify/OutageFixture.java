@@ -254,7 +254,7 @@ abstract class OutageFixture {
         private void setDown(String names, boolean down) {
             for (String store : names(names)) {
                 Link link = requireNonNull(links.get(store));
-                link.locks.silent = down;
+                link.locks.unreachable = down;
                 link.records.down = down;
             }
             monitor.storesChanged();

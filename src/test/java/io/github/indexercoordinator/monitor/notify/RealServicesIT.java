@@ -91,7 +91,7 @@ final class RealServicesIT {
             eventually(
                     "web1 is the sender",
                     LIMIT,
-                    () -> site.redis().ask("KEYS", "*").contains("notify-sender"));
+                    () -> site.redis().command("KEYS", "*").contains("notify-sender"));
             startNode("web2", settings.replace("RELAY", postfix.uri()));
 
             assertThat(run(1, "trigger", "--wait", "feed")).contains("failed");

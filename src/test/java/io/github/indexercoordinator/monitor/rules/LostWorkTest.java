@@ -86,7 +86,7 @@ final class LostWorkTest {
         fleet.trigger("web1", "a", "t1");
         String restored = RestoredLedger.neutralize(fleet.store().ledger("a"), "production");
 
-        fleet.store().remembers("copy", new JsonObject(restored));
+        fleet.store().setLedger("copy", new JsonObject(restored));
         fleet.advanceSeconds(60);
 
         assertThat(shop.messages()).containsExactly("opened restored-run copy");
@@ -156,7 +156,7 @@ final class LostWorkTest {
         fleet.exit(1, 1);
         fleet.advanceSeconds(30);
 
-        fleet.store().remembers("a", snapshot);
+        fleet.store().setLedger("a", snapshot);
         fleet.advanceSeconds(300);
 
         assertThat(shop.messages()).containsExactly("opened failing a");

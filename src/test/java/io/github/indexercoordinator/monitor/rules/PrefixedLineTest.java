@@ -83,9 +83,9 @@ final class PrefixedLineTest {
         fleet.advanceSeconds(60 - fleet.wallClock().instant().getEpochSecond() % 60);
         shop.attempt("a", shop.slotCall()).exit(0);
         fleet.advanceSeconds(40);
-        fleet.store().silent = true;
+        fleet.store().unreachable = true;
         fleet.advanceSeconds(30);
-        fleet.store().silent = false;
+        fleet.store().unreachable = false;
         fleet.advanceSeconds(8);
         assertThat(shop.problems()).containsExactly("missed-run a");
 

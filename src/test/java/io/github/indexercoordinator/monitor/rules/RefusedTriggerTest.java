@@ -52,15 +52,15 @@ final class RefusedTriggerTest {
     @Test
     void runBetweenArrivalAndRefusalCoversATriggerWithoutAnId() throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, JOB);
-        fleet.store().silent = true;
+        fleet.store().unreachable = true;
         fleet.job("web1", "a").trigger(new Trigger("a", Optional.empty(), "redis"), decision -> {});
         fleet.advanceSeconds(1);
-        fleet.store().silent = false;
+        fleet.store().unreachable = false;
         fleet.trigger("web2", "a", "copy");
         fleet.exit(0, 0);
-        fleet.store().silent = true;
+        fleet.store().unreachable = true;
         fleet.advanceSeconds(5);
-        fleet.store().silent = false;
+        fleet.store().unreachable = false;
         fleet.advanceSeconds(60);
 
         assertThat(fleet.published("skipped", "reason")).containsExactly("unavailable");
@@ -73,12 +73,12 @@ final class RefusedTriggerTest {
         ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: { whenBusy: " + whenBusy + " } }");
         fleet.trigger("web2", "a", "earlier");
         fleet.advanceSeconds(1);
-        fleet.store().silent = true;
+        fleet.store().unreachable = true;
         fleet.job("web1", "a").trigger(new Trigger("a", Optional.of("new"), "test"), decision -> {});
         fleet.advanceSeconds(1);
         fleet.exit(0, 0);
         fleet.advanceSeconds(24);
-        fleet.store().silent = false;
+        fleet.store().unreachable = false;
         fleet.advanceSeconds(60);
 
         assertThat(fleet.published("skipped", "reason")).containsExactly("unavailable");
@@ -147,9 +147,9 @@ final class RefusedTriggerTest {
     void droppedRunIsNotifiedFifteenMinutesAfterTheOutageHasEnded(int furtherSeconds) throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, JOB);
         refuse("slot");
-        fleet.store().silent = true;
+        fleet.store().unreachable = true;
         fleet.advanceSeconds(furtherSeconds);
-        fleet.store().silent = false;
+        fleet.store().unreachable = false;
 
         fleet.advanceSeconds(14 * 60);
         assertThat(shop.messages()).doesNotContain("opened missed-run a");
@@ -166,9 +166,9 @@ final class RefusedTriggerTest {
         ObservedFleet shop = new ObservedFleet(fleet, JOB);
         refuse("slot");
         fleet.advanceSeconds(12 * 60);
-        fleet.store().silent = true;
+        fleet.store().unreachable = true;
         fleet.advanceSeconds(20);
-        fleet.store().silent = false;
+        fleet.store().unreachable = false;
         fleet.advanceSeconds(3 * 60);
 
         assertThat(shop.messages()).containsExactly("opened missed-run a");
@@ -202,10 +202,10 @@ final class RefusedTriggerTest {
     }
 
     private void refuse(String id) {
-        fleet.store().silent = true;
+        fleet.store().unreachable = true;
         fleet.job("web1", "a").trigger(new Trigger("a", Optional.of(id), "test"), decision -> {});
         fleet.advanceSeconds(25);
-        fleet.store().silent = false;
+        fleet.store().unreachable = false;
         assertThat(fleet.published("skipped", "reason")).last().isEqualTo("unavailable");
     }
 }

@@ -72,7 +72,7 @@ final class RemediesTest {
     void outageWarnsAgainstRestartingANode() throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, "jobs: { a: {} }");
         fleet.advanceSeconds(10);
-        fleet.store().silent = true;
+        fleet.store().unreachable = true;
 
         assertThat(remedy(shop, "store-down mysql")).contains("Restarting a node loses its waiting slots");
     }

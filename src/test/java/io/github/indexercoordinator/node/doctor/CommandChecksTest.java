@@ -29,7 +29,7 @@ final class CommandChecksTest {
     @Test
     void executableProgramInTheJobsDirectoryPassesTheCheck() throws Exception {
         program("rwxr-xr-x");
-        Finding finding = look(ME, "bin/magento");
+        Finding finding = check(ME, "bin/magento");
         assertEquals(Grade.OK, finding.grade(), finding::toString);
         assertTrue(finding.what().contains("price, stock"), finding::toString);
     }
@@ -37,28 +37,28 @@ final class CommandChecksTest {
     @Test
     void programWithoutExecutePermissionIsAProblem() throws Exception {
         program("rw-r--r--");
-        assertEquals(Grade.PROBLEM, look(ME, "bin/magento").grade());
+        assertEquals(Grade.PROBLEM, check(ME, "bin/magento").grade());
     }
 
     @Test
     void programOfAnotherOwnerIsAWarningUnlessRootOwnsIt() throws Exception {
         program("rwxr-xr-x");
         if (ME.equals("root")) {
-            assertEquals(Grade.OK, look("somebody-else", "bin/magento").grade());
+            assertEquals(Grade.OK, check("somebody-else", "bin/magento").grade());
             Files.setAttribute(root.resolve("bin/magento"), "unix:uid", 65534);
         }
-        assertEquals(Grade.WARNING, look("somebody-else", "bin/magento").grade());
+        assertEquals(Grade.WARNING, check("somebody-else", "bin/magento").grade());
     }
 
     @Test
     void aMissingProgramIsAProblem() {
-        assertEquals(Grade.PROBLEM, look(ME, "bin/magento").grade());
-        assertEquals(Grade.PROBLEM, look(ME, "no-such-program-anywhere").grade());
+        assertEquals(Grade.PROBLEM, check(ME, "bin/magento").grade());
+        assertEquals(Grade.PROBLEM, check(ME, "no-such-program-anywhere").grade());
     }
 
     @Test
     void ownerOfAProgramOnThePathIsNotChecked() {
-        assertEquals(Grade.OK, look("somebody-else", "sh").grade());
+        assertEquals(Grade.OK, check("somebody-else", "sh").grade());
     }
 
     @Test
@@ -85,7 +85,7 @@ final class CommandChecksTest {
     void windowsLineEndingsInAScriptAreAProblem() throws Exception {
         program("rwxr-xr-x");
         Files.writeString(root.resolve("bin/magento"), "#!/bin/sh\r\n");
-        Finding finding = look(ME, "bin/magento");
+        Finding finding = check(ME, "bin/magento");
         assertThat(finding.grade()).isEqualTo(Grade.PROBLEM);
         assertThat(finding.what()).contains("CRLF");
     }
@@ -118,7 +118,7 @@ final class CommandChecksTest {
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString(permissions));
     }
 
-    private Finding look(String user, String program) {
+    private Finding check(String user, String program) {
         List<Finding> findings = new CommandChecks("/usr/bin:/bin", user)
                 .of(List.of(indexer("price", root, program), indexer("stock", root, program)));
         assertEquals(1, findings.size());

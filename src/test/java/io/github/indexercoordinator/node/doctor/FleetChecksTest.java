@@ -34,8 +34,8 @@ final class FleetChecksTest {
         "1.9.0,2.0.0,false"
     })
     void compatibleVersionsDifferByAtMostOneMinorVersion(String one, String other, boolean neighbours) {
-        assertEquals(neighbours, Versions.neighbours(one, other));
-        assertEquals(neighbours, Versions.neighbours(other, one));
+        assertEquals(neighbours, Versions.areAdjacent(one, other));
+        assertEquals(neighbours, Versions.areAdjacent(other, one));
     }
 
     @ParameterizedTest

@@ -41,8 +41,8 @@ final class RedisChecksTest {
         "aof_last_write_status:ok, aof_last_write_status:err, PROBLEM, could not write",
         "aof_enabled:1, '', WARNING, cannot check persistence",
     })
-    void unhealthyInfoValueIsReportedWithAdvice(String healthy, String ill, Grade grade, String words) {
-        List<Finding> troubles = troubles(HEALTHY.replace(healthy, ill));
+    void unhealthyInfoValueIsReportedWithAdvice(String healthy, String unhealthy, Grade grade, String words) {
+        List<Finding> troubles = troubles(HEALTHY.replace(healthy, unhealthy));
         assertEquals(1, troubles.size(), troubles::toString);
         assertEquals(grade, troubles.get(0).grade());
         assertTrue(troubles.get(0).what().contains(words), troubles::toString);

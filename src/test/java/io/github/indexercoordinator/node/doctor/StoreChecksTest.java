@@ -20,7 +20,8 @@ final class StoreChecksTest {
     @ParameterizedTest
     @CsvSource({"READONLY,PROBLEM", "NOPERM,PROBLEM", "'',SILENT", "WRONGPASS,SILENT"})
     void readOnlyOrNoPermissionErrorIsAProblemRatherThanAnOutage(String code, Grade grade) {
-        Finding finding = StoreChecks.silence("redis", new LinkFailure(Kind.REFUSED, code, "no"), "it says no");
+        Finding finding =
+                StoreChecks.connectionFailure("redis", new LinkFailure(Kind.REFUSED, code, "no"), "it says no");
         assertEquals(grade, finding.grade());
         assertFalse(finding.advice().isEmpty());
     }
@@ -33,21 +34,22 @@ final class StoreChecksTest {
         "redis,OOM,OOM command not allowed when used memory > maxmemory,free memory"
     })
     void adviceMatchesTheStoresErrorCode(String store, String code, String why, String advice) {
-        Finding finding = StoreChecks.silence(store, new LinkFailure(Kind.REFUSED, code, why), why);
+        Finding finding = StoreChecks.connectionFailure(store, new LinkFailure(Kind.REFUSED, code, why), why);
         assertTrue(finding.advice().startsWith(advice), finding.advice());
     }
 
     @ParameterizedTest
     @CsvSource({"redis,redis.uris", "mysql,mysql.uri"})
     void unknownHostPointsToTheSetting(String store, String setting) {
-        Finding finding = StoreChecks.silence(store, LinkFailures.unknownHost(), "any text");
+        Finding finding = StoreChecks.connectionFailure(store, LinkFailures.unknownHost(), "any text");
         assertEquals("correct the name in " + setting, finding.advice());
     }
 
     @ParameterizedTest
     @CsvSource({"redis,redis.tls.ca", "mysql,mysql.tls.ca"})
     void anUntrustedCertificatePointsToTheCa(String store, String setting) {
-        Finding finding = StoreChecks.silence(store, new LinkFailure(Kind.FAULT, "TLS", "untrusted"), "any text");
+        Finding finding =
+                StoreChecks.connectionFailure(store, new LinkFailure(Kind.FAULT, "TLS", "untrusted"), "any text");
         assertTrue(finding.advice().contains(setting), finding.advice());
     }
 

@@ -58,7 +58,7 @@ class CancelRoutesTest {
 
     @Test
     void cancellationDuringAStoreOutageReturns503() throws IOException {
-        node.locks.silent = true;
+        node.locks.unreachable = true;
 
         assertThat(http.send("POST", PATH, "", TOKEN).status()).isEqualTo(503);
     }
@@ -107,7 +107,7 @@ class CancelRoutesTest {
 
     @Test
     void pendingRetryIsDropped() throws IOException {
-        node.locks.remembers("stock", new JsonObject(FAILED_WITH_RETRY));
+        node.locks.setLedger("stock", new JsonObject(FAILED_WITH_RETRY));
         assertThat(job("none").getBoolean("retryPending")).isTrue();
 
         assertThat(cancel())
@@ -120,7 +120,7 @@ class CancelRoutesTest {
     @ParameterizedTest
     @ValueSource(strings = {"shell:42", WEB2})
     void externalProgramOrDeploymentKeepsItsLock(String owner) throws IOException {
-        node.locks.held("stock", owner, LEASE);
+        node.locks.setLock("stock", owner, LEASE);
 
         JsonObject result = cancel();
         String message = result.getString("message");

@@ -8,7 +8,7 @@ import io.github.indexercoordinator.EmbeddedNode;
 import io.github.indexercoordinator.compatibility.TestStores;
 import io.github.indexercoordinator.compatibility.TestStores.Setup;
 import io.github.indexercoordinator.testing.CoordinatorProcess;
-import io.github.indexercoordinator.testing.DocumentedRights;
+import io.github.indexercoordinator.testing.DocumentedRedisAcl;
 import io.github.indexercoordinator.testing.FaultProxy;
 import io.github.indexercoordinator.testing.RedisProcess;
 import io.vertx.core.Vertx;
@@ -55,7 +55,7 @@ final class EventCompletenessIT {
 
     EventCompletenessIT(@TempDir Path folder) throws IOException {
         this.folder = folder;
-        List<String> acl = List.of(DocumentedRights.read());
+        List<String> acl = List.of(DocumentedRedisAcl.read());
         List<String> options = new ArrayList<>(List.of("--dir", folder.toString(), "--user"));
         options.addAll(acl.subList(2, acl.size()));
         redis = new RedisProcess(options.toArray(String[]::new));
@@ -103,7 +103,7 @@ final class EventCompletenessIT {
         web1.stop();
         moreSettings = "history: { keep: 10s }\n";
         web1.start();
-        redis.ask("CONFIG", "SET", "stream-node-max-entries", "1");
+        redis.command("CONFIG", "SET", "stream-node-max-entries", "1");
         web1.run("trimmed");
         SseSubscriber connected = web1.subscribe("");
         web1.run("received");
@@ -170,9 +170,9 @@ final class EventCompletenessIT {
     void refusedEventsAreAGapForConnectedAndResumedSubscribers() throws Exception {
         String position = positionAfterARun();
         SseSubscriber connected = web1.subscribe("");
-        redis.ask("CONFIG", "SET", "maxmemory", "1");
+        redis.command("CONFIG", "SET", "maxmemory", "1");
         web2.run("refused");
-        redis.ask("CONFIG", "SET", "maxmemory", "0");
+        redis.command("CONFIG", "SET", "maxmemory", "0");
 
         assertThat(connected.namesUntil(GAP)).endsWith(GAP);
         assertGapOnResume(position);
@@ -184,7 +184,7 @@ final class EventCompletenessIT {
         String position = positionAfterARun();
         web2.stop();
         web1.stop();
-        redis.ask("SAVE");
+        redis.command("SAVE");
         web2.start();
         web2.run("lost");
         web2.stop();

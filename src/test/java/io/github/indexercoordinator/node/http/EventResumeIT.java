@@ -8,7 +8,7 @@ import io.github.indexercoordinator.EmbeddedNode;
 import io.github.indexercoordinator.compatibility.TestStores;
 import io.github.indexercoordinator.compatibility.TestStores.Setup;
 import io.github.indexercoordinator.store.records.SharedRecords;
-import io.github.indexercoordinator.testing.DocumentedRights;
+import io.github.indexercoordinator.testing.DocumentedRedisAcl;
 import io.github.indexercoordinator.testing.RedisCluster;
 import io.github.indexercoordinator.testing.RedisGroup;
 import io.github.indexercoordinator.testing.RedisProcess;
@@ -97,7 +97,7 @@ final class EventResumeIT {
                 RedisProcess third = new RedisProcess().start()) {
             eventually(
                     "the servers are older than the TTL",
-                    () -> third.ask("INFO", "server").matches("(?s).*uptime_in_seconds:\\d\\d.*"));
+                    () -> third.command("INFO", "server").matches("(?s).*uptime_in_seconds:\\d\\d.*"));
             assertReplayAfterRestart("""
                     redis: { topology: redlock, uris: ['%s', '%s', '%s'] }
                     lock: { ttl: 9s, heartbeat: 1s, killGrace: 1s }
@@ -179,7 +179,7 @@ final class EventResumeIT {
         while (!events.contains("released two")) {
             events.addAll(before.names(1));
         }
-        stores.redis().tell("XTRIM", "indexer:history", "MAXLEN", 1);
+        stores.redis().command("XTRIM", "indexer:history", "MAXLEN", 1);
 
         assertThat(node.subscribe(lastId).names(2)).containsExactly("gap expired", "released two");
         assertThat(node.subscribe("1-0").names(2)).containsExactly("gap expired", "released two");
@@ -210,7 +210,7 @@ final class EventResumeIT {
 
     private void append(int events) throws Exception {
         stores.redis()
-                .tell(
+                .command(
                         "EVAL",
                         APPEND,
                         3,
@@ -223,7 +223,7 @@ final class EventResumeIT {
     private String storeSettings(Setup setup) throws Exception {
         String yaml = stores.yaml(setup).replace("redis://", "redis://coordinator:pw@");
         if (setup != Setup.MEMORY) {
-            assertThat(stores.redisServer().ask(DocumentedRights.read())).isEqualTo("OK");
+            assertThat(stores.redisServer().command(DocumentedRedisAcl.read())).isEqualTo("OK");
         }
         return yaml;
     }

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 @ExtendWith(VertxExtension.class)
 class EventRoutesTest {
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
     private static final EventJson JSON = new EventJson("web1");
 
     private final List<Socket> sockets = new ArrayList<>();
@@ -107,12 +107,12 @@ class EventRoutesTest {
 
     @Test
     void outputTailIsStreamedOnlyWithTheToken() throws IOException {
-        Reader stranger = read("/api/events");
+        Reader anonymous = read("/api/events");
         Reader trusted = read("/api/events", "Authorization: Bearer " + TestNode.TOKEN);
 
         node.recent.addReceived(new JsonObject().put("event", "released").put("outputTail", "s3cret"));
 
-        assertEquals("data: {\"event\":\"released\",\"outputTail\":null}", stranger.line("data: "));
+        assertEquals("data: {\"event\":\"released\",\"outputTail\":null}", anonymous.line("data: "));
         assertEquals("data: {\"event\":\"released\",\"outputTail\":\"s3cret\"}", trusted.line("data: "));
     }
 
@@ -147,15 +147,15 @@ class EventRoutesTest {
     @Tag("gate")
     void subscriberThatDoesNotReadIsDropped() throws IOException {
         Reader reader = read("/api/events");
-        int told = 40_000;
+        int published = 40_000;
         // The kernel may be configured with a receive buffer large enough for all the events.
         sockets.get(0).setReceiveBufferSize(16 * 1024);
 
-        for (int i = 0; i < told; i++) {
+        for (int i = 0; i < published; i++) {
             node.recent.publish(SampleEvents.won(), true);
         }
 
-        assertTrue(reader.countUntilEnd("data: ") < told);
+        assertTrue(reader.countUntilEnd("data: ") < published);
     }
 
     @Test
@@ -179,7 +179,7 @@ class EventRoutesTest {
                         .getBytes(StandardCharsets.UTF_8));
         Reader reader = new Reader(
                 new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8)),
-                System.nanoTime() + PATIENCE_NANOS);
+                System.nanoTime() + TIMEOUT_NANOS);
         reader.line("retry: ");
         return reader;
     }

@@ -40,7 +40,7 @@ class IndexerRoutesTest {
 
     @Test
     void triggerIdParameterReportsWhetherItsRunIsDone() throws IOException {
-        node.locks.remembers("stock", LAST);
+        node.locks.setLedger("stock", LAST);
         assertEquals(
                 true,
                 new JsonObject(http.get("/api/indexers/stock?triggerId=t+1").body()).getValue("done"));
@@ -76,8 +76,8 @@ class IndexerRoutesTest {
 
     @Test
     void externalLockWithoutExpiryShowsNoNodeOrRemainingTime() throws IOException {
-        node.locks.held("stock", "tok", Duration.ofSeconds(41));
-        node.locks.endless = true;
+        node.locks.setLock("stock", "tok", Duration.ofSeconds(41));
+        node.locks.locksHaveNoTtl = true;
 
         JsonObject stock = stock();
 
@@ -88,7 +88,7 @@ class IndexerRoutesTest {
 
     @Test
     void aFreeLockShowsTheLastRun() throws IOException {
-        node.locks.remembers("stock", LAST);
+        node.locks.setLedger("stock", LAST);
 
         JsonObject stock = stock();
 
@@ -105,7 +105,7 @@ class IndexerRoutesTest {
 
     @Test
     void unreachableStoreIsNotMistakenForAFreeLock() throws IOException {
-        node.locks.silent = true;
+        node.locks.unreachable = true;
 
         JsonObject stock = stock();
 

@@ -38,13 +38,13 @@ class LockRoutesTest {
         assertEquals("web2", answer.getString("holder"));
         assertEquals(40_000, answer.getInteger("remainingMs"));
         assertEquals(false, answer.getBoolean("free"));
-        LockRevoked told = (LockRevoked) node.events.get(0);
-        assertEquals("http@127.0.0.1", told.by());
+        LockRevoked published = (LockRevoked) node.events.get(0);
+        assertEquals("http@127.0.0.1", published.by());
     }
 
     @Test
     void externalProgramsLockIsDeleted() throws IOException {
-        node.locks.held("stock", "shell:42", Duration.ofSeconds(40));
+        node.locks.setLock("stock", "shell:42", Duration.ofSeconds(40));
         assertEquals(true, deleted("/api/locks/stock").getBoolean("free"));
         assertEquals("", node.locks.owner("stock"));
     }
@@ -85,7 +85,7 @@ class LockRoutesTest {
     @Test
     void lockDeletionReturns404ForAnUnknownJobAnd503InAnOutage() throws IOException {
         assertEquals(404, http.send("DELETE", "/api/locks/stok", "", TOKEN).status());
-        node.locks.silent = true;
+        node.locks.unreachable = true;
         assertEquals(503, http.send("DELETE", "/api/locks/stock", "", TOKEN).status());
     }
 

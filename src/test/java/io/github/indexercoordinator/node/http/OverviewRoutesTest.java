@@ -76,16 +76,16 @@ class OverviewRoutesTest {
     @Test
     void lockReadsAreCachedUntilAnEventInvalidatesThem() throws IOException {
         get("/api/locks");
-        int once = node.locks.asked.get();
+        int once = node.locks.requests.get();
         get("/api/locks");
-        assertEquals(once, node.locks.asked.get());
+        assertEquals(once, node.locks.requests.get());
 
-        node.locks.held("price", "a-script", Duration.ofMinutes(1));
-        node.locks.held("group.catalog", "a-script", Duration.ofMinutes(1));
-        node.locks.held("stock", "a-script", Duration.ofMinutes(1));
+        node.locks.setLock("price", "a-script", Duration.ofMinutes(1));
+        node.locks.setLock("group.catalog", "a-script", Duration.ofMinutes(1));
+        node.locks.setLock("stock", "a-script", Duration.ofMinutes(1));
         node.invalidator.onEvent(SampleEvents.won());
         JsonObject afterEvent = get("/api/locks");
-        assertThat(node.locks.asked).hasValue(once + 1);
+        assertThat(node.locks.requests).hasValue(once + 1);
         assertThat(named(afterEvent.getJsonArray("locks"), "price").getBoolean("held"))
                 .isTrue();
         assertThat(afterEvent.getJsonArray("groups").getJsonObject(0).getBoolean("held"))
@@ -95,13 +95,13 @@ class OverviewRoutesTest {
 
         node.invalidator.onEvent(new StoreDown(TestNode.NOW, "redis", "connection refused"));
         assertThat(lock("stock").getBoolean("held")).isTrue();
-        assertThat(node.locks.asked).hasValue(once + 2);
+        assertThat(node.locks.requests).hasValue(once + 2);
     }
 
     @Test
     void pauseIsShownAlthoughAnotherReaderHasJustCachedTheJob() throws IOException {
         assertThat(node.ledgers.refresh(List.of("price")).succeeded()).isTrue();
-        node.locks.remembers("price", JsonObject.of("pause", 1, "pausedUntil", Long.MAX_VALUE / 2));
+        node.locks.setLedger("price", JsonObject.of("pause", 1, "pausedUntil", Long.MAX_VALUE / 2));
 
         assertThat(lock("price").getJsonObject("paused")).isNotNull();
     }
@@ -109,7 +109,7 @@ class OverviewRoutesTest {
     @Test
     void sharedReadShowsItsAgeAndIsRepeatedAfterASecond() throws IOException {
         get("/api/locks");
-        node.locks.held("price", "a-script", Duration.ofMinutes(1));
+        node.locks.setLock("price", "a-script", Duration.ofMinutes(1));
 
         node.uptime = Duration.ofMillis(900);
         assertThat(lock("price").getMap()).containsEntry("held", false).containsEntry("ageMs", 900);
@@ -120,7 +120,7 @@ class OverviewRoutesTest {
     @Test
     void lockIsUnknownWhileNoStoreResponds() throws IOException {
         get("/api/locks");
-        node.locks.silent = true;
+        node.locks.unreachable = true;
         node.uptime = Duration.ofSeconds(1);
 
         assertThat(lock("price").getMap())

@@ -177,7 +177,7 @@ class PauseRoutesTest {
     @Test
     void resumeReportsADroppedTrigger() throws IOException {
         assertThat(resume().getMap()).containsEntry("missedAt", null);
-        node.locks.remembers("stock", new JsonObject("""
+        node.locks.setLedger("stock", new JsonObject("""
                 {"fields": {"dropped": {"fence": 1, "value": {"at": 1796054400000}}}}
                 """));
 

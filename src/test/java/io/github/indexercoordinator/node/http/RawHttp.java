@@ -13,7 +13,7 @@ import java.util.Locale;
  * closes the connection.
  */
 final class RawHttp {
-    private static final int PATIENCE_MS = 20_000;
+    private static final int TIMEOUT_MS = 20_000;
 
     private final InetAddress address;
     private final int port;
@@ -55,7 +55,7 @@ final class RawHttp {
     /** Opens a connection without sending anything. */
     Socket connect() throws IOException {
         Socket socket = new Socket(address, port);
-        socket.setSoTimeout(PATIENCE_MS);
+        socket.setSoTimeout(TIMEOUT_MS);
         return socket;
     }
 

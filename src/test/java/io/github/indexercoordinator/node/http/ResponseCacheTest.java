@@ -16,16 +16,16 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(VertxExtension.class)
 class ResponseCacheTest {
     private final Promise<String> answer = Promise.promise();
-    private final AtomicInteger made = new AtomicInteger();
+    private final AtomicInteger computations = new AtomicInteger();
 
     @Test
     void concurrentRequestsForTheSameKeyShareOneResponse(Vertx vertx) {
         ResponseCache<String> shared = new ResponseCache<>(vertx);
 
-        assertSame(shared.get("24h", this::make), shared.get("24h", this::make));
-        assertEquals(1, made.get());
-        assertSame(answer.future(), shared.get("1h", this::make));
-        assertEquals(2, made.get());
+        assertSame(shared.get("24h", this::compute), shared.get("24h", this::compute));
+        assertEquals(1, computations.get());
+        assertSame(answer.future(), shared.get("1h", this::compute));
+        assertEquals(2, computations.get());
     }
 
     @Test
@@ -34,8 +34,8 @@ class ResponseCacheTest {
         answer.complete("old");
 
         eventually("made again", () -> {
-            assertEquals("old", shared.get("24h", this::make).result());
-            return made.get() > 1;
+            assertEquals("old", shared.get("24h", this::compute).result());
+            return computations.get() > 1;
         });
     }
 
@@ -44,14 +44,14 @@ class ResponseCacheTest {
         ResponseCache<String> shared = new ResponseCache<>(vertx, 1);
 
         for (String key : List.of("24h", "7d", "24h", "7d")) {
-            assertSame(answer.future(), shared.get(key, this::make));
+            assertSame(answer.future(), shared.get(key, this::compute));
         }
 
-        assertEquals(3, made.get());
+        assertEquals(3, computations.get());
     }
 
-    private Future<String> make() {
-        made.incrementAndGet();
+    private Future<String> compute() {
+        computations.incrementAndGet();
         return answer.future();
     }
 }

@@ -81,12 +81,12 @@ final class TestNode implements Readiness {
     }
 
     /** Starts the server, and returns a client for it. */
-    RawHttp start(String host, Duration patience) throws TimeoutException {
+    RawHttp start(String host, Duration requestTimeout) throws TimeoutException {
         HttpVerticle server = new HttpVerticle(
                 new HttpSettings(host, 0, Secret.NONE, publicUrl),
                 new Secret(TOKEN),
                 TestKeys.inMemory(),
-                patience,
+                requestTimeout,
                 routes());
         deployment = vertx.deployVerticle(server).await(20, SECONDS);
         return new RawHttp(server.port());

@@ -49,13 +49,13 @@ class TokenFileTest {
     void firstStartCreatesATokenFileThatOnlyItsOwnerCanRead() throws IOException {
         TokenFile file = new TokenFile(folder.resolve("state/http-token"));
 
-        Secret made = file.readOrCreate(random);
+        Secret created = file.readOrCreate(random);
 
-        assertEquals(43, made.value().length());
+        assertEquals(43, created.value().length());
         assertEquals("rw-------", permissions(file.path()));
         assertEquals("rwx------", permissions(folder.resolve("state")));
-        assertEquals(made, file.readOrCreate(random));
-        assertEquals(made, file.read());
+        assertEquals(created, file.readOrCreate(random));
+        assertEquals(created, file.read());
     }
 
     @Test

@@ -16,20 +16,20 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(180)
 final class ContainerClientsIT extends DoorSite {
     private static final String KEY = "app_lock:report";
-    private static final String TERMS = "lock: { ttl: 600s, heartbeat: 500ms, killGrace: 1s }";
+    private static final String LOCK_SETTINGS = "lock: { ttl: 600s, heartbeat: 500ms, killGrace: 1s }";
     private static final String CONTAINER = "exec unshare --map-current-user --pid --kill-child ";
 
     @ParameterizedTest
     @ValueSource(strings = {"python", "shell"})
     void lockSurvivesNodeRestartsAndEndsWithItsClient(String language) throws Exception {
         assumeTrue(shell(CONTAINER + "true").waitFor() == 0, "needs PID namespaces");
-        CoordinatorProcess node = node("web1", TERMS);
+        CoordinatorProcess node = node("web1", LOCK_SETTINGS);
         Process holder = client(language);
         assertThat(say(holder, "")).isEqualTo("True");
-        String owner = probe.tell("get", KEY);
+        String owner = probe.command("get", KEY);
 
         node.close();
-        node = node("web1", TERMS);
+        node = node("web1", LOCK_SETTINGS);
         awaitRenewal();
         assertThat(say(client(language), ""))
                 .as("a client with the same process id")
@@ -37,21 +37,21 @@ final class ContainerClientsIT extends DoorSite {
         assertThat(say(holder, "")).as("the holder after reconnecting").isEqualTo("True");
 
         node.close();
-        node("web1", TERMS);
+        node("web1", LOCK_SETTINGS);
         for (int renewals = 0; renewals < 4; renewals++) {
             awaitRenewal();
         }
-        assertThat(probe.tell("get", KEY)).isEqualTo(owner);
+        assertThat(probe.command("get", KEY)).isEqualTo(owner);
         holder.destroyForcibly();
-        eventually("the lock is free", () -> probe.tell("get", KEY).equals("null"));
+        eventually("the lock is free", () -> probe.command("get", KEY).equals("null"));
         eventually(
                 "no lifeline is left",
                 () -> folder.resolve("web1-lifelines").toFile().list().length == 0);
     }
 
     private void awaitRenewal() throws Exception {
-        probe.tell("pexpire", KEY, 300_000);
-        eventually("the lease is renewed", () -> Long.parseLong(probe.tell("pttl", KEY)) > 300_000);
+        probe.command("pexpire", KEY, 300_000);
+        eventually("the lease is renewed", () -> Long.parseLong(probe.command("pttl", KEY)) > 300_000);
     }
 
     /** Starts a client that tries to acquire the lock once for each line of input. */

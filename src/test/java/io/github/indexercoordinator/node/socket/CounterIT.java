@@ -31,7 +31,7 @@ final class CounterIT extends DoorSite {
     /** The append-only file of Redis. It is in the temporary directory, where Redis runs. */
     private static final String LOG = "counter-" + ProcessHandle.current().pid() + ".aof";
 
-    private static final String TERMS = "lock: { ttl: 4s, heartbeat: 500ms, killGrace: 100ms }";
+    private static final String LOCK_SETTINGS = "lock: { ttl: 4s, heartbeat: 500ms, killGrace: 100ms }";
 
     private final Random random = new Random(7);
     private final List<CoordinatorProcess> nodes = new ArrayList<>();
@@ -57,7 +57,7 @@ final class CounterIT extends DoorSite {
     @Test
     void lockStaysExclusiveWhileProgramsNodesAndRedisAreKilled() throws Exception {
         for (int i = 1; i <= NODES; i++) {
-            nodes.add(node("web" + i, TERMS));
+            nodes.add(node("web" + i, LOCK_SETTINGS));
         }
         List<Process> all = new ArrayList<>();
         for (int i = 0; i < PROGRAMS; i++) {
@@ -77,7 +77,7 @@ final class CounterIT extends DoorSite {
             } else {
                 int one = random.nextInt(NODES);
                 nodes.get(one).close();
-                nodes.set(one, node("web" + (1 + one), TERMS));
+                nodes.set(one, node("web" + (1 + one), LOCK_SETTINGS));
             }
         }
         List<String> numbers = numbers();

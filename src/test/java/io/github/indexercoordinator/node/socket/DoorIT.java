@@ -39,11 +39,11 @@ final class DoorIT extends DoorSite {
         node("web1", LONG);
         Process program = program(language);
         assertEquals("True", say(program, "lock"));
-        assertTrue(probe.tell("get", KEY).startsWith("web1:"));
+        assertTrue(probe.command("get", KEY).startsWith("web1:"));
         assertEquals("True", say(program, "held"));
         program.destroyForcibly();
-        eventually("the lock is free", () -> probe.tell("get", KEY).equals("null"));
-        assertEquals("null", probe.tell("get", "app_lock:report"));
+        eventually("the lock is free", () -> probe.command("get", KEY).equals("null"));
+        assertEquals("null", probe.command("get", "app_lock:report"));
     }
 
     @ParameterizedTest
@@ -53,17 +53,17 @@ final class DoorIT extends DoorSite {
         CoordinatorProcess node = node("web1", LONG);
         Process program = program(language);
         assertEquals("True", say(program, "lock"));
-        String owner = probe.tell("get", KEY);
+        String owner = probe.command("get", KEY);
         node.close();
         assertEquals("True", say(program, "held"), "while no node responds");
 
         CoordinatorProcess second = node("web1", LONG);
         assertEquals("True", say(program, "held"));
-        assertEquals(owner, probe.tell("get", KEY));
+        assertEquals(owner, probe.command("get", KEY));
         eventually("the crash is reported", () -> (second.out() + second.err()).contains("after a crash"));
         second.signal("TERM");
         assertEquals(0, second.exitCode());
-        assertEquals(owner, probe.tell("get", KEY));
+        assertEquals(owner, probe.command("get", KEY));
         String log = second.out() + second.err();
         assertThat(log.lines().filter(line -> line.contains("level=warn") && !line.contains("run as root")))
                 .singleElement()
@@ -72,7 +72,7 @@ final class DoorIT extends DoorSite {
 
         node("web1", LONG);
         program.destroyForcibly();
-        eventually("the lock is free", () -> probe.tell("get", KEY).equals("null"));
+        eventually("the lock is free", () -> probe.command("get", KEY).equals("null"));
         assertEquals("interrupted", probe.outcome("price"), "the program was killed before it unlocked");
     }
 
@@ -81,16 +81,16 @@ final class DoorIT extends DoorSite {
         CoordinatorProcess node = node("web1", LONG);
         Process program = program("python");
         assertEquals("True", say(program, "lock"));
-        String owner = probe.tell("get", KEY);
+        String owner = probe.command("get", KEY);
         node.close();
         redis.freeze();
         node("web1", LONG);
         try (Program other = new Program(socket("web1"))) {
-            assertEquals("silent no lock store responds", other.ask("lock 0 other"), "after two seconds");
+            assertEquals("silent no lock store responds", other.request("lock 0 other"), "after two seconds");
         }
         redis.thaw();
         eventually("it is renewed", () -> say(program, "held").equals("True"));
-        assertEquals(owner, probe.tell("get", KEY));
+        assertEquals(owner, probe.command("get", KEY));
     }
 
     @Test
@@ -102,7 +102,7 @@ final class DoorIT extends DoorSite {
         program.destroyForcibly().onExit().join();
         node("web1", SHORT);
         try (Program next = new Program(socket("web1"))) {
-            assertTrue(String.valueOf(next.ask("lock 0 price")).startsWith("no price is held by web1"));
+            assertTrue(String.valueOf(next.request("lock 0 price")).startsWith("no price is held by web1"));
         }
         assertEquals(List.of(), List.of(folder.resolve("web1-holds").toFile().list()));
     }
@@ -116,11 +116,11 @@ final class DoorIT extends DoorSite {
         assertEquals("True", say(program, "lock"));
         node.signal("STOP");
         try (Program other = new Program(socket("web2"))) {
-            assertTrue(String.valueOf(other.ask("lock 20 price")).startsWith("ok "));
+            assertTrue(String.valueOf(other.request("lock 20 price")).startsWith("ok "));
             assertEquals("False", say(program, "held"));
             node.signal("CONT");
             assertEquals("False", say(program, "held"));
-            assertTrue(String.valueOf(other.ask("held")).startsWith("ok "));
+            assertTrue(String.valueOf(other.request("held")).startsWith("ok "));
         }
     }
 
@@ -133,9 +133,9 @@ final class DoorIT extends DoorSite {
         long child = Long.parseLong(out.readLine());
         script.destroyForcibly().onExit().join();
         try (Program other = new Program(socket("web1"))) {
-            assertTrue(String.valueOf(other.ask("lock 0 price")).startsWith("no price is held by web1"));
+            assertTrue(String.valueOf(other.request("lock 0 price")).startsWith("no price is held by web1"));
             Signal.send("KILL", child);
-            assertTrue(String.valueOf(other.ask("lock 20 price")).startsWith("ok "));
+            assertTrue(String.valueOf(other.request("lock 20 price")).startsWith("ok "));
         }
     }
 
@@ -143,13 +143,13 @@ final class DoorIT extends DoorSite {
     void socketLockExcludesExecAndRuns() throws Exception {
         node("web1", LONG);
         try (Program program = new Program(socket("web1"))) {
-            assertTrue(String.valueOf(program.ask("lock 0 price stock")).startsWith("ok "));
+            assertTrue(String.valueOf(program.request("lock 0 price stock")).startsWith("ok "));
             CoordinatorProcess exec =
                     command("-c", folder.resolve("web1.yaml").toString(), "exec", "stock", "--", "true");
             assertEquals(75, exec.exitCode(), exec.err());
-            assertTrue(String.valueOf(program.ask("trigger 0 price")).contains("\"event\":\"queued\""));
+            assertTrue(String.valueOf(program.request("trigger 0 price")).contains("\"event\":\"queued\""));
             assertFalse(Files.exists(folder.resolve("ran-price")));
-            assertEquals("ok", program.ask("unlock"));
+            assertEquals("ok", program.request("unlock"));
             eventually("it runs", () -> Files.exists(folder.resolve("ran-price")));
         }
     }
@@ -158,12 +158,12 @@ final class DoorIT extends DoorSite {
     void operatorCanReleaseANamedSocketLock() throws Exception {
         node("web1", LONG);
         try (Program program = new Program(socket("web1"))) {
-            assertTrue(String.valueOf(program.ask("lock 0 report")).startsWith("ok "));
+            assertTrue(String.valueOf(program.request("lock 0 report")).startsWith("ok "));
             CoordinatorProcess release = command(
                     "-c", folder.resolve("web1.yaml").toString(), "release", "app_lock:report", "--force", "--now");
             assertEquals(0, release.exitCode(), release.err());
             try (Program other = new Program(socket("web1"))) {
-                assertTrue(String.valueOf(other.ask("lock 0 report")).startsWith("ok "));
+                assertTrue(String.valueOf(other.request("lock 0 report")).startsWith("ok "));
             }
         }
     }
@@ -198,8 +198,8 @@ final class DoorIT extends DoorSite {
                     Program other = new Program(socket("web1"))) {
                 eventually(
                         "it has it",
-                        () -> String.valueOf(program.ask("lock 5 price")).startsWith("ok "));
-                assertTrue(String.valueOf(other.ask("lock 0 price")).startsWith("no price is held by web1"));
+                        () -> String.valueOf(program.request("lock 5 price")).startsWith("ok "));
+                assertTrue(String.valueOf(other.request("lock 0 price")).startsWith("no price is held by web1"));
             }
         }
     }
@@ -219,7 +219,7 @@ final class DoorIT extends DoorSite {
         assertEquals(NO_JAVA, withoutJava(script, "exec", "price", "ssh db -- ls"), "no command, but two dashes");
         assertEquals(NO_JAVA, withoutJava(script, "exec", "prise", "--", "true"), "Java is to say what is wrong");
         try (Program other = new Program(socket("web1"))) {
-            assertTrue(String.valueOf(other.ask("lock 0 group.catalog")).startsWith("ok "));
+            assertTrue(String.valueOf(other.request("lock 0 group.catalog")).startsWith("ok "));
             assertEquals(HELD, withoutJava(script, "exec", "-q", "price", "--", "true"));
             assertEquals(HELD, withoutJava(script, "exec", "--group=catalog", "--", "true"));
         }
@@ -227,7 +227,7 @@ final class DoorIT extends DoorSite {
         assertEquals(NO_JAVA, withoutJava(script, "exec", "price", "--", "true"), "a frozen node is not waited for");
         node.signal("CONT");
         try (Program other = new Program(socket("web1"))) {
-            assertTrue(String.valueOf(other.ask("lock 5 price")).startsWith("ok "), "nobody has it who has gone");
+            assertTrue(String.valueOf(other.request("lock 5 price")).startsWith("ok "), "nobody has it who has gone");
         }
     }
 

@@ -189,9 +189,9 @@ final class DoorVerticleTest {
             try (Program program = connect()) {
                 assertTrue(ask(program, "lock 0 a b").startsWith("ok "));
                 assertTrue(ask(other, "lock 0.3 b").startsWith("no "));
-                other.say("lock 20 b");
+                other.send("lock 20 b");
             }
-            assertTrue(String.valueOf(other.hear()).startsWith("ok "));
+            assertTrue(String.valueOf(other.receive()).startsWith("ok "));
         }
     }
 
@@ -200,8 +200,8 @@ final class DoorVerticleTest {
         try (Program program = connect()) {
             assertTrue(ask(program, "lock 0 price").startsWith("ok "));
             try (Program impatient = connect()) {
-                impatient.say("lock 60 price");
-                impatient.say("lock 60 stock");
+                impatient.send("lock 60 price");
+                impatient.send("lock 60 stock");
                 assertTrue(ask(program, "status price").startsWith("ok {\"held\":true"));
             }
             assertEquals("ok", ask(program, "unlock"));
@@ -254,15 +254,15 @@ final class DoorVerticleTest {
     @Test
     void overlongLineOrTooManyPendingLinesCloseTheConnection() throws Exception {
         try (Program program = connect()) {
-            assertNull(program.ask("x".repeat(Limits.DOOR_LINE_BYTES + 1)));
+            assertNull(program.request("x".repeat(Limits.DOOR_LINE_BYTES + 1)));
         }
         try (Program holder = connect();
                 Program program = connect()) {
             assertTrue(ask(holder, "lock 0 price").startsWith("ok "));
             for (int i = 0; i < Limits.DOOR_LINES; i++) {
-                program.say("lock 60 price");
+                program.send("lock 60 price");
             }
-            assertNull(program.ask("held"));
+            assertNull(program.request("held"));
         }
     }
 
@@ -274,7 +274,7 @@ final class DoorVerticleTest {
             for (int i = 0; i < Limits.DOOR_CONNECTIONS; i++) {
                 flood.add(connect());
             }
-            assertNull(flood.get(0).hear());
+            assertNull(flood.get(0).receive());
             assertEquals("no", ask(flood.get(flood.size() - 1), "held"));
             assertTrue(ask(holder, "held").startsWith("ok "));
         } finally {
@@ -297,7 +297,7 @@ final class DoorVerticleTest {
     }
 
     private static String ask(Program program, String line) throws IOException {
-        return String.valueOf(program.ask(line));
+        return String.valueOf(program.request(line));
     }
 
     @Test

@@ -46,7 +46,7 @@ final class ExecCallIT extends DoorSite {
         assertEquals("typed\n" + folder.toRealPath() + "\n0\n1\n2\n", text(exec));
         assertEquals("price\n", new String(exec.getErrorStream().readAllBytes(), StandardCharsets.UTF_8));
         assertEquals(3, exec.waitFor());
-        assertEquals("null", probe.tell("get", KEY));
+        assertEquals("null", probe.command("get", KEY));
         assertEquals("failed", probe.outcome("price"));
     }
 
@@ -62,10 +62,10 @@ final class ExecCallIT extends DoorSite {
     void lostLockStopsTheExecCommand() throws Exception {
         node("web1", LONG);
         Process exec = sleeping(NONE, ":");
-        probe.tell("set", KEY, "thief", "px", 600_000);
+        probe.command("set", KEY, "thief", "px", 600_000);
         assertEquals(LOST, exec.waitFor());
         assertTrue(text(exec.errorReader()).contains("price: the lease is lost (taken)"));
-        assertEquals("thief", probe.tell("get", KEY));
+        assertEquals("thief", probe.command("get", KEY));
     }
 
     @Test
@@ -84,30 +84,30 @@ final class ExecCallIT extends DoorSite {
         CoordinatorProcess node =
                 node("web1", "lock: { ttl: 30s, heartbeat: 1s, killGrace: 500ms }"); // the JVM needs time to start
         Process exec = sleeping(JAVA, "trap 'exit 5' TERM");
-        String owner = probe.tell("get", KEY);
+        String owner = probe.command("get", KEY);
         node.signal("TERM");
         assertEquals(0, node.exitCode());
-        long old = Long.parseLong(probe.tell("pttl", KEY));
-        eventually("somebody else renews", () -> Long.parseLong(probe.tell("pttl", KEY)) > old);
-        assertEquals(owner, probe.tell("get", KEY));
+        long old = Long.parseLong(probe.command("pttl", KEY));
+        eventually("somebody else renews", () -> Long.parseLong(probe.command("pttl", KEY)) > old);
+        assertEquals(owner, probe.command("get", KEY));
         Signal.send("TERM", exec.pid());
         assertEquals(5, exec.waitFor());
-        eventually("it is free", () -> probe.tell("get", KEY).equals("null"));
+        eventually("it is free", () -> probe.command("get", KEY).equals("null"));
     }
 
     @Test
     void restartedNodeResumesRenewingAnExecsLock() throws Exception {
         CoordinatorProcess node = node("web1", LONG);
         Process exec = sleeping(NONE, "trap 'exit 5' TERM");
-        String owner = probe.tell("get", KEY);
+        String owner = probe.command("get", KEY);
         node.close();
-        long old = Long.parseLong(probe.tell("pttl", KEY));
+        long old = Long.parseLong(probe.command("pttl", KEY));
         node("web1", LONG);
-        eventually("it renews", () -> Long.parseLong(probe.tell("pttl", KEY)) > old);
-        assertEquals(owner, probe.tell("get", KEY));
+        eventually("it renews", () -> Long.parseLong(probe.command("pttl", KEY)) > old);
+        assertEquals(owner, probe.command("get", KEY));
         Signal.send("TERM", exec.pid());
         assertEquals(5, exec.waitFor());
-        assertEquals("null", probe.tell("get", KEY));
+        assertEquals("null", probe.command("get", KEY));
     }
 
     @Test
@@ -118,14 +118,14 @@ final class ExecCallIT extends DoorSite {
         Signal.send("TERM", exec.pid());
         node("web1", LONG);
         assertEquals(5, exec.waitFor());
-        assertEquals("null", probe.tell("get", KEY));
+        assertEquals("null", probe.command("get", KEY));
     }
 
     @Test
     void execOfAMissingProgramExitsWith127() throws Exception {
         node("web1", LONG);
         assertEquals(127, withoutJava(install(), "exec", "price", "--", "/no/such/program"));
-        assertEquals("null", probe.tell("get", KEY));
+        assertEquals("null", probe.command("get", KEY));
     }
 
     @Test
@@ -155,7 +155,7 @@ final class ExecCallIT extends DoorSite {
         killGuard(exec);
         assertEquals(KILLED, exec.waitFor());
         assertEquals(Optional.empty(), LocalProcess.of(left));
-        assertEquals("null", probe.tell("get", KEY));
+        assertEquals("null", probe.command("get", KEY));
     }
 
     @Test
@@ -163,7 +163,7 @@ final class ExecCallIT extends DoorSite {
         node("web1", LONG);
         Process exec = sleeping(NONE, "(trap '' TERM; while :; do sleep 0.05; done) & echo $! >left");
         long left = Long.parseLong(Files.readString(folder.resolve("left")).strip());
-        probe.tell("set", KEY, "thief", "px", 600_000);
+        probe.command("set", KEY, "thief", "px", 600_000);
         assertTrue(exec.errorReader().readLine().contains("the lease is lost"));
         killGuard(exec);
         assertEquals(LOST, exec.waitFor());
@@ -177,7 +177,7 @@ final class ExecCallIT extends DoorSite {
         long command =
                 Long.parseLong(Files.readString(folder.resolve("command")).strip());
         Signal.send("STOP", exec.pid());
-        eventually("it is free", () -> probe.tell("get", KEY).equals("null"));
+        eventually("it is free", () -> probe.command("get", KEY).equals("null"));
         assertEquals(Optional.empty(), LocalProcess.of(command), "before the lock");
         Signal.send("CONT", exec.pid());
         assertEquals(LOST, exec.waitFor());

@@ -138,7 +138,8 @@ final class ExecCaptureIT {
                 for (int renewal = 0; renewal < 3; renewal++) {
                     AtomicLong before = new AtomicLong(Long.MAX_VALUE);
                     eventually("the lease is renewed", () -> {
-                        long left = requireNonNull(probe.ask("pttl", key)).toLong();
+                        long left =
+                                requireNonNull(probe.rawCommand("pttl", key)).toLong();
                         return left > before.getAndSet(left);
                     });
                 }

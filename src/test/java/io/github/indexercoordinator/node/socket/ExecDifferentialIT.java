@@ -171,12 +171,12 @@ final class ExecDifferentialIT extends DoorSite {
     }
 
     private Observed runJob(String job, String setup) throws Exception {
-        redis.ask("DEL", "indexer:history");
+        redis.command("DEL", "indexer:history");
         assertThat(run(setup + "../indexer-coordinator trigger -q " + job)).isEqualTo(new Observed(0, ""));
         Matcher exitCode = Pattern.compile("\"exitCode\":(\\d+)").matcher("");
         eventually(
                 "the job has run",
-                () -> exitCode.reset(redis.ask("XRANGE", "indexer:history", "-", "+"))
+                () -> exitCode.reset(redis.command("XRANGE", "indexer:history", "-", "+"))
                         .find());
         return new Observed(
                 Integer.parseInt(exitCode.group(1)),

@@ -83,10 +83,10 @@ final class FirstConnectionIT {
     void refusedPasswordFailsEveryKindOfCallWithoutWaiting() throws Exception {
         try (RedisProcess redis = new RedisProcess().start();
                 SlotSite site = redisSite("redis://jobs:secret@127.0.0.1:" + redis.port())) {
-            assertThat(redis.ask("acl", "setuser", "jobs", "on", ">secret", "~*", "&*", "+@all"))
+            assertThat(redis.command("acl", "setuser", "jobs", "on", ">secret", "~*", "&*", "+@all"))
                     .contains("OK");
             site.startNode("web1");
-            assertThat(redis.ask("acl", "deluser", "jobs")).contains("1");
+            assertThat(redis.command("acl", "deluser", "jobs")).contains("1");
 
             for (String form : List.of("late", "--all", "--slot --capture late", "--slot late")) {
                 assertFailsWithoutWaiting(site.exec("web2", "--wait " + form, "true"));
@@ -173,7 +173,7 @@ final class FirstConnectionIT {
                         redis: { uris: ["%s"] }
                         mysql: { uri: "mysqls://test@127.0.0.1:%d/mysql", required: false }
                         """.formatted(redis.uri(), withoutTls.port()))) {
-            assertThat(redis.ask("set", "indexer_lock:group.g", "a script")).contains("OK");
+            assertThat(redis.command("set", "indexer_lock:group.g", "a script")).contains("OK");
 
             assertThat(Exit.of(site.exec("web1", "--slot --wait=15s sibling", "true"))
                             .code())

@@ -48,14 +48,14 @@ final class LeasedWorkContractIT extends DoorSite {
     void holderRenewsWhenTheStoreReconnectsAndReleasesAtTheEnd(HolderKind kind) throws Exception {
         startNode(RARE_HEARTBEATS);
         Process caller = begin(kind, WORK);
-        String owner = redis.ask("GET", KEY);
+        String owner = redis.command("GET", KEY);
         assertThat(owner).startsWith("web1:");
         redis.kill();
         redis.start();
-        eventually("the lock is restored", () -> redis.ask("GET", KEY).equals(owner));
+        eventually("the lock is restored", () -> redis.command("GET", KEY).equals(owner));
         Files.createFile(folder.resolve("finish"));
         assertThat(released()).contains("\"outcome\":\"succeeded\"").doesNotContain("killedChildren");
-        assertThat(redis.ask("EXISTS", KEY)).isEqualTo("0");
+        assertThat(redis.command("EXISTS", KEY)).isEqualTo("0");
         assertThat(caller.waitFor()).isZero();
     }
 
@@ -66,9 +66,9 @@ final class LeasedWorkContractIT extends DoorSite {
         Process caller = begin(
                 kind,
                 kind == HolderKind.SOCKET_LOCK ? "touch started; while door held; do sleep 0.05; done; exit 76" : WORK);
-        redis.ask("SET", KEY, "other");
+        redis.command("SET", KEY, "other");
         assertThat(released()).contains("\"outcome\":\"lock-lost\"");
-        assertThat(redis.ask("GET", KEY)).isEqualTo("other");
+        assertThat(redis.command("GET", KEY)).isEqualTo("other");
         assertThat(caller.waitFor()).isEqualTo(kind == HolderKind.JOB ? 0 : 76);
     }
 
@@ -90,7 +90,7 @@ final class LeasedWorkContractIT extends DoorSite {
         assumeTrue(shell("command -v mariadb").waitFor() == 0, "needs the MariaDB client");
         try (MariadbProcess mariadb = new MariadbProcess().start();
                 MysqlProbe mysql = new MysqlProbe(vertx, mariadb.uri("shop"))) {
-            mysql.tell("CREATE TABLE work (n INT) ENGINE=InnoDB");
+            mysql.query("CREATE TABLE work (n INT) ENGINE=InnoDB");
             String client =
                     "mariadb --no-defaults -utest -h127.0.0.1 -P%d shop -e '%s'".formatted(mariadb.port(), STATEMENT);
             CoordinatorProcess node = startNode(RARE_HEARTBEATS + "\nmysql: { uri: \"" + mariadb.uri("shop") + "\" }");
@@ -123,10 +123,10 @@ final class LeasedWorkContractIT extends DoorSite {
     void noExecPathBypassesTheWaitAfterARedisRestart() throws Exception {
         startNode(RARE_HEARTBEATS);
         try (Program client = new Program(socket("web1"))) {
-            assertThat(client.ask("lock 10 report")).startsWith("ok ");
+            assertThat(client.request("lock 10 report")).startsWith("ok ");
             redis.kill();
             redis.start();
-            eventually("the node has seen the restart", () -> !"no".equals(client.ask("recovering price")));
+            eventually("the node has seen the restart", () -> !"no".equals(client.request("recovering price")));
         }
         for (String option : List.of("-q", "--wait=1s")) {
             Process exec = call(
@@ -181,6 +181,6 @@ final class LeasedWorkContractIT extends DoorSite {
     }
 
     private String history() throws IOException {
-        return redis.ask("XRANGE", "indexer:history", "-", "+");
+        return redis.command("XRANGE", "indexer:history", "-", "+");
     }
 }

@@ -244,7 +244,7 @@ final class MagentoLocksIT extends DoorSite {
         program.destroyForcibly();
         node.close();
         eventually("it is free", () -> say(other, "lock CRON_a 5").equals("true"));
-        assertTrue(probe.tell("get", "app_lock:CRON_a").startsWith("web2:"));
+        assertTrue(probe.command("get", "app_lock:CRON_a").startsWith("web2:"));
     }
 
     private Process php(String node, String... more) throws IOException {

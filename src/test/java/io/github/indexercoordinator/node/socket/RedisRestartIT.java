@@ -30,15 +30,15 @@ final class RedisRestartIT extends DoorSite {
         CoordinatorProcess direct = command("-c", "direct.yaml", "exec", "direct", "--", "cat");
         try (Program holder = new Program(socket("web1"));
                 Program late = new Program(socket("web1"))) {
-            assertThat(holder.ask("lock 10 report")).startsWith("ok");
+            assertThat(holder.request("lock 10 report")).startsWith("ok");
             eventually("all three hold their locks", this::allHeld);
 
             redis.kill();
             redis.start();
 
             eventually("all three have renewed", this::allHeld);
-            assertThat(holder.ask("held")).startsWith("ok");
-            assertThat(late.ask("lock 0 other")).startsWith("silent").contains("Redis has restarted");
+            assertThat(holder.request("held")).startsWith("ok");
+            assertThat(late.request("lock 0 other")).startsWith("silent").contains("Redis has restarted");
             relayed.getOutputStream().close();
             direct.type("");
             assertThat(relayed.waitFor()).isZero();
@@ -55,7 +55,7 @@ final class RedisRestartIT extends DoorSite {
     }
 
     private boolean allHeld() throws IOException {
-        return redis.ask("EXISTS", "app_lock:report", "indexer_lock:price", "indexer_lock:direct")
+        return redis.command("EXISTS", "app_lock:report", "indexer_lock:price", "indexer_lock:direct")
                 .equals("3");
     }
 }

@@ -149,13 +149,13 @@ final class SlotOutageIT {
     }
 
     private Duration uptimeOfRedis() throws Exception {
-        String seconds = redis.ask("INFO", "server").replaceFirst("(?s).*uptime_in_seconds:(\\d+).*", "$1");
+        String seconds = redis.command("INFO", "server").replaceFirst("(?s).*uptime_in_seconds:(\\d+).*", "$1");
         return Duration.ofSeconds(Long.parseLong(seconds));
     }
 
     @Test
     void jvmThatHasWaitedStillConnectsIfInfoIsForbidden() throws Exception {
-        assertThat(redis.ask("acl", "setuser", "default", "-info")).contains("OK");
+        assertThat(redis.command("acl", "setuser", "default", "-info")).contains("OK");
         cutOffRedis();
         Process call = waiting(site.exec("web2", "--slot late", "echo ran"), false);
 

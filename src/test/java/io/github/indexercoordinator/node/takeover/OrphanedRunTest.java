@@ -49,8 +49,8 @@ final class OrphanedRunTest {
     OrphanedRunTest(@TempDir Path proc, @TempDir Path state) {
         this.proc = proc;
         this.state = state;
-        redis.held("dump", TOKEN, TTL);
-        mysql.held("dump", TOKEN, TTL);
+        redis.setLock("dump", TOKEN, TTL);
+        mysql.setLock("dump", TOKEN, TTL);
     }
 
     private RunRecord record(String obstacle) {
@@ -202,17 +202,17 @@ final class OrphanedRunTest {
     void runRecordOlderThanTheLastRenewalIsNotTrusted() {
         OrphanedRun run = orphan("");
         time.advance(Duration.ofSeconds(10));
-        redis.held("dump", TOKEN, TTL);
+        redis.setLock("dump", TOKEN, TTL);
         assertThat(frees(run)).isFalse();
     }
 
     @Test
     void orphanedLockIsFreedInAStoreThatRecoversLater() {
         OrphanedRun run = orphan("");
-        redis.silent = true;
+        redis.unreachable = true;
         assertThat(frees(run)).isFalse();
         assertThat(mysql.owner("dump")).isEmpty();
-        redis.silent = false;
+        redis.unreachable = false;
         assertThat(frees(run)).isTrue();
         assertThat(announced).hasSize(2);
     }
@@ -220,7 +220,7 @@ final class OrphanedRunTest {
     @Test
     void earlyTakeoverLeavesAnotherOwnersLockAlone() {
         redis.forget();
-        redis.held("dump", "web1:8:fedcba9876543210", TTL);
+        redis.setLock("dump", "web1:8:fedcba9876543210", TTL);
         assertThat(frees(orphan(""))).isFalse();
     }
 
@@ -254,7 +254,7 @@ final class OrphanedRunTest {
     @Test
     void orphanedLockOfACancelledRunIsFreed() {
         redis.forget();
-        redis.held("dump", OwnerToken.REVOKED + TOKEN, TTL);
+        redis.setLock("dump", OwnerToken.REVOKED + TOKEN, TTL);
         assertThat(frees(orphan(""))).isTrue();
         assertThat(mysql.owner("dump")).isEmpty();
     }

@@ -67,7 +67,7 @@ final class Connection implements LockStore, RecordStore {
 
     @Override
     public Future<View> read(List<String> names) {
-        return names.get(0).equals(PROBE) ? probe() : send(names.get(0), () -> store.look(names));
+        return names.get(0).equals(PROBE) ? probe() : send(names.get(0), () -> store.readLocks(names));
     }
 
     /**

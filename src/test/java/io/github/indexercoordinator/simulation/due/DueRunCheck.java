@@ -84,7 +84,7 @@ final class DueRunCheck {
     @CanIgnoreReturnValue
     Due add(String job, Cause cause, long at, String id) {
         Due due = new Due(job, cause, at, id);
-        world.tell("DUE %s", due);
+        world.trace("DUE %s", due);
         facts.count("due: " + cause.label);
         all.add(due);
         open.add(due);

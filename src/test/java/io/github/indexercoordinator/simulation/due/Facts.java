@@ -40,7 +40,7 @@ final class Facts {
 
     private void note(String what, Object detail) {
         if (noted.add(what)) {
-            world.tell("%s: %s", what, detail);
+            world.trace("%s: %s", what, detail);
             findings.note(what);
         }
     }

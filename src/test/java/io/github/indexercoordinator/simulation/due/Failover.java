@@ -47,7 +47,7 @@ final class Failover {
         }
         world.at(slot + 20 * SECOND + world.upTo(35 * SECOND), () -> {
             others.forEach(this::cut);
-            world.tell("STORE %s fails over, and loses its newest writes", store.name);
+            world.trace("STORE %s fails over, and loses its newest writes", store.name);
             history.facts.count("failovers");
             store.loadSnapshot();
             failoverAt = world.now();
@@ -68,7 +68,7 @@ final class Failover {
 
     private void cut(String machine) {
         if (store.cutOff(machine)) {
-            world.tell("LINK from %s to %s is cut", machine, store.name);
+            world.trace("LINK from %s to %s is cut", machine, store.name);
             onNode(machine, node -> node.storeChanged(store));
         }
     }
@@ -77,7 +77,7 @@ final class Failover {
     private void reconnect(String machine) {
         onNode(machine, node -> node.writesReconnected(store));
         world.after(world.upTo(READ_DELAY), () -> {
-            world.tell("LINK from %s to %s is back", machine, store.name);
+            world.trace("LINK from %s to %s is back", machine, store.name);
             store.reconnect(machine);
             onNode(machine, Node::storesChanged);
             onNode(machine, Node::checkFollowUps);

@@ -88,7 +88,7 @@ public final class History {
     }
 
     private void run() {
-        world.tell("%s history of:%n%s", healthy ? "healthy" : isLong ? "long" : "short", setup.yaml(false));
+        world.trace("%s history of:%n%s", healthy ? "healthy" : isLong ? "long" : "short", setup.yaml(false));
         if (healthy) {
             facts.count("healthy histories");
         }
@@ -213,7 +213,7 @@ public final class History {
     /** Adds a job to the file, and reloads one node after the other. */
     void addJob() {
         if (!jobAdded) {
-            world.tell("RELOAD with a new job");
+            world.trace("RELOAD with a new job");
             facts.count("reloads");
             jobAdded = true;
             long delay = 0;
@@ -246,7 +246,7 @@ public final class History {
     void startNode(int index) {
         Node previous = nodes.get(index);
         if (previous == null || !previous.host.isAlive()) {
-            world.tell("NODE %s starts", nodeName(index));
+            world.trace("NODE %s starts", nodeName(index));
             Node node = new Node(this, setup.configuration(nodeName(index), jobAdded));
             nodes.put(index, node);
             facts.nodeHosts.add(node.host);
@@ -260,7 +260,7 @@ public final class History {
         if (!node.isServing()) {
             return Future.failedFuture("already stopping or stopped");
         }
-        world.tell("NODE %s stops", node.host.name);
+        world.trace("NODE %s stops", node.host.name);
         facts.count("node stops");
         return node.stop(stopWait);
     }
@@ -271,7 +271,7 @@ public final class History {
     }
 
     void kill(Host host) {
-        world.tell("KILL %s", host.name);
+        world.trace("KILL %s", host.name);
         host.exit();
         facts.works.stream().filter(work -> work.host == host).forEach(Work::stop);
     }
@@ -311,7 +311,7 @@ public final class History {
 
     void answered(Host node, Trigger trigger, long sentAt, JsonObject decision) {
         if (decision.getString("event").equals("waiting")) {
-            world.tell("  %s lets %s of %s wait", node.name, trigger.id().orElseThrow(), trigger.job());
+            world.trace("  %s lets %s of %s wait", node.name, trigger.id().orElseThrow(), trigger.job());
             waitingSlots.waits(node, trigger, sentAt);
             return;
         }
@@ -332,7 +332,7 @@ public final class History {
 
     private void record(Host node, Trigger trigger, long sentAt, JsonObject decision) {
         String reason = decision.getString("reason", "");
-        world.tell(
+        world.trace(
                 "  %s answers %s of %s: %s %s",
                 node.name, trigger.id().orElse(trigger.source()), trigger.job(), decision.getString("event"), reason);
         facts.count("reply: " + decision.getString("event") + " " + reason);

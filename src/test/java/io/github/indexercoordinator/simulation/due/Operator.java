@@ -67,7 +67,7 @@ final class Operator {
     void pause(String job, Duration length) {
         locks.pause(job, new Pause.Order(length, "operator", ""))
                 .onSuccess(changed -> {
-                    world.tell("PAUSED %s for %s", job, length);
+                    world.trace("PAUSED %s for %s", job, length);
                     history.facts.count("pauses");
                     history.pauses.paused(job, length, changed.storeErrors().keySet());
                 })
@@ -77,7 +77,7 @@ final class Operator {
     void resume(String job) {
         locks.resume(job)
                 .onSuccess(changed -> {
-                    world.tell("RESUMED %s", job);
+                    world.trace("RESUMED %s", job);
                     history.pauses.paused(
                             job, Duration.ZERO, changed.storeErrors().keySet());
                 })
@@ -103,7 +103,7 @@ final class Operator {
     private void revoke(Holder holder) {
         revoker().revoke(holder, /* now= */ false, "operator").onSuccess(answer -> {
             if (answer.revocation() instanceof LockOperations.Revocation.Revoked) {
-                world.tell("REVOKED %s of %s", holder.ownerToken(), holder.name());
+                world.trace("REVOKED %s of %s", holder.ownerToken(), holder.name());
                 history.facts.count("revocations");
                 stopped(holder.ownerToken());
             }
@@ -122,7 +122,7 @@ final class Operator {
         new Canceller(locks, revoker(), missed -> Future.succeededFuture(false))
                 .cancel(job, "operator")
                 .onSuccess(result -> {
-                    world.tell("CANCELLED %s", job);
+                    world.trace("CANCELLED %s", job);
                     history.facts.count("cancellations");
                     result.stopped().ifPresent(answer -> stopped(answer.event().holderOwner()));
                     history.dueRuns.cancelled(job);
@@ -131,7 +131,7 @@ final class Operator {
                 .onFailure(cause -> {
                     if (cause instanceof LockOperations.UnconfirmedException) {
                         // The operator asked for it, and it takes effect once a node reads that server.
-                        world.tell("CANCELLED %s in a minority of the stores", job);
+                        world.trace("CANCELLED %s in a minority of the stores", job);
                         history.dueRuns.cancelled(job);
                         history.problems.cancelled(job);
                     }
@@ -170,7 +170,7 @@ final class Operator {
     }
 
     private void exec(Work.Kind kind, List<String> jobs, Exec.Order order, Script script) {
-        world.tell("EXEC %s %s %s", kind, jobs, script);
+        world.trace("EXEC %s %s %s", kind, jobs, script);
         Host host = new Host(world, shell.name, history.anyMachine());
         LockStores stores = history.stores.lockStores(host, Connection.Role.LOCKS);
         WorkHost workHost = new WorkHost(stores, Optional.empty(), host, host.clock(), world.random, host.context());
@@ -198,7 +198,7 @@ final class Operator {
         new Exec(order, workHost, new LedgerMemory(), host.wallClock(), host::newToken, workload)
                 .run()
                 .onComplete(result -> {
-                    world.tell("EXEC of %s ended: %s", jobs, result);
+                    world.trace("EXEC of %s ended: %s", jobs, result);
                     if (result.result() instanceof Exec.Result.Held) {
                         history.facts.count("execs that timed out while waiting");
                     }

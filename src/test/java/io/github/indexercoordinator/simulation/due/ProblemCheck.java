@@ -109,7 +109,7 @@ final class ProblemCheck {
                 namedRuns.add(problem.notes().runId());
             }
             if (before.putIfAbsent(problem.key(), startOf(problem)) == null) {
-                world.tell("PROBLEM on %s: %s: %s", node.name, problem.kind(), problem.summary());
+                world.trace("PROBLEM on %s: %s: %s", node.name, problem.kind(), problem.summary());
                 firstShown.putIfAbsent(problem.key(), startOf(problem));
                 everShown.add(new Sighting(node, problem.key()));
                 facts.count("problem: " + problem.kind());
@@ -118,7 +118,7 @@ final class ProblemCheck {
         }
         for (Problem.Key key : List.copyOf(before.keySet())) {
             if (report.isResolved(key)) {
-                world.tell("VANISHED on %s: %s", node.name, key);
+                world.trace("VANISHED on %s: %s", node.name, key);
                 long since = requireNonNull(before.remove(key));
                 if (!isReplaced(key, report)) {
                     checkRecovery(node, key, since, "vanished");
@@ -150,7 +150,7 @@ final class ProblemCheck {
     void sent(Host sender, RecordingNotifier.Message message) {
         Problem problem = message.problem();
         Problem.Key key = problem.key();
-        world.tell("MESSAGE %s: %s", message.resolved() ? "resolved" : "opened", key);
+        world.trace("MESSAGE %s: %s", message.resolved() ? "resolved" : "opened", key);
         facts.count("messages");
         if (healthy) {
             facts.fault("healthy fleet sent a message", key);

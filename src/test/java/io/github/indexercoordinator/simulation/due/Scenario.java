@@ -154,7 +154,7 @@ final class Scenario {
         Optional<String> id = Optional.of("t" + triggers++).filter(any -> history.isHealthy() || world.chance(0.7));
         boolean broadcast = history.setup.redis && world.chance(0.6);
         Trigger trigger = new Trigger(job, id, "test", broadcast);
-        world.tell("TRIGGER %s", trigger);
+        world.trace("TRIGGER %s", trigger);
         List<Node> nodes = history.liveNodes();
         if (broadcast) {
             nodes.stream()

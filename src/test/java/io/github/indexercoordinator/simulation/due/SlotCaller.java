@@ -65,7 +65,7 @@ final class SlotCaller implements Exec.Workload {
     }
 
     void run() {
-        world.tell("CALL %s of %s", call.slotId(), job);
+        world.trace("CALL %s of %s", call.slotId(), job);
         if (!history.isHealthy() && world.chance(0.2)) {
             host.after(world.upTo(20 * SECOND), () -> history.kill(host));
         }
@@ -82,7 +82,7 @@ final class SlotCaller implements Exec.Workload {
     }
 
     private void onResult(Exec.Result result) {
-        world.tell("  CALL %s of %s: %s", call.slotId(), job, result);
+        world.trace("  CALL %s of %s: %s", call.slotId(), job, result);
         boolean isDown = result.equals(new Exec.Result.Unanswered(Optional.empty()));
         boolean isInGrace = isDown && !waiting && world.now() < graceEndsAt;
         isLate |= isInGrace;

@@ -205,7 +205,7 @@ final class Store {
         return losses;
     }
 
-    Future<LockStore.View> look(List<String> names) {
+    Future<LockStore.View> readLocks(List<String> names) {
         return state == State.DOWN ? unavailable() : contents.locks.read(names);
     }
 
@@ -221,7 +221,7 @@ final class Store {
         LockStore.View view = contents.write(write);
         if (view.applied()) {
             if (!write.newLedger().equals(write.expectedLedger())) {
-                world.tell("      ledger of %s in %s: %s", write.names().get(0), name, write.newLedger());
+                world.trace("      ledger of %s in %s: %s", write.names().get(0), name, write.newLedger());
             }
             write.event().ifPresent(this::announce);
         }

@@ -62,10 +62,10 @@ final class StoreFaults {
         Store store = anyOf(stores.all);
         String machine = history.anyMachine();
         if (store.cutOff(machine)) {
-            world.tell("LINK from %s to %s is cut", machine, store.name);
+            world.trace("LINK from %s to %s is cut", machine, store.name);
             notifyNodes(store, List.of(machine));
             afterFault(length, () -> {
-                world.tell("LINK from %s to %s is back", machine, store.name);
+                world.trace("LINK from %s to %s is back", machine, store.name);
                 store.reconnect(machine);
                 notifyNodes(store, List.of(machine));
             });
@@ -80,7 +80,7 @@ final class StoreFaults {
     private void loseData(Store store) {
         boolean empty = world.chance(0.5);
         Runnable loss = () -> {
-            world.tell("STORE %s %s", store.name, empty ? "is empty" : "is back at its snapshot");
+            world.trace("STORE %s %s", store.name, empty ? "is empty" : "is back at its snapshot");
             history.facts.count(empty ? "stores emptied" : "snapshots loaded");
             if (empty) {
                 store.erase();
@@ -115,7 +115,7 @@ final class StoreFaults {
     }
 
     private void setState(Store store, Store.State state) {
-        world.tell("STORE %s %s", store.name, state);
+        world.trace("STORE %s %s", store.name, state);
         store.setState(state);
         notifyNodes(store, history.machines());
     }

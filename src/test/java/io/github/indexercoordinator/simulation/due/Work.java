@@ -74,7 +74,7 @@ final class Work implements GuardedProcess {
         this.token = token;
         term = first;
         startedAt = world.now();
-        world.tell("START %s", this);
+        world.trace("START %s", this);
         guard();
     }
 
@@ -112,7 +112,7 @@ final class Work implements GuardedProcess {
         if (isRunning()) {
             outcome = result;
             endedAt = world.now();
-            world.tell("END %s: %s", this, result);
+            world.trace("END %s: %s", this, result);
             exit.complete();
             int code = result == Outcome.KILLED ? 143 : result == Outcome.FAILED ? 1 : 0;
             host.after(0, () -> ending.complete(new Ending(code, completed())));

@@ -53,14 +53,14 @@ final class MysqlSessionsIT {
 
     private String uriOfUserWith(String grant, MariadbProcess server) throws Exception {
         try (MysqlProbe admin = new MysqlProbe(vertx, server.uri("shop"))) {
-            admin.tell("DROP USER IF EXISTS poor@'127.0.0.1'; CREATE USER poor@'127.0.0.1'");
-            admin.tell("GRANT " + grant + " TO poor@'127.0.0.1'");
+            admin.query("DROP USER IF EXISTS poor@'127.0.0.1'; CREATE USER poor@'127.0.0.1'");
+            admin.query("GRANT " + grant + " TO poor@'127.0.0.1'");
         }
         return server.uri("shop").replace("test@", "poor@");
     }
 
     private static Session sessionOf(MysqlProbe client) throws Exception {
-        return new Session(Long.parseLong(client.tell("SELECT CONNECTION_ID()")), client.tell(OWN_HOST));
+        return new Session(Long.parseLong(client.query("SELECT CONNECTION_ID()")), client.query(OWN_HOST));
     }
 
     private static InetSocketAddress addressOf(Session session) {
@@ -102,7 +102,7 @@ final class MysqlSessionsIT {
         assertThat(answer(sessions.kill(Set.of(new Session(session.id(), "127.0.0.1:1"))))
                         .sessions())
                 .isEmpty();
-        assertThat(other.tell("SELECT 1")).isEqualTo("1");
+        assertThat(other.query("SELECT 1")).isEqualTo("1");
     }
 
     /** This can happen after a restart of the server, when a later run gets the same session id and port. */
@@ -152,7 +152,7 @@ final class MysqlSessionsIT {
             client.destroyForcibly().waitFor();
         }
         String row = " FROM information_schema.PROCESSLIST WHERE INFO = '" + statement + "'";
-        return new Session(Long.parseLong(admin.tell("SELECT ID" + row)), admin.tell("SELECT HOST" + row));
+        return new Session(Long.parseLong(admin.query("SELECT ID" + row)), admin.query("SELECT HOST" + row));
     }
 
     @Test
@@ -198,7 +198,7 @@ final class MysqlSessionsIT {
             assertThat(answer(sessions.kill(command)).sessions()).isEqualTo(command);
             assertThat(log.messages(Level.WARN)).anyMatch(line -> line.contains("SYSTEM_USER"));
 
-            admin.tell("GRANT SYSTEM_USER ON *.* TO poor@'127.0.0.1'");
+            admin.query("GRANT SYSTEM_USER ON *.* TO poor@'127.0.0.1'");
             MysqlSessions granted = sessions(server.uri("shop").replace("test@", "poor@"), "");
             eventually(
                     "it is killed",
@@ -213,7 +213,7 @@ final class MysqlSessionsIT {
         try (MariadbProcess server = server(product).start()) {
             MysqlProbe admin = new MysqlProbe(vertx, server.uri("shop"));
             SlowTable table = new SlowTable(admin, 8_000);
-            admin.tell("CREATE PROCEDURE tidy() BEGIN PREPARE s FROM 'repair local table big'; EXECUTE s; END");
+            admin.query("CREATE PROCEDURE tidy() BEGIN PREPARE s FROM 'repair local table big'; EXECUTE s; END");
             MysqlSessions sessions = sessions(server.uri("shop"), "");
 
             for (String statement : List.of(
@@ -222,7 +222,7 @@ final class MysqlSessionsIT {
                     "ALTER TABLE big DISABLE KEYS; ALTER TABLE big ENABLE KEYS")) {
                 MysqlProbe client = new MysqlProbe(vertx, server.uri("shop"));
                 Session session = sessionOf(client);
-                var unused = vertx.executeBlocking(() -> client.tell(statement), false);
+                var unused = vertx.executeBlocking(() -> client.query(statement), false);
                 table.awaitRebuild();
 
                 Optional<Session> spared =
@@ -249,8 +249,8 @@ final class MysqlSessionsIT {
             Session busy = sessionOf(other);
             Session command = sessionOf(new MysqlProbe(vertx, server.uri("shop")));
             MysqlSessions sessions = sessions(server.uri("shop"), "");
-            other.tell("CREATE TABLE reviews (id INT); BEGIN; INSERT INTO reviews VALUES (1)");
-            var unused = vertx.executeBlocking(() -> other.tell("DO SLEEP(600), '😀'"), false);
+            other.query("CREATE TABLE reviews (id INT); BEGIN; INSERT INTO reviews VALUES (1)");
+            var unused = vertx.executeBlocking(() -> other.query("DO SLEEP(600), '😀'"), false);
             eventually("the statement runs", () -> answer(sessions.list()).getOrDefault(busy, false));
 
             assertThat(answer(sessions.list())).containsEntry(command, false);

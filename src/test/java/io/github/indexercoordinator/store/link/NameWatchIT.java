@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.config.TlsSettings;
 import io.github.indexercoordinator.store.link.RedisSubscription.Channel;
-import io.github.indexercoordinator.testing.DocumentedRights;
+import io.github.indexercoordinator.testing.DocumentedRedisAcl;
 import io.github.indexercoordinator.testing.MariadbProcess;
 import io.github.indexercoordinator.testing.MockServer;
 import io.github.indexercoordinator.testing.MovableName;
@@ -60,7 +60,7 @@ final class NameWatchIT {
     }
 
     private NameWatch watch(RedisProcess server) throws Exception {
-        server.ask(DocumentedRights.read());
+        server.command(DocumentedRedisAcl.read());
         RedisAddress address = RedisAddress.of(
                 "redis://coordinator:pw@" + MovableName.HOST + ":" + server.port() + "/3", TIMEOUT, "test");
         RedisLink link = new RedisLink(name.vertx(), address, new Random(1), LinkListener.NONE);
@@ -84,15 +84,15 @@ final class NameWatchIT {
         try (RedisProcess old = new RedisProcess().start();
                 RedisProcess other = new RedisProcess().start()) {
             NameWatch watch = watch(old);
-            other.ask(DocumentedRights.read());
+            other.command(DocumentedRedisAcl.read());
             other.follow(old);
             name.forward(old.port(), other.port());
             name.move();
             assertThat(check(watch)).isEmpty();
 
-            other.ask("REPLICAOF", "NO", "ONE");
+            other.command("REPLICAOF", "NO", "ONE");
             assertThat(check(watch)).contains(MOVE);
-            assertThat(other.ask("INFO", "keyspace")).doesNotContain("db3");
+            assertThat(other.command("INFO", "keyspace")).doesNotContain("db3");
 
             name.remove();
             for (int i = 0; i < 4; i++) {
@@ -109,8 +109,8 @@ final class NameWatchIT {
     void subscriptionIsCheckedDuringMessagesAndStaysUp(boolean isDifferentServer) throws Exception {
         try (RedisProcess old = new RedisProcess().start();
                 RedisProcess other = new RedisProcess().start()) {
-            old.ask(DocumentedRights.read());
-            other.ask(DocumentedRights.read());
+            old.command(DocumentedRedisAcl.read());
+            other.command(DocumentedRedisAcl.read());
             RedisAddress address = RedisAddress.of(
                     "redis://coordinator:pw@" + MovableName.HOST + ":" + old.port() + "/3", TIMEOUT, "test");
             Losses losses = new Losses();
@@ -124,7 +124,7 @@ final class NameWatchIT {
             name.move();
 
             for (int i = 0; i < 5; i++) {
-                old.ask("EVAL", "for i = 1, 5000 do redis.call('PUBLISH', 'indexer:trigger', 'x') end", "0");
+                old.command("EVAL", "for i = 1, 5000 do redis.call('PUBLISH', 'indexer:trigger', 'x') end", "0");
                 assertThat(check(watch).isPresent()).isEqualTo(isDifferentServer);
             }
 
@@ -156,7 +156,7 @@ final class NameWatchIT {
         try (RedisProcess old = new RedisProcess().start();
                 RedisProcess other = new RedisProcess().start()) {
             NameWatch watch = watch(old);
-            other.ask(DocumentedRights.read());
+            other.command(DocumentedRedisAcl.read());
             name.forward(old.port(), other.port());
             name.move();
             assertThat(check(watch)).contains(MOVE);
@@ -193,7 +193,7 @@ final class NameWatchIT {
             name.move();
             assertThat(check(watch)).isEmpty();
 
-            admin.tell("SET GLOBAL read_only = 0");
+            admin.query("SET GLOBAL read_only = 0");
             assertThat(check(watch)).contains(MOVE);
         }
     }

@@ -23,14 +23,14 @@ class PacedAcceptsIT {
     @Test
     void connectionsWaitInTheKernelWhileTheFirstIsHandled() throws Exception {
         Vertx vertx = PacedAccepts.vertx(new VertxOptions(), null);
-        CompletableFuture<Void> allAreThere = new CompletableFuture<>();
+        CompletableFuture<Void> allConnected = new CompletableFuture<>();
         CompletableFuture<Long> taken = new CompletableFuture<>();
         List<Socket> clients = new ArrayList<>();
         try {
             int port = vertx.createNetServer()
                     .connectHandler(first -> {
-                        allAreThere.join();
-                        taken.complete(taken(first.localAddress().port()));
+                        allConnected.join();
+                        taken.complete(acceptedSockets(first.localAddress().port()));
                     })
                     .listen(0, "127.0.0.1")
                     .await(20, TimeUnit.SECONDS)
@@ -38,7 +38,7 @@ class PacedAcceptsIT {
             for (int i = 0; i < CLIENTS; i++) {
                 clients.add(new Socket(InetAddress.getLoopbackAddress(), port));
             }
-            allAreThere.complete(null);
+            allConnected.complete(null);
             long most = taken.get(20, TimeUnit.SECONDS);
             assertTrue(most < CLIENTS / 6, () -> most + " were taken");
         } finally {
@@ -53,7 +53,7 @@ class PacedAcceptsIT {
      * Counts the sockets on the port that a process owns. The kernel shows no inode for a connection that has not been
      * accepted.
      */
-    private static long taken(int port) {
+    private static long acceptedSockets(int port) {
         String local = "0100007F:%04X".formatted(port);
         return Stream.of("tcp", "tcp6")
                 .flatMap(table -> lines(Path.of("/proc/net", table)))

@@ -50,13 +50,14 @@ class RedisErrorsTest {
 
     @Test
     void commonNetworkErrorsAreDescribedInPlainWords() {
-        assertEquals("no response within 2000 ms", words(new TimeoutException("Timeout 2000 (ms) fired")));
-        assertEquals("connection refused", words(new ConnectException("Connection refused: localhost/127.0.0.1:1")));
-        assertEquals("unknown host: redis9", words(new UnknownHostException("redis9")));
-        assertEquals("TimeoutException", words(new TimeoutException()));
+        assertEquals("no response within 2000 ms", messageOf(new TimeoutException("Timeout 2000 (ms) fired")));
+        assertEquals(
+                "connection refused", messageOf(new ConnectException("Connection refused: localhost/127.0.0.1:1")));
+        assertEquals("unknown host: redis9", messageOf(new UnknownHostException("redis9")));
+        assertEquals("TimeoutException", messageOf(new TimeoutException()));
     }
 
-    private static String words(Throwable cause) {
+    private static String messageOf(Throwable cause) {
         return String.valueOf(RedisErrors.of(new IOException(cause)).getMessage());
     }
 

@@ -16,11 +16,11 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 @ExtendWith(VertxExtension.class)
 class RedisLinkTest {
-    private final AtomicInteger asked = new AtomicInteger();
+    private final AtomicInteger lookups = new AtomicInteger();
     private Runnable moved = () -> {};
 
     /** A server whose address lookup never completes. */
-    private final class Moving implements RedisServer {
+    private final class UnresolvedServer implements RedisServer {
         @Override
         public String title() {
             return "a server";
@@ -38,7 +38,7 @@ class RedisLinkTest {
 
         @Override
         public Future<RedisAddress> locate(Vertx vertx) {
-            asked.incrementAndGet();
+            lookups.incrementAndGet();
             return Promise.<RedisAddress>promise().future();
         }
 
@@ -52,10 +52,10 @@ class RedisLinkTest {
     /** Otherwise, a faulty or malicious sentinel could crash every node. */
     @Test
     void floodOfMoveNoticesCausesOneAddressLookup(Vertx vertx) {
-        var unused = new RedisLink(vertx, new Moving(), new Random(1), LinkListener.NONE);
+        var unused = new RedisLink(vertx, new UnresolvedServer(), new Random(1), LinkListener.NONE);
         for (int i = 0; i < 1000; i++) {
             moved.run();
         }
-        assertTrue(asked.get() <= 2, () -> "it was asked " + asked + " times, once of them for the connection");
+        assertTrue(lookups.get() <= 2, () -> "it was asked " + lookups + " times, once of them for the connection");
     }
 }

@@ -47,7 +47,7 @@ class RedisRoleIT {
     /** Connects as a user with minimal permissions. */
     private RedisLink link(RedisProcess server) throws Exception {
         new RedisProbe(vertx, server.uri())
-                .tell("acl", "setuser", "node", "on", ">pw", "allkeys", "+ping", "+select", "+eval", "+set");
+                .command("acl", "setuser", "node", "on", ">pw", "allkeys", "+ping", "+select", "+eval", "+set");
         return closedWith(
                 vertx,
                 new RedisLink(
@@ -96,7 +96,7 @@ class RedisRoleIT {
         long begun = System.nanoTime();
         for (int i = 0; i < 5; i++) {
             eventually("connected", link::isUp);
-            probe.tell("client", "kill", "user", "node");
+            probe.command("client", "kill", "user", "node");
             eventually("lost", () -> !link.isUp());
         }
         eventually("connected", link::isUp);

@@ -62,8 +62,8 @@ class RedisSubscriptionIT {
         eventually("confirmed for the " + times + ". time", () -> recorder.count("confirmed") == times);
     }
 
-    private void heard(String channel, String message) throws Exception {
-        probe.tell("publish", channel, message);
+    private void assertReceives(String channel, String message) throws Exception {
+        probe.command("publish", channel, message);
         eventually("heard", () -> recorder.count(channel + " " + message) == 1);
     }
 
@@ -71,17 +71,17 @@ class RedisSubscriptionIT {
     void confirmedSubscriptionReceivesChannelAndPatternMessages() throws Exception {
         RedisSubscription subscription = subscribed();
         assertEquals(List.of("a", "1", "b", "1"), probe.list("pubsub", "numsub", "a", "b"));
-        heard("a", "one");
-        heard("events:lock-won:x", "two");
+        assertReceives("a", "one");
+        assertReceives("events:lock-won:x", "two");
         answer(subscription.close());
-        assertEquals(List.of("confirmed", "a one", "events:lock-won:x two"), recorder.told());
+        assertEquals(List.of("confirmed", "a one", "events:lock-won:x two"), recorder.events());
     }
 
     @Test
     void oversizedMessageIsDiscardedUnread() throws Exception {
         RedisSubscription subscription = subscribed();
-        probe.tell("publish", "a", "x".repeat(8 * 1024 * 1024));
-        heard("a", "y".repeat(LIMIT));
+        probe.command("publish", "a", "x".repeat(8 * 1024 * 1024));
+        assertReceives("a", "y".repeat(LIMIT));
         assertEquals(1, recorder.count("a of " + 8 * 1024 * 1024 + " bytes"));
         answer(subscription.close());
     }
@@ -89,10 +89,10 @@ class RedisSubscriptionIT {
     @Test
     void subscriptionIsRestoredAfterItsConnectionIsKilled() throws Exception {
         RedisSubscription subscription = subscribed();
-        probe.tell("client", "kill", "type", "pubsub");
+        probe.command("client", "kill", "type", "pubsub");
         confirmed(2);
-        heard("b", "after");
-        assertEquals("lost UNKNOWN", recorder.told().get(1));
+        assertReceives("b", "after");
+        assertEquals("lost UNKNOWN", recorder.events().get(1));
         answer(subscription.close());
     }
 
@@ -103,7 +103,7 @@ class RedisSubscriptionIT {
         eventually("lost", () -> !subscription.isConfirmed());
         redis.start();
         confirmed(2);
-        heard("a", "after");
+        assertReceives("a", "after");
         assertEquals(1, recorder.count("lost UNKNOWN"));
         answer(subscription.close());
     }
@@ -116,17 +116,17 @@ class RedisSubscriptionIT {
         eventually("lost", () -> !subscription.isConfirmed());
         redis.thaw();
         confirmed(2);
-        heard("a", "after");
+        assertReceives("a", "after");
         answer(subscription.close());
     }
 
     @Test
     void forbiddenChannelIsAFault() throws Exception {
-        probe.tell("acl", "setuser", "node", "on", ">pw", "+@all", "resetchannels", "&a");
+        probe.command("acl", "setuser", "node", "on", ">pw", "+@all", "resetchannels", "&a");
         RedisSubscription subscription = subscribe("redis://node:pw@127.0.0.1:" + redis.port());
         eventually("refused", () -> recorder.count("lost FAULTNOPERM") == 1);
         assertFalse(subscription.isConfirmed());
-        probe.tell("acl", "setuser", "node", "allchannels");
+        probe.command("acl", "setuser", "node", "allchannels");
         confirmed(1);
         answer(subscription.close());
     }
@@ -135,7 +135,7 @@ class RedisSubscriptionIT {
     void closedSubscriptionLeavesNoConnection() throws Exception {
         RedisSubscription subscription = subscribed();
         assertEquals(1, probe.connections(ROLE));
-        probe.tell("client", "kill", "type", "pubsub");
+        probe.command("client", "kill", "type", "pubsub");
         confirmed(2);
         answer(subscription.close());
         eventually("gone", () -> probe.connections(ROLE) == 0);

@@ -36,7 +36,7 @@ final class ServerRunIT {
     void onlyALogSyncedAtEveryWriteProvesThatDataWasKept(String log, String sync, boolean loss) throws Exception {
         try (RedisProcess redis = start("--appendonly", log, "--appendfsync", sync)) {
             assertThat(seesLoss(run)).isFalse();
-            redis.ask("SAVE");
+            redis.command("SAVE");
             redis.kill();
             redis.start();
             assertThat(seesLoss(run)).isEqualTo(loss);
@@ -60,7 +60,7 @@ final class ServerRunIT {
             assertThat(seesLoss(new ServerRun(true, "marker"))).isTrue();
             assertThat(seesLoss(run)).isFalse();
             assertThat(seesLoss(run)).as("after a reconnect").isFalse();
-            redis.ask("ACL", "SETUSER", "default", "-info");
+            redis.command("ACL", "SETUSER", "default", "-info");
             assertThat(seesLoss(run)).isFalse();
         }
     }

@@ -57,11 +57,11 @@ final class SubscriptionKeepAliveIT {
          * returns.
          */
         void receiveDuringKeepAlive(Callable<?> publish) throws Exception {
-            int events = recorder.told().size();
+            int events = recorder.events().size();
             network.holdRequests();
             awaitKeepAlive();
             publish.call();
-            eventually("the message has arrived", () -> recorder.told().size() > events);
+            eventually("the message has arrived", () -> recorder.events().size() > events);
         }
 
         void awaitKeepAlive() throws Exception {
@@ -76,7 +76,7 @@ final class SubscriptionKeepAliveIT {
             awaitKeepAlive();
 
             assertThat(subscription.isConfirmed()).isTrue();
-            assertThat(recorder.told()).containsOnlyOnce("confirmed");
+            assertThat(recorder.events()).containsOnlyOnce("confirmed");
         }
 
         @Override
@@ -89,7 +89,7 @@ final class SubscriptionKeepAliveIT {
     void messageDuringAKeepAliveKeepsTheSubscription() throws Exception {
         try (RedisProcess redis = new RedisProcess().start();
                 Subscriber subscriber = new Subscriber(redis.port(), "a", address -> address)) {
-            subscriber.assertSurvives(() -> redis.ask("PUBLISH", "a", "trigger"));
+            subscriber.assertSurvives(() -> redis.command("PUBLISH", "a", "trigger"));
         }
     }
 
@@ -102,10 +102,10 @@ final class SubscriptionKeepAliveIT {
                         "--cluster-config-file",
                         folder.resolve("nodes.conf").toString())
                 .start()) {
-            redis.ask("CLUSTER", "ADDSLOTS", redis.ask("CLUSTER", "KEYSLOT", "key"));
+            redis.command("CLUSTER", "ADDSLOTS", redis.command("CLUSTER", "KEYSLOT", "key"));
             try (Subscriber subscriber =
                     new Subscriber(redis.port(), "a", node -> new ClusterSlot(List.of(node), "key"))) {
-                subscriber.assertSurvives(() -> redis.ask("PUBLISH", "a", "trigger"));
+                subscriber.assertSurvives(() -> redis.command("PUBLISH", "a", "trigger"));
             }
         }
     }
@@ -118,7 +118,7 @@ final class SubscriptionKeepAliveIT {
             int port = URI.create(group.firstSentinel()).getPort();
             try (RespConnection sentinel = new RespConnection(port);
                     Subscriber subscriber = new Subscriber(port, "+set", address -> address)) {
-                subscriber.assertSurvives(() -> sentinel.ask("SENTINEL", "SET", RedisGroup.NAME, "quorum", "2"));
+                subscriber.assertSurvives(() -> sentinel.command("SENTINEL", "SET", RedisGroup.NAME, "quorum", "2"));
             }
         }
     }
@@ -140,8 +140,8 @@ final class SubscriptionKeepAliveIT {
     void replyThatFollowsAMessageStillRevealsADemotion() throws Exception {
         try (RedisProcess redis = new RedisProcess().start();
                 Subscriber subscriber = new Subscriber(redis.port(), "a", address -> address)) {
-            subscriber.receiveDuringKeepAlive(() -> redis.ask("PUBLISH", "a", "trigger"));
-            redis.ask("REPLICAOF", "127.0.0.1", String.valueOf(Ports.free()));
+            subscriber.receiveDuringKeepAlive(() -> redis.command("PUBLISH", "a", "trigger"));
+            redis.command("REPLICAOF", "127.0.0.1", String.valueOf(Ports.free()));
             long requests = subscriber.network.requests();
             subscriber.network.refuse(true);
             subscriber.network.deliver();

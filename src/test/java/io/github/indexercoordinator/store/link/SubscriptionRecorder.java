@@ -6,32 +6,32 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Records a subscription's callbacks in order. */
 final class SubscriptionRecorder implements RedisSubscription.Listener {
-    private final List<String> told = new CopyOnWriteArrayList<>();
+    private final List<String> events = new CopyOnWriteArrayList<>();
     private final List<LinkFailure> losses = new CopyOnWriteArrayList<>();
 
     @Override
     public void confirmed() {
-        told.add("confirmed");
+        events.add("confirmed");
     }
 
     @Override
     public void lost(LinkFailure cause) {
         losses.add(cause);
-        told.add("lost " + cause.kind() + cause.code());
+        events.add("lost " + cause.kind() + cause.code());
     }
 
     @Override
     public void message(String channel, Buffer payload) {
-        told.add(channel + " " + payload);
+        events.add(channel + " " + payload);
     }
 
     @Override
     public void oversized(String channel, int bytes) {
-        told.add(channel + " of " + bytes + " bytes");
+        events.add(channel + " of " + bytes + " bytes");
     }
 
-    List<String> told() {
-        return List.copyOf(told);
+    List<String> events() {
+        return List.copyOf(events);
     }
 
     List<LinkFailure> losses() {
@@ -39,6 +39,6 @@ final class SubscriptionRecorder implements RedisSubscription.Listener {
     }
 
     long count(String what) {
-        return told.stream().filter(what::equals).count();
+        return events.stream().filter(what::equals).count();
     }
 }

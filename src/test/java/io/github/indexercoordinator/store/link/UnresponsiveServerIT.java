@@ -2,7 +2,7 @@ package io.github.indexercoordinator.store.link;
 
 import static io.github.indexercoordinator.testing.Eventually.answer;
 import static io.github.indexercoordinator.testing.Eventually.eventually;
-import static io.github.indexercoordinator.testing.Eventually.persistently;
+import static io.github.indexercoordinator.testing.Eventually.retryUntilSuccess;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -54,7 +54,7 @@ final class UnresponsiveServerIT {
         try (FaultProxy proxy = new FaultProxy("127.0.0.1", server.port());
                 MysqlProbe admin = new MysqlProbe(vertx, server.uri("shop"))) {
             MysqlLink link = mysqlLink(proxy.port());
-            persistently(() -> answer(link.query("SET SESSION wait_timeout = 600")));
+            retryUntilSuccess(() -> answer(link.query("SET SESSION wait_timeout = 600")));
             long session = answer(link.query("SELECT CONNECTION_ID()"))
                     .iterator()
                     .next()
@@ -64,7 +64,7 @@ final class UnresponsiveServerIT {
             eventually(
                     "the session is gone",
                     Duration.ofSeconds(20),
-                    () -> !admin.others().contains(session));
+                    () -> !admin.otherSessions().contains(session));
             answer(link.close());
         }
     }

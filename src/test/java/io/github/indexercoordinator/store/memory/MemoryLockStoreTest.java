@@ -33,7 +33,7 @@ final class MemoryLockStoreTest extends LockStoreContract {
         write(alone, "app_lock:report", "1", "2", "");
         write(alone, "app_lock:other", "", "3", "token");
         assertEquals("2", ledger(alone));
-        clock.addAndGet(2 * LockStore.APPLICATION_LEDGER_RETENTION.toNanos() / 1000);
+        clock.addAndGet(2 * LockStore.SOCKET_LOCK_LEDGER_RETENTION.toNanos() / 1000);
         write(alone, "app_lock:other", "3", "4", "token");
         assertEquals("", ledger(alone));
     }

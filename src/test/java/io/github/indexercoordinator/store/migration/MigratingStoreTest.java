@@ -53,7 +53,7 @@ final class MigratingStoreTest {
 
     @Test
     void batchShowsNoJobBeforeItsImportAndAFailedImportAffectsNoOtherJob() {
-        store.remembers("stock", JsonObject.of("fence", 7));
+        store.setLedger("stock", JsonObject.of("fence", 7));
 
         List<Future<View>> looks = migrating.readEach(List.of("price", "group.catalog", "stock"));
         assertThat(looks).map(Future::isComplete).containsExactly(false, true, false);
@@ -69,12 +69,12 @@ final class MigratingStoreTest {
         List<String> jobs = IntStream.range(0, 100).mapToObj(job -> "job" + job).toList();
 
         List<Future<View>> first = migrating.readEach(jobs);
-        assertThat(store.asked).hasValue(8);
+        assertThat(store.requests).hasValue(8);
         jobs.forEach(job -> format1.of(job).complete(Optional.empty()));
         assertThat(first).hasSize(100).allMatch(Future::succeeded);
 
-        store.asked.set(0);
+        store.requests.set(0);
         assertThat(migrating.readEach(jobs)).hasSize(100).allMatch(Future::succeeded);
-        assertThat(store.asked).hasValue(1);
+        assertThat(store.requests).hasValue(1);
     }
 }

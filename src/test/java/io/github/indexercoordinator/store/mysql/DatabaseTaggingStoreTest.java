@@ -18,7 +18,7 @@ final class DatabaseTaggingStoreTest {
     private final LockStore store = new DatabaseTaggingStore(table, "staging");
 
     private void storePendingRun(int fence, String database) {
-        table.remembers("price", JsonObject.of("wanted", fence, "database", database));
+        table.setLedger("price", JsonObject.of("wanted", fence, "database", database));
     }
 
     private String readInBatch() {

@@ -1,7 +1,7 @@
 package io.github.indexercoordinator.store.mysql;
 
 import static io.github.indexercoordinator.testing.Eventually.answer;
-import static io.github.indexercoordinator.testing.Eventually.persistently;
+import static io.github.indexercoordinator.testing.Eventually.retryUntilSuccess;
 import static io.github.indexercoordinator.testing.TestLinks.closedWith;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -61,19 +61,19 @@ class MysqlBatchReadIT {
     @BeforeEach
     void storeLedgers() throws Exception {
         probe = new MysqlProbe(vertx, SERVER.uri("shop"));
-        probe.tell("DROP TABLE IF EXISTS indexer_lock");
+        probe.query("DROP TABLE IF EXISTS indexer_lock");
         proxy = new SqlProxy(SERVER.port());
-        Duration patience = Duration.ofSeconds(30);
+        Duration timeout = Duration.ofSeconds(30);
         MysqlAddress address = new MysqlAddress(
-                MariadbProcess.uri(proxy.port(), "shop"), () -> "", TlsSettings.STANDARD, patience, patience, "batch");
+                MariadbProcess.uri(proxy.port(), "shop"), () -> "", TlsSettings.STANDARD, timeout, timeout, "batch");
         store = closedWith(
                 vertx,
                 new MysqlLockStore(vertx, address, MysqlNames.standard("shop"), new Random(1), LinkListener.NONE),
                 MysqlLockStore::close);
-        persistently(() ->
+        retryUntilSuccess(() ->
                 answer(store.write(new Write(List.of("warm"), "", "", "-", "", Duration.ZERO, Optional.empty()))));
-        persistently(() -> answer(store.read(JOBS)));
-        probe.tell("INSERT INTO indexer_lock (name, ledger) SELECT CONCAT('indexer_lock:job', seq), '" + LEDGER
+        retryUntilSuccess(() -> answer(store.read(JOBS)));
+        probe.query("INSERT INTO indexer_lock (name, ledger) SELECT CONCAT('indexer_lock:job', seq), '" + LEDGER
                 + "' FROM seq_0_to_99");
     }
 
@@ -96,7 +96,7 @@ class MysqlBatchReadIT {
 
     @Test
     void externalGetLockDoesNotCauseWholeReads() throws Exception {
-        probe.tell("SELECT GET_LOCK('shop|indexer_lock:job7', 0)");
+        probe.query("SELECT GET_LOCK('shop|indexer_lock:job7', 0)");
         assertThat(ledgers(JOBS)).containsOnly(LEDGER);
         long before = proxy.responseBytes();
 
@@ -146,7 +146,7 @@ class MysqlBatchReadIT {
 
     private long status(String variable) throws Exception {
         return Long.parseLong(
-                probe.tell("SELECT variable_value FROM information_schema.global_status WHERE variable_name = '"
+                probe.query("SELECT variable_value FROM information_schema.global_status WHERE variable_name = '"
                         + variable + "'"));
     }
 }

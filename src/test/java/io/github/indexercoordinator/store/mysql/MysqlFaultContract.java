@@ -2,7 +2,7 @@ package io.github.indexercoordinator.store.mysql;
 
 import static io.github.indexercoordinator.testing.Eventually.answer;
 import static io.github.indexercoordinator.testing.Eventually.eventually;
-import static io.github.indexercoordinator.testing.Eventually.persistently;
+import static io.github.indexercoordinator.testing.Eventually.retryUntilSuccess;
 import static io.github.indexercoordinator.testing.TestLinks.closedWith;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -88,9 +88,9 @@ abstract class MysqlFaultContract {
         vertx = PacedAccepts.vertx(new VertxOptions(), null);
         admin = new MysqlProbe(vertx, server.uri("faults"));
         admin.killOthers();
-        admin.tell("DROP TABLE IF EXISTS indexer_lock; DROP USER IF EXISTS node");
-        admin.tell("CREATE USER node IDENTIFIED BY 'secret'");
-        admin.tell("GRANT SELECT, INSERT, UPDATE, DELETE, CREATE ON faults.* TO node");
+        admin.query("DROP TABLE IF EXISTS indexer_lock; DROP USER IF EXISTS node");
+        admin.query("CREATE USER node IDENTIFIED BY 'secret'");
+        admin.query("GRANT SELECT, INSERT, UPDATE, DELETE, CREATE ON faults.* TO node");
     }
 
     @AfterEach
@@ -112,12 +112,12 @@ abstract class MysqlFaultContract {
         try (FaultProxy proxy = new FaultProxy("127.0.0.1", server.port())) {
             MysqlLockStore store = open(uri(proxy.port()));
             answer(store.write(hold("a")));
-            admin.tell(lock);
+            admin.query(lock);
             eventually("two reconnects", () -> proxy.connections() >= 4 && isDown());
             eventually("only the read session is left between attempts", () -> sessions() == 1);
-            assertThat(admin.tell("SELECT IS_FREE_LOCK(" + GET_LOCK + ")")).isEqualTo("1");
+            assertThat(admin.query("SELECT IS_FREE_LOCK(" + GET_LOCK + ")")).isEqualTo("1");
             assertThat(owner(store)).isEqualTo("a");
-            admin.tell("UNLOCK TABLES");
+            admin.query("UNLOCK TABLES");
             eventually("up again", () -> !isDown());
             assertThat(answer(store.write(hold("a"))).applied()).isTrue();
         }
@@ -125,10 +125,10 @@ abstract class MysqlFaultContract {
 
     @Test
     void shopQueriesTimeOutOnTheServerAndKeepTheirSession() throws Exception {
-        admin.tell("CREATE TABLE IF NOT EXISTS state (n INT)");
+        admin.query("CREATE TABLE IF NOT EXISTS state (n INT)");
         MysqlReads reads = closedWith(vertx, new MysqlReads(vertx, address(uri())), MysqlReads::close);
-        long session = persistently(() -> sessionId(reads));
-        admin.tell("LOCK TABLES state WRITE");
+        long session = retryUntilSuccess(() -> sessionId(reads));
+        admin.query("LOCK TABLES state WRITE");
         assertThatThrownBy(() -> answer(reads.change("UPDATE state SET n = 1"))).hasMessageContaining("1205");
         assertThatThrownBy(() -> answer(reads.query("SELECT n FROM state"))).hasMessageContaining("1205");
         assertThat(sessionId(reads)).isEqualTo(session);
@@ -144,7 +144,7 @@ abstract class MysqlFaultContract {
             MysqlLockStore store = open(uri(proxy.port()));
             answer(store.write(hold("a")));
             int connections = proxy.connections();
-            admin.tell("SET GLOBAL " + semiSync() + "_timeout = 600000, GLOBAL " + semiSync() + "_enabled = 1");
+            admin.query("SET GLOBAL " + semiSync() + "_timeout = 600000, GLOBAL " + semiSync() + "_enabled = 1");
             try {
                 eventually("five reconnects", () -> {
                     answer(store.write(hold("a")).otherwiseEmpty());
@@ -153,7 +153,7 @@ abstract class MysqlFaultContract {
                 eventually("one read session and at most two abandoned ones", () -> sessions() <= 3);
                 assertThat(isDown()).isTrue();
             } finally {
-                admin.tell("SET GLOBAL " + semiSync() + "_enabled = 0");
+                admin.query("SET GLOBAL " + semiSync() + "_enabled = 0");
             }
             eventually("up again", () -> !isDown());
         }
@@ -163,7 +163,7 @@ abstract class MysqlFaultContract {
     void unknownErrorKeepsTheStoreDownUntilWritesSucceed() throws Exception {
         try (FaultProxy proxy = new FaultProxy("127.0.0.1", server.port())) {
             MysqlLockStore store = open(uri(proxy.port()));
-            admin.tell("CREATE TRIGGER refuse BEFORE UPDATE ON indexer_lock FOR EACH ROW"
+            admin.query("CREATE TRIGGER refuse BEFORE UPDATE ON indexer_lock FOR EACH ROW"
                     + " SIGNAL SQLSTATE '45000' SET MYSQL_ERRNO = 31234");
             assertThatThrownBy(() -> answer(store.write(hold("a")))).hasMessageContaining("31234");
             eventually("down", this::isDown);
@@ -171,9 +171,9 @@ abstract class MysqlFaultContract {
             int connections = proxy.connections();
             eventually("two reconnects", () -> proxy.connections() >= connections + 2);
             assertThat(health.status("mysql")).isEqualTo(down);
-            admin.tell("DROP TRIGGER refuse");
+            admin.query("DROP TRIGGER refuse");
             eventually("up again", () -> !isDown());
-            assertThat(admin.tell("SELECT COUNT(*) FROM indexer_lock")).isEqualTo("1");
+            assertThat(admin.query("SELECT COUNT(*) FROM indexer_lock")).isEqualTo("1");
         }
     }
 
@@ -182,22 +182,22 @@ abstract class MysqlFaultContract {
         try (MariadbProcess successor = new MariadbProcess().start();
                 MysqlProbe setup = new MysqlProbe(vertx, successor.uri("faults"));
                 FaultProxy proxy = new FaultProxy("127.0.0.1", server.port())) {
-            setup.tell("GRANT ALL ON faults.* TO node@'127.0.0.1' IDENTIFIED BY 'secret'");
-            admin.tell("GRANT ALL ON *.* TO node");
+            setup.query("GRANT ALL ON faults.* TO node@'127.0.0.1' IDENTIFIED BY 'secret'");
+            admin.query("GRANT ALL ON *.* TO node");
             MysqlLockStore store = open(uri(proxy.port()));
-            proxy.leadTo(successor.port());
-            admin.tell("SET GLOBAL read_only = 1");
+            proxy.redirectTo(successor.port());
+            admin.query("SET GLOBAL read_only = 1");
             eventually("no session is left", () -> sessions() == 0);
-            persistently(() -> answer(store.write(hold("a"))));
-            assertThat(persistently(() -> owner(store))).isEqualTo("a");
+            retryUntilSuccess(() -> answer(store.write(hold("a"))));
+            assertThat(retryUntilSuccess(() -> owner(store))).isEqualTo("a");
         } finally {
-            admin.tell("SET GLOBAL read_only = 0");
+            admin.query("SET GLOBAL read_only = 0");
         }
     }
 
     @Test
     void readOnlyServerGetsNoWriteFromAnExemptUser() throws Exception {
-        admin.tell("GRANT ALL ON *.* TO node; CREATE TABLE IF NOT EXISTS state (n INT); DELETE FROM state");
+        admin.query("GRANT ALL ON *.* TO node; CREATE TABLE IF NOT EXISTS state (n INT); DELETE FROM state");
         MysqlLockStore store = open(uri());
         RecordStore records = new MysqlRecordStore(
                 store.link(),
@@ -205,9 +205,9 @@ abstract class MysqlFaultContract {
                 "indexer_lock",
                 MysqlNames.standard("faults").keys());
         MysqlReads shop = closedWith(vertx, new MysqlReads(vertx, address(uri())), MysqlReads::close);
-        persistently(() -> sessionId(shop));
+        retryUntilSuccess(() -> sessionId(shop));
 
-        admin.tell("SET GLOBAL read_only = 1");
+        admin.query("SET GLOBAL read_only = 1");
         try {
             List<Future<?>> writes = List.of(
                     store.write(new Write(PRICE, "", "{}", "a", "a", TTL, Optional.empty())),
@@ -216,17 +216,17 @@ abstract class MysqlFaultContract {
             assertThat(writes)
                     .allSatisfy(write -> assertThatThrownBy(() -> answer(write)).hasMessageContaining("read_only"));
             eventually("down", this::isDown);
-            assertThat(admin.tell("SELECT (SELECT COUNT(*) FROM indexer_lock) + (SELECT COUNT(*) FROM state)"))
+            assertThat(admin.query("SELECT (SELECT COUNT(*) FROM indexer_lock) + (SELECT COUNT(*) FROM state)"))
                     .isEqualTo("0");
         } finally {
-            admin.tell("SET GLOBAL read_only = 0");
+            admin.query("SET GLOBAL read_only = 0");
         }
         eventually("up again", () -> !isDown());
     }
 
     @Test
     void releaseTakesTwoStatementsAndStillChecksReadOnly() throws Exception {
-        admin.tell("GRANT ALL ON *.* TO node");
+        admin.query("GRANT ALL ON *.* TO node");
         String running = "{\"run\":\"a\"}";
         Write grant = new Write(PRICE, "", running, "a", "a", TTL, Optional.empty());
         Write release = new Write(PRICE, running, "", "a", "", Duration.ZERO, Optional.empty());
@@ -238,41 +238,41 @@ abstract class MysqlFaultContract {
 
             assertThat(answer(store.write(release)).locks()).containsExactly(LockStore.Lock.FREE);
             assertThat(executed).filteredOn(values -> values.contains("price")).hasSize(2);
-            assertThat(admin.tell("SELECT IS_FREE_LOCK(" + GET_LOCK + ")")).isEqualTo("1");
+            assertThat(admin.query("SELECT IS_FREE_LOCK(" + GET_LOCK + ")")).isEqualTo("1");
 
             assertThat(answer(store.write(grant)).applied()).isTrue();
-            admin.tell("SET GLOBAL read_only = 1");
+            admin.query("SET GLOBAL read_only = 1");
             assertThatThrownBy(() -> answer(store.write(release))).hasMessageContaining("read_only");
-            assertThat(admin.tell("SELECT owner FROM indexer_lock")).isEqualTo("a");
+            assertThat(admin.query("SELECT owner FROM indexer_lock")).isEqualTo("a");
         } finally {
-            admin.tell("SET GLOBAL read_only = 0");
+            admin.query("SET GLOBAL read_only = 0");
         }
     }
 
     @Test
     void tableIsNotCreatedOnAReadOnlyServer() throws Exception {
-        admin.tell("GRANT ALL ON *.* TO node; SET GLOBAL read_only = 1");
+        admin.query("GRANT ALL ON *.* TO node; SET GLOBAL read_only = 1");
         try {
             MysqlLockStore store = connect(uri());
 
             assertThatThrownBy(() -> answer(health.firstAttempt("mysql"))).hasMessageContaining("read_only");
             assertThatThrownBy(() -> owner(store)).hasMessageContaining("read_only");
-            assertThat(admin.tell("SHOW TABLES LIKE 'indexer_lock'")).isEqualTo("null");
+            assertThat(admin.query("SHOW TABLES LIKE 'indexer_lock'")).isEqualTo("null");
         } finally {
-            admin.tell("SET GLOBAL read_only = 0");
+            admin.query("SET GLOBAL read_only = 0");
         }
     }
 
     @Test
     void outageThatStartsWithALostSessionNamesReadOnly() throws Exception {
-        admin.tell("GRANT ALL ON *.* TO node");
+        admin.query("GRANT ALL ON *.* TO node");
         try (FaultProxy proxy = new FaultProxy("127.0.0.1", server.port())) {
             open(uri(proxy.port()));
             proxy.cutOff(proxy.connections());
             eventually("down", this::isDown);
             Instant since = health.status("mysql").orElseThrow().since();
 
-            admin.tell("SET GLOBAL read_only = 1");
+            admin.query("SET GLOBAL read_only = 1");
             proxy.refuse(false);
 
             eventually(
@@ -280,7 +280,7 @@ abstract class MysqlFaultContract {
                     () -> health.error("mysql").orElse("").contains("read_only"));
             assertThat(health.status("mysql").orElseThrow().since()).isEqualTo(since);
         } finally {
-            admin.tell("SET GLOBAL read_only = 0");
+            admin.query("SET GLOBAL read_only = 0");
         }
     }
 
@@ -306,22 +306,22 @@ abstract class MysqlFaultContract {
     void oneBadWriteDoesNotCostTheSession() throws Exception {
         MysqlLockStore store = open(uri());
         answer(store.write(hold("a")));
-        String session = admin.tell("SELECT IS_USED_LOCK(" + GET_LOCK + ")");
+        String session = admin.query("SELECT IS_USED_LOCK(" + GET_LOCK + ")");
         Write tooLong = new Write(PRICE, "", "x".repeat(20_000), "a", "a", TTL, Optional.empty());
         assertThatThrownBy(() -> answer(store.write(tooLong))).hasMessageContaining("1406");
         for (int i = 0; i < 5; i++) {
             answer(store.write(hold("a")));
         }
-        assertThat(admin.tell("SELECT IS_USED_LOCK(" + GET_LOCK + ")")).isEqualTo(session);
+        assertThat(admin.query("SELECT IS_USED_LOCK(" + GET_LOCK + ")")).isEqualTo(session);
     }
 
     @Test
     void healthCheckAddsNothingToTheBinaryLog() throws Exception {
         open(uri());
-        admin.tell("FLUSH BINARY LOGS");
+        admin.query("FLUSH BINARY LOGS");
         open(uri());
-        Path data = Path.of(admin.tell("SELECT @@datadir"));
-        List<String> logs = Files.readAllLines(Path.of(admin.tell("SELECT @@log_bin_index")));
+        Path data = Path.of(admin.query("SELECT @@datadir"));
+        List<String> logs = Files.readAllLines(Path.of(admin.query("SELECT @@log_bin_index")));
         assertThat(data.resolve(logs.get(logs.size() - 1)))
                 .content(StandardCharsets.ISO_8859_1)
                 .doesNotContain("UPDATE");
@@ -333,15 +333,15 @@ abstract class MysqlFaultContract {
         try (FaultProxy proxy = new FaultProxy("127.0.0.1", server.port())) {
             MysqlLockStore store = open(uri(proxy.port()));
             answer(store.write(hold("a")));
-            admin.tell("UPDATE indexer_lock SET expires_at = 1");
+            admin.query("UPDATE indexer_lock SET expires_at = 1");
             assertThat(owner(other)).isEmpty();
             assertThat(answer(other.write(hold("b"))).applied()).isTrue();
             proxy.holdRequests();
             eventually(
                     "the new session kills the stale one",
-                    () -> admin.tell("SELECT IS_FREE_LOCK(" + GET_LOCK + ")").equals("1"));
+                    () -> admin.query("SELECT IS_FREE_LOCK(" + GET_LOCK + ")").equals("1"));
             answer(other.write(hold("b")));
-            assertThat(admin.tell("SELECT IS_FREE_LOCK(" + GET_LOCK + ")")).isEqualTo("0");
+            assertThat(admin.query("SELECT IS_FREE_LOCK(" + GET_LOCK + ")")).isEqualTo("0");
         }
     }
 
@@ -349,9 +349,9 @@ abstract class MysqlFaultContract {
     void getLockTakenDuringALeaseRefusesTheRenewalButLeavesTheRow() throws Exception {
         MysqlLockStore store = open(uri());
         loseGetLockToAdmin(store);
-        admin.tell("UPDATE indexer_lock SET expires_at = 1");
+        admin.query("UPDATE indexer_lock SET expires_at = 1");
 
-        LockStore.View reply = persistently(() -> answer(store.write(hold("a"))));
+        LockStore.View reply = retryUntilSuccess(() -> answer(store.write(hold("a"))));
 
         assertThat(reply.applied()).isFalse();
         assertThat(reply.locks()).containsExactly(new LockStore.Lock(GetLocks.OWNER, Optional.empty()));
@@ -362,10 +362,11 @@ abstract class MysqlFaultContract {
     void getLockOfAnUnmarkedNodeThatHadTheRowCountsOnlyAfterOneTtl() throws Exception {
         MysqlLockStore store = open(uri());
         loseGetLockToAdmin(store);
-        admin.tell("UPDATE indexer_lock SET owner = 'version 0.1', expires_at = 1");
+        admin.query("UPDATE indexer_lock SET owner = 'version 0.1', expires_at = 1");
         Write renewal = new Write(PRICE, "", "", "a", "a", Duration.ofSeconds(2), Optional.empty());
 
-        assertThat(persistently(() -> answer(store.write(renewal))).applied()).isTrue();
+        assertThat(retryUntilSuccess(() -> answer(store.write(renewal))).applied())
+                .isTrue();
 
         eventually(
                 "no leftover session lasts this long",
@@ -376,7 +377,7 @@ abstract class MysqlFaultContract {
     void getLockOfAMarkedSessionRefusesNoRenewal() throws Exception {
         MysqlLockStore store = open(uri());
         answer(open(uri()).write(hold("dead")));
-        admin.tell("UPDATE indexer_lock SET expires_at = 1");
+        admin.query("UPDATE indexer_lock SET expires_at = 1");
 
         assertThat(answer(store.write(hold("a"))).applied()).isTrue();
         assertThat(answer(store.write(hold("a"))).applied()).isTrue();
@@ -384,7 +385,7 @@ abstract class MysqlFaultContract {
 
     @Test
     void getLockOfASessionThatIsClosingRefusesNoRenewal() throws Exception {
-        assertRenewedDespite(2, () -> admin.tell("SELECT RELEASE_LOCK(" + GET_LOCK + ")"));
+        assertRenewedDespite(2, () -> admin.query("SELECT RELEASE_LOCK(" + GET_LOCK + ")"));
     }
 
     @Test
@@ -404,11 +405,11 @@ abstract class MysqlFaultContract {
             proxy.beforeExecute(values -> {
                 boolean isCheck = values.matches("(?s)(.*faults\\|){3}.*");
                 if (isCheck && checks.incrementAndGet() == check) {
-                    var unused = persistently(fault::call);
+                    var unused = retryUntilSuccess(fault::call);
                 }
             });
 
-            assertThat(persistently(() -> answer(store.write(hold("a")))).applied())
+            assertThat(retryUntilSuccess(() -> answer(store.write(hold("a")))).applied())
                     .isTrue();
             assertThat(checks).hasValue(check);
         }
@@ -416,8 +417,8 @@ abstract class MysqlFaultContract {
 
     private void loseGetLockToAdmin(MysqlLockStore store) throws Exception {
         answer(store.write(hold("a")));
-        admin.tell("KILL " + admin.tell("SELECT IS_USED_LOCK(" + GET_LOCK + ")"));
-        assertThat(admin.tell("SELECT GET_LOCK(" + GET_LOCK + ", 10)")).isEqualTo("1");
+        admin.query("KILL " + admin.query("SELECT IS_USED_LOCK(" + GET_LOCK + ")"));
+        assertThat(admin.query("SELECT GET_LOCK(" + GET_LOCK + ", 10)")).isEqualTo("1");
     }
 
     @Test
@@ -431,7 +432,7 @@ abstract class MysqlFaultContract {
     void olderNodeThatWinsDuringAReadIsNotReportedAsExternal() throws Exception {
         String win = "INSERT INTO indexer_lock VALUES ('indexer_lock:price', 'winner', 9e15, '', 1);" + " DO GET_LOCK("
                 + GET_LOCK + ", 0)";
-        assertThat(ownerWhenWonDuringRead(() -> persistently(() -> admin.tell(win))))
+        assertThat(ownerWhenWonDuringRead(() -> retryUntilSuccess(() -> admin.query(win))))
                 .isEqualTo("winner");
     }
 
@@ -467,7 +468,7 @@ abstract class MysqlFaultContract {
 
     @Test
     void firstLoginOverAUnixSocketWorks() throws Exception {
-        admin.tell("CREATE USER local@localhost IDENTIFIED BY 'secret'; GRANT ALL ON faults.* TO local@localhost");
+        admin.query("CREATE USER local@localhost IDENTIFIED BY 'secret'; GRANT ALL ON faults.* TO local@localhost");
         MysqlLockStore store = open("mysql://local@localhost:" + server.port() + "/faults?socket=" + server.socket());
         assertThat(answer(store.write(hold("a"))).applied()).isTrue();
     }
@@ -509,7 +510,7 @@ abstract class MysqlFaultContract {
     }
 
     private int sessions() throws Exception {
-        return Integer.parseInt(admin.tell("SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE USER = 'node'"));
+        return Integer.parseInt(admin.query("SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE USER = 'node'"));
     }
 
     private static Write hold(String token) {

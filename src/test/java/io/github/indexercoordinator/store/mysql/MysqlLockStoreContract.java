@@ -2,8 +2,8 @@ package io.github.indexercoordinator.store.mysql;
 
 import static io.github.indexercoordinator.testing.Eventually.answer;
 import static io.github.indexercoordinator.testing.Eventually.eventually;
-import static io.github.indexercoordinator.testing.Eventually.persistently;
 import static io.github.indexercoordinator.testing.Eventually.pollSlowly;
+import static io.github.indexercoordinator.testing.Eventually.retryUntilSuccess;
 import static io.github.indexercoordinator.testing.TestLinks.closedWith;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -57,13 +57,13 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
     void connect() throws Exception {
         vertx = Vertx.vertx();
         probe = new MysqlProbe(vertx, serverUri());
-        probe.tell("DROP TABLE IF EXISTS indexer_lock");
-        LockStore made = another();
-        store = made;
+        probe.query("DROP TABLE IF EXISTS indexer_lock");
+        LockStore created = another();
+        store = created;
         eventually("connected", () -> {
-            made.write(new Write(List.of("warm"), "", "", "-", "", Duration.ZERO, Optional.empty()))
+            created.write(new Write(List.of("warm"), "", "", "-", "", Duration.ZERO, Optional.empty()))
                     .await();
-            return made.read(NAMES).await() != null;
+            return created.read(NAMES).await() != null;
         });
     }
 
@@ -99,17 +99,17 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
 
     @Test
     void externalGetLockAndTheStoreExcludeEachOther() throws Exception {
-        assertEquals("1", probe().tell("SELECT GET_LOCK(" + GET_LOCK + ", 0)"));
-        assertEquals(Optional.empty(), look("price").locks().get(0).remainingTtl());
+        assertEquals("1", probe().query("SELECT GET_LOCK(" + GET_LOCK + ", 0)"));
+        assertEquals(Optional.empty(), readView("price").locks().get(0).remainingTtl());
         View refused = hold(NAMES, "", "{}", "a", TTL);
         assertFalse(refused.applied());
         assertEquals(GetLocks.OWNER, refused.locks().get(0).owner());
         assertEquals("", refused.ledgerText());
-        probe().tell("SELECT RELEASE_LOCK(" + GET_LOCK + ")");
+        probe().query("SELECT RELEASE_LOCK(" + GET_LOCK + ")");
         assertTrue(hold(NAMES, "", "{}", "a", TTL).applied());
-        assertEquals("0", probe().tell("SELECT GET_LOCK(" + GET_LOCK + ", 0)"));
+        assertEquals("0", probe().query("SELECT GET_LOCK(" + GET_LOCK + ", 0)"));
         free(NAMES, "{}", "{}", "a", "");
-        assertEquals("1", probe().tell("SELECT GET_LOCK(" + GET_LOCK + ", 0)"));
+        assertEquals("1", probe().query("SELECT GET_LOCK(" + GET_LOCK + ", 0)"));
     }
 
     @Test
@@ -120,8 +120,8 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
         assertThat(batchLedgers()).containsExactly("{\"fence\":2}", "{\"fence\":1}");
 
         // The write count and the length stay the same, and the text is that of another job.
-        probe().tell("UPDATE indexer_lock SET ledger = '{\"fence\":1}' WHERE name = 'indexer_lock:price'");
-        probe().tell("DELETE FROM indexer_lock WHERE name = 'indexer_lock:stock'");
+        probe().query("UPDATE indexer_lock SET ledger = '{\"fence\":1}' WHERE name = 'indexer_lock:price'");
+        probe().query("DELETE FROM indexer_lock WHERE name = 'indexer_lock:stock'");
 
         assertThat(batchLedgers()).containsExactly("{\"fence\":1}", "");
     }
@@ -136,14 +136,14 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
     void batchShowsAnExternalGetLockOnlyWhileItIsHeld() throws Exception {
         hold(List.of("stock"), "", "{}", "a", TTL);
         assertThat(batchOwners()).containsExactly("", "", "a");
-        probe().tell("SELECT GET_LOCK(" + GET_LOCK + ", 0)");
+        probe().query("SELECT GET_LOCK(" + GET_LOCK + ", 0)");
         assertThat(batchOwners()).containsExactly("", GetLocks.OWNER, "a");
-        probe().tell("SELECT RELEASE_LOCK(" + GET_LOCK + ")");
+        probe().query("SELECT RELEASE_LOCK(" + GET_LOCK + ")");
         assertThat(batchOwners()).containsExactly("", "", "a");
     }
 
     private List<String> batchOwners() {
-        return lookEach("feed", "price", "stock").stream()
+        return readViews("feed", "price", "stock").stream()
                 .map(view -> view.locks().get(0).owner())
                 .toList();
     }
@@ -153,27 +153,27 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
         hold(NAMES, "", "{}", "a", TTL);
         free(NAMES, "{}", "{}", "a", "revoked:ops@web1:1");
         free(NAMES, "{}", "{}", "a", "");
-        assertEquals("1", probe().tell("SELECT IS_FREE_LOCK(" + GET_LOCK + ")"));
+        assertEquals("1", probe().query("SELECT IS_FREE_LOCK(" + GET_LOCK + ")"));
 
-        probe().tell("UPDATE indexer_lock SET owner = '', expires_at = 0");
+        probe().query("UPDATE indexer_lock SET owner = '', expires_at = 0");
         hold(NAMES, "{}", "{}", "b", TTL);
-        assertEquals("0", probe().tell("SELECT IS_FREE_LOCK(" + GET_LOCK + ")"));
+        assertEquals("0", probe().query("SELECT IS_FREE_LOCK(" + GET_LOCK + ")"));
         answer(store().releaseSessionLocks(NAMES, "a"));
-        assertEquals("0", probe().tell("SELECT IS_FREE_LOCK(" + GET_LOCK + ")"), "an earlier run frees nothing");
+        assertEquals("0", probe().query("SELECT IS_FREE_LOCK(" + GET_LOCK + ")"), "an earlier run frees nothing");
         answer(store().releaseSessionLocks(NAMES, "b"));
-        assertEquals("1", probe().tell("SELECT IS_FREE_LOCK(" + GET_LOCK + ")"));
-        assertEquals("b", look("price").locks().get(0).owner());
+        assertEquals("1", probe().query("SELECT IS_FREE_LOCK(" + GET_LOCK + ")"));
+        assertEquals("b", readView("price").locks().get(0).owner());
     }
 
     @Test
     void sweepDeletesExpiredNamedSocketLocksButNoJobLocks() throws Exception {
         hold(List.of("price", "app_lock:report"), "", "{}", "a", TTL);
         hold(List.of("app_lock:import"), "", "{}", "b", TTL);
-        probe().tell("UPDATE indexer_lock SET expires_at = 1 WHERE name <> 'app_lock:import'");
-        answer(store().deleteExpiredApplicationLocks());
+        probe().query("UPDATE indexer_lock SET expires_at = 1 WHERE name <> 'app_lock:import'");
+        answer(store().deleteExpiredSocketLocks());
         assertEquals(
                 "app_lock:import indexer_lock:price indexer_lock:warm",
-                probe().tell("SELECT GROUP_CONCAT(name ORDER BY name SEPARATOR ' ') FROM indexer_lock"));
+                probe().query("SELECT GROUP_CONCAT(name ORDER BY name SEPARATOR ' ') FROM indexer_lock"));
     }
 
     @Test
@@ -187,12 +187,12 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
                 return false;
             }
         });
-        assertEquals("0", probe().tell("SELECT GET_LOCK(" + GET_LOCK + ", 0)"));
+        assertEquals("0", probe().query("SELECT GET_LOCK(" + GET_LOCK + ", 0)"));
     }
 
     @Test
     void droppedLockTableIsRecreated() throws Exception {
-        probe().tell("DROP TABLE indexer_lock");
+        probe().query("DROP TABLE indexer_lock");
         eventually("made again", () -> {
             try {
                 return hold(NAMES, "", "{}", "a", TTL).applied();
@@ -200,33 +200,33 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
                 return false;
             }
         });
-        assertEquals("a", look("price").locks().get(0).owner());
+        assertEquals("a", readView("price").locks().get(0).owner());
     }
 
     @Test
     void readOnlyServerServesReadsButFailsWrites() throws Exception {
         hold(NAMES, "", "{}", "a", TTL);
-        probe().tell("CREATE USER IF NOT EXISTS plain@'%'");
-        probe().tell("GRANT SELECT, INSERT, UPDATE, DELETE ON contract.* TO plain@'%'");
+        probe().query("CREATE USER IF NOT EXISTS plain@'%'");
+        probe().query("GRANT SELECT, INSERT, UPDATE, DELETE ON contract.* TO plain@'%'");
         LockStore plain = store(serverUri().replaceFirst("//[^@]*@", "//plain@"));
         eventually("connected", () -> plain.read(NAMES).await() != null);
-        probe().tell("SET GLOBAL read_only = 1");
+        probe().query("SET GLOBAL read_only = 1");
         try {
             assertEquals("a", answer(plain.read(NAMES)).locks().get(0).owner());
             Write release = new Write(NAMES, "{}", "{}", "a", "", Duration.ZERO, Optional.empty());
             assertThrows(LinkFailure.class, () -> plain.write(release).await());
         } finally {
-            probe().tell("SET GLOBAL read_only = 0");
+            probe().query("SET GLOBAL read_only = 0");
             answer(plain.close());
         }
-        assertEquals("a", look("price").locks().get(0).owner());
+        assertEquals("a", readView("price").locks().get(0).owner());
     }
 
     @Test
     void foreignLedgerIsReadUnchangedAndALongOwnerIsTruncated() throws Exception {
         hold(NAMES, "", "{}", "a", TTL);
-        probe().tell("UPDATE indexer_lock SET ledger = 'not JSON', owner = REPEAT('x', 250)");
-        View seen = look("price");
+        probe().query("UPDATE indexer_lock SET ledger = 'not JSON', owner = REPEAT('x', 250)");
+        View seen = readView("price");
         assertEquals("not JSON", seen.ledgerText());
         assertEquals("x".repeat(Limits.OWNER_CHARACTERS), seen.locks().get(0).owner());
     }
@@ -236,7 +236,7 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
         String identity = identity(serverUri());
         assertTrue(identity.matches("[0-9a-f]{8}"), identity);
         assertEquals(identity, identity(serverUri()));
-        probe().tell("CREATE DATABASE IF NOT EXISTS copy");
+        probe().query("CREATE DATABASE IF NOT EXISTS copy");
         assertNotEquals(identity, identity(serverUri().replace("/contract", "/copy")));
     }
 
@@ -255,7 +255,7 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
         free(NAMES, "", LEDGER_OF_A, "-", "");
         for (List<String> names : List.of(PRICE, NAMES)) {
             String taken = names.get(names.size() - 1);
-            probe().tell("UPDATE indexer_lock SET owner = '', expires_at = 0");
+            probe().query("UPDATE indexer_lock SET owner = '', expires_at = 0");
 
             View reply = writeDuring(
                     update(taken, "owner = 'b', expires_at = 9e15"),
@@ -263,8 +263,8 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
                     new Write(names, LEDGER_OF_A, "{}", "a", "a", TTL, Optional.empty()));
 
             assertThat(reply.applied()).as("applied to %s", names).isFalse();
-            assertThat(owners(look(taken))).containsExactly("b");
-            assertThat(look("price").ledgerText()).isEqualTo(LEDGER_OF_A);
+            assertThat(owners(readView(taken))).containsExactly("b");
+            assertThat(readView("price").ledgerText()).isEqualTo(LEDGER_OF_A);
         }
     }
 
@@ -285,7 +285,7 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
         LockStore waiting = storeWithGlobal(isolationVariable(), isolation);
         String triggered = "{\"run\":\"a\",\"wanted\":1}";
         for (List<String> names : List.of(PRICE, NAMES)) {
-            hold(names, look("price").ledgerText(), LEDGER_OF_A, "a", TTL);
+            hold(names, readView("price").ledgerText(), LEDGER_OF_A, "a", TTL);
 
             View reply = writeDuring(
                     update("price", "ledger = '" + triggered + "'"),
@@ -328,13 +328,13 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
      */
     private void assertOneAppliesWithoutDeadlock(String lock, Write first, Write second) throws Exception {
         String countDeadlocks = "SELECT count FROM information_schema.innodb_metrics WHERE name = 'lock_deadlocks'";
-        String deadlocks = probe().tell(countDeadlocks);
+        String deadlocks = probe().query(countDeadlocks);
 
         List<View> replies =
                 writeDuring(update(lock, "writes = writes + 1"), Map.of(store(), first, connectedStore(), second));
 
         assertThat(replies).extracting(View::applied).containsExactlyInAnyOrder(true, false);
-        assertThat(probe().tell(countDeadlocks)).as("deadlocks").isEqualTo(deadlocks);
+        assertThat(probe().query(countDeadlocks)).as("deadlocks").isEqualTo(deadlocks);
     }
 
     private View writeDuring(String update, LockStore writer, Write write) throws Exception {
@@ -347,16 +347,16 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
         String allWait = "SELECT SUM(trx_mysql_thread_id = CONNECTION_ID()) > 0 AND SUM(trx_state = 'LOCK WAIT') >= "
                 + writes.size() + " FROM information_schema.innodb_trx";
         try (MysqlProbe rival = new MysqlProbe(vertx, serverUri())) {
-            rival.tell("BEGIN");
-            rival.tell(update);
+            rival.query("BEGIN");
+            rival.query(update);
             List<Future<View>> replies = writes.entrySet().stream()
                     .map(write -> write.getKey().write(write.getValue()))
                     .toList();
             pollSlowly(
                     "the writes wait for the row",
                     () -> replies.stream().anyMatch(Future::isComplete)
-                            || rival.tell(allWait).equals("1"));
-            rival.tell("COMMIT");
+                            || rival.query(allWait).equals("1"));
+            rival.query("COMMIT");
             return replies.stream().map(reply -> answer(reply)).toList();
         }
     }
@@ -367,17 +367,17 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
 
     /** MariaDB before 11.1 has only the older name, and MySQL 8 only the newer. */
     private String isolationVariable() throws Exception {
-        return probe().tell("SHOW GLOBAL VARIABLES WHERE Variable_name IN ('transaction_isolation', 'tx_isolation')");
+        return probe().query("SHOW GLOBAL VARIABLES WHERE Variable_name IN ('transaction_isolation', 'tx_isolation')");
     }
 
     /** A store whose sessions have started with this server setting, which the store does not override. */
     private LockStore storeWithGlobal(String variable, String value) throws Exception {
-        String original = probe().tell("SELECT @@GLOBAL." + variable);
-        probe().tell("SET GLOBAL " + variable + " = '" + value + "'");
+        String original = probe().query("SELECT @@GLOBAL." + variable);
+        probe().query("SET GLOBAL " + variable + " = '" + value + "'");
         try {
             return connectedStore();
         } finally {
-            probe().tell("SET GLOBAL " + variable + " = '" + original + "'");
+            probe().query("SET GLOBAL " + variable + " = '" + original + "'");
         }
     }
 
@@ -398,30 +398,30 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
     }
 
     private long serverMicros() throws Exception {
-        return Long.parseLong(probe().tell("SELECT CAST(UNIX_TIMESTAMP(NOW(6)) * 1000000 AS SIGNED)"));
+        return Long.parseLong(probe().query("SELECT CAST(UNIX_TIMESTAMP(NOW(6)) * 1000000 AS SIGNED)"));
     }
 
     @Test
     void ledgerWithInvalidUtf8CanBeReplaced() throws Exception {
         free(PRICE, "", "{}", "-", "");
-        probe().tell(update("price", "ledger = X'7BFF7D'"));
+        probe().query(update("price", "ledger = X'7BFF7D'"));
 
-        assertThat(hold(PRICE, look("price").ledgerText(), "{}", "a", TTL).applied())
+        assertThat(hold(PRICE, readView("price").ledgerText(), "{}", "a", TTL).applied())
                 .isTrue();
 
-        assertThat(look("price").ledgerText()).isEqualTo("{}");
+        assertThat(readView("price").ledgerText()).isEqualTo("{}");
     }
 
     @Test
     void repairOfInvalidUtf8KeepsALedgerThatWasStoredMeanwhile() throws Exception {
         free(PRICE, "", "{}", "-", "");
-        probe().tell(update("price", "ledger = X'7BFF7D'"));
-        Write acquisition = new Write(PRICE, look("price").ledgerText(), "{}", "a", "a", TTL, Optional.empty());
+        probe().query(update("price", "ledger = X'7BFF7D'"));
+        Write acquisition = new Write(PRICE, readView("price").ledgerText(), "{}", "a", "a", TTL, Optional.empty());
 
         View reply = writeDuring(update("price", "ledger = '{\"wanted\":1}'"), store(), acquisition);
 
         assertThat(reply.applied()).isFalse();
-        assertThat(look("price").ledgerText()).isEqualTo("{\"wanted\":1}");
+        assertThat(readView("price").ledgerText()).isEqualTo("{\"wanted\":1}");
     }
 
     /** A read relies on this to distinguish a node that came and went from an external holder of the GET_LOCK. */
@@ -443,7 +443,7 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
     private LockRows rows(List<String> locks) {
         MysqlNames names = MysqlNames.standard("contract");
         Statement select = new Statements(names.table())
-                .look(locks.stream().map(names::row).toList());
+                .read(locks.stream().map(names::row).toList());
         MysqlLink link = ((MysqlLockStore) store()).link();
         return new LockRows(locks, names, answer(link.run(List.of(select))).get(0), Map.of());
     }
@@ -451,9 +451,9 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
     @Test
     void programThatTakesTheGetLockDuringALeaseRefusesItsRenewal() throws Exception {
         loseGetLockToProbe();
-        probe().tell(update("price", "expires_at = 1"));
+        probe().query(update("price", "expires_at = 1"));
 
-        View reply = persistently(() -> hold(PRICE, "{}", "{}", "a", TTL));
+        View reply = retryUntilSuccess(() -> hold(PRICE, "{}", "{}", "a", TTL));
 
         assertThat(reply.applied()).isFalse();
         assertThat(owners(reply)).containsExactly(GetLocks.OWNER);
@@ -462,31 +462,31 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
     @Test
     void olderNodeThatTookRowAndGetLockDuringALeaseIsNotAnExternalProgram() throws Exception {
         loseGetLockToProbe();
-        probe().tell(update("price", "owner = 'version 0.1', expires_at = 1"));
+        probe().query(update("price", "owner = 'version 0.1', expires_at = 1"));
 
-        assertThat(persistently(() -> hold(PRICE, "{}", "{}", "a", TTL)).applied())
+        assertThat(retryUntilSuccess(() -> hold(PRICE, "{}", "{}", "a", TTL)).applied())
                 .isTrue();
     }
 
     private void loseGetLockToProbe() throws Exception {
         hold(PRICE, "", "{}", "a", TTL);
-        probe().tell("KILL " + probe().tell("SELECT IS_USED_LOCK(" + GET_LOCK + ")"));
-        assertThat(probe().tell("SELECT GET_LOCK(" + GET_LOCK + ", 10)")).isEqualTo("1");
+        probe().query("KILL " + probe().query("SELECT IS_USED_LOCK(" + GET_LOCK + ")"));
+        assertThat(probe().query("SELECT GET_LOCK(" + GET_LOCK + ", 10)")).isEqualTo("1");
     }
 
     @Test
     void sweepDeletesOnlyNamedSocketLocksWhoseRetentionIsOver() throws Exception {
         long now = serverMicros();
-        long retention = LockStore.APPLICATION_LEDGER_RETENTION.toNanos() / 1000;
+        long retention = LockStore.SOCKET_LOCK_LEDGER_RETENTION.toNanos() / 1000;
         insertRow("app_lock:held", "a", now + retention / 2);
         insertRow("app_lock:recent", "", now - retention / 4);
         insertRow("app_lock:old", "a", now - retention - 1);
         insertRow("another_fleet:price", "", 1);
         insertRow("indexer_lock:price", "", 1);
 
-        answer(store().deleteExpiredApplicationLocks());
+        answer(store().deleteExpiredSocketLocks());
 
-        assertThat(probe().tell("SELECT GROUP_CONCAT(name) FROM indexer_lock").split(",", -1))
+        assertThat(probe().query("SELECT GROUP_CONCAT(name) FROM indexer_lock").split(",", -1))
                 .containsExactlyInAnyOrder(
                         "app_lock:held",
                         "app_lock:recent",
@@ -497,20 +497,20 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
 
     @Test
     void externalGetLockIsShownForTheRightOneOfSeveralLocks() throws Exception {
-        probe().tell("SELECT GET_LOCK(" + GET_LOCK + ", 0)");
+        probe().query("SELECT GET_LOCK(" + GET_LOCK + ", 0)");
 
-        assertThat(owners(look("feed", "price", "stock"))).containsExactly("", GetLocks.OWNER, "");
+        assertThat(owners(readView("feed", "price", "stock"))).containsExactly("", GetLocks.OWNER, "");
     }
 
     @Test
     void expiredNamedSocketLockIsNotListed() throws Exception {
         insertRow("app_lock:expired", "a", 1);
 
-        assertThat(answer(store().applicationLocks())).isEmpty();
+        assertThat(answer(store().namedSocketLocks())).isEmpty();
     }
 
     private void insertRow(String name, String owner, long expiresAt) throws Exception {
-        probe().tell("INSERT INTO indexer_lock (name, owner, expires_at) VALUES ('%s', '%s', %s)"
+        probe().query("INSERT INTO indexer_lock (name, owner, expires_at) VALUES ('%s', '%s', %s)"
                 .formatted(name, owner, expiresAt));
     }
 }

@@ -1,7 +1,7 @@
 package io.github.indexercoordinator.store.mysql;
 
 import static io.github.indexercoordinator.testing.Eventually.answer;
-import static io.github.indexercoordinator.testing.Eventually.persistently;
+import static io.github.indexercoordinator.testing.Eventually.retryUntilSuccess;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.testing.MariadbProcess;
@@ -66,10 +66,10 @@ final class MysqlLockStoreIT {
 
         @Test
         void firstLoginWorksWithADifferentPluginThanTheDefault() throws Exception {
-            probe().tell("CREATE USER cold IDENTIFIED WITH caching_sha2_password BY 'secret'");
-            probe().tell("GRANT ALL ON contract.* TO cold");
+            probe().query("CREATE USER cold IDENTIFIED WITH caching_sha2_password BY 'secret'");
+            probe().query("GRANT ALL ON contract.* TO cold");
             MysqlLockStore cold = store(serverUri().replace("test@", "cold:secret@"));
-            assertThat(persistently(() -> answer(cold.read(NAMES))).ledgerText())
+            assertThat(retryUntilSuccess(() -> answer(cold.read(NAMES))).ledgerText())
                     .isEmpty();
         }
     }

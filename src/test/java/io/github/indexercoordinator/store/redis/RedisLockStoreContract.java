@@ -79,10 +79,10 @@ abstract class RedisLockStoreContract extends LockStoreContract {
     @BeforeEach
     void connect() throws Exception {
         vertx = Vertx.vertx();
-        LockStore made = another();
-        store = made;
+        LockStore created = another();
+        store = created;
         probe = new RedisProbe(vertx, serverUri());
-        eventually("connected", () -> made.read(NAMES).await() != null);
+        eventually("connected", () -> created.read(NAMES).await() != null);
         tell("flushall");
     }
 
@@ -93,7 +93,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
 
     @CanIgnoreReturnValue
     private String tell(String command, Object... arguments) throws Exception {
-        return requireNonNull(probe).tell(command, arguments);
+        return requireNonNull(probe).command(command, arguments);
     }
 
     @Override
@@ -125,36 +125,37 @@ abstract class RedisLockStoreContract extends LockStoreContract {
         tell("set", keys.companion("price", "paused"), "deployment", "EX", "600");
         tell("hset", keys.lock("stock"), "not", "a string");
 
-        List<View> views = lookEach("feed", "price", "stock");
+        List<View> views = readViews("feed", "price", "stock");
 
         assertThat(views.get(0).ledgerText()).isEmpty();
         assertThat(views.get(1).ledgerText())
                 .contains("deployment")
-                .isEqualTo(look("price").ledgerText());
+                .isEqualTo(readView("price").ledgerText());
         assertThat(views.get(2).locks()).containsExactly(new LockStore.Lock("(not a string)", Optional.empty()));
 
         tell("del", keys.companion("price", "paused"));
-        assertThat(lookEach("feed", "price").get(1).ledgerText()).doesNotContain("deployment");
+        assertThat(readViews("feed", "price").get(1).ledgerText()).doesNotContain("deployment");
     }
 
     @Test
     void lockKeyWithoutATtlCountsAsHeld() throws Exception {
         tell("set", keys.lock("price"), "for ever");
-        assertEquals(Optional.empty(), look("price").locks().get(0).remainingTtl());
+        assertEquals(Optional.empty(), readView("price").locks().get(0).remainingTtl());
         assertFalse(hold(NAMES, "", "{}", "a", TTL).applied());
     }
 
     @Test
     void malformedOrHugeLockValueIsReadAsAHeldLock() throws Exception {
         tell("lpush", keys.lock("price"), "x");
-        assertEquals("(not a string)", look("price").locks().get(0).owner());
+        assertEquals("(not a string)", readView("price").locks().get(0).owner());
         tell("set", keys.lock("stock"), "");
-        assertEquals("(empty)", look("stock").locks().get(0).owner());
+        assertEquals("(empty)", readView("stock").locks().get(0).owner());
         // Pads the value to 20 MB. Lua would build it byte by byte, which can exceed the timeout on a busy host.
         tell("set", keys.lock("big"), "x".repeat(2 * Limits.OWNER_CHARACTERS));
         tell("setrange", keys.lock("big"), 20_000_000, "x");
         assertEquals(
-                "x".repeat(Limits.OWNER_CHARACTERS), look("big").locks().get(0).owner());
+                "x".repeat(Limits.OWNER_CHARACTERS),
+                readView("big").locks().get(0).owner());
     }
 
     @Test
@@ -166,12 +167,12 @@ abstract class RedisLockStoreContract extends LockStoreContract {
                 "1",
                 keys.ledger("stock"),
                 Limits.LEDGER_BYTES + 1);
-        assertEquals("(not a ledger)", look("price").ledgerText());
-        assertEquals("(not a ledger)", look("stock").ledgerText());
+        assertEquals("(not a ledger)", readView("price").ledgerText());
+        assertEquals("(not a ledger)", readView("stock").ledgerText());
         assertTrue(hold(List.of("price"), "(not a ledger)", "{}", "a", TTL).applied());
         assertTrue(hold(List.of("stock"), "(not a ledger)", "{}", "a", TTL).applied());
-        assertEquals("{}", look("price").ledgerText());
-        assertEquals("{}", look("stock").ledgerText());
+        assertEquals("{}", readView("price").ledgerText());
+        assertEquals("{}", readView("stock").ledgerText());
     }
 
     @Test
@@ -181,7 +182,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
         assertEquals("a", tell("get", keys.lock(report)));
         assertTrue(secondsLeft(report) > 30);
         free(List.of(report), "{}", "{\"n\":1}", "a", "");
-        assertTrue(secondsLeft(report) <= LockStore.APPLICATION_LEDGER_RETENTION.toSeconds());
+        assertTrue(secondsLeft(report) <= LockStore.SOCKET_LOCK_LEDGER_RETENTION.toSeconds());
         hold(NAMES, "", "{}", "a", TTL);
         assertTrue(secondsLeft("price") > 1_000_000);
     }
@@ -221,7 +222,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
         assertTrue(answer(store().write(new Write(List.of(report), "{}", "{}", "a", "a", TTL, Optional.of(won))))
                 .applied());
         assertEquals("0", tell("xlen", keys.history()));
-        assertEquals("1", tell("xlen", keys.applicationLockHistory()));
+        assertEquals("1", tell("xlen", keys.socketLockHistory()));
     }
 
     @Test
@@ -247,7 +248,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
                     store().write(new Write(NAMES, "{}", "{\"n\":1}", "a", "", Duration.ZERO, Optional.empty()));
             eventually("refused", refused::isComplete);
             assertTrue(refused.failed());
-            assertEquals("a", look("price").locks().get(0).owner());
+            assertEquals("a", readView("price").locks().get(0).owner());
         } finally {
             tell("config", "set", "maxmemory", "0");
         }
@@ -255,8 +256,8 @@ abstract class RedisLockStoreContract extends LockStoreContract {
 
     @Test
     void clockIsTheServersTimeInMicroseconds() throws Exception {
-        assertShowsServerTime(() -> look("price"));
-        assertShowsServerTime(() -> lookEach("price").get(0));
+        assertShowsServerTime(() -> readView("price"));
+        assertShowsServerTime(() -> readViews("price").get(0));
     }
 
     /** Redis reports microseconds without leading zeros, so this includes a read in the first tenth of a second. */
@@ -282,7 +283,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
 
         assertThat(reply.applied()).isFalse();
         assertThat(reply.ledgerText()).contains("deployment");
-        assertThat(owners(look("price", "group.catalog"))).containsOnly("");
+        assertThat(owners(readView("price", "group.catalog"))).containsOnly("");
     }
 
     @Test
@@ -290,7 +291,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
         long expiryMillis = serverMicros() / 1000 + 600_000;
         tell("set", keys.companion("price", "paused"), "deployment", "PXAT", expiryMillis);
 
-        long untilMicros = new JsonObject(look("price").ledgerText()).getLong("pausedUntil");
+        long untilMicros = new JsonObject(readView("price").ledgerText()).getLong("pausedUntil");
 
         assertThat(untilMicros / 1000).isCloseTo(expiryMillis, within(30_000L));
     }
@@ -305,7 +306,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
             tell("config", "set", "maxmemory", "0");
         }
 
-        assertThat(owners(look("price", "group.catalog"))).containsOnly("");
+        assertThat(owners(readView("price", "group.catalog"))).containsOnly("");
     }
 
     @Test
@@ -329,7 +330,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
 
         assertThat(hold(NAMES, "{}", "{}", "a", TTL).applied()).isTrue();
 
-        assertThat(look("price").ledgerText()).contains("deployment");
+        assertThat(readView("price").ledgerText()).contains("deployment");
     }
 
     @Test
@@ -343,8 +344,8 @@ abstract class RedisLockStoreContract extends LockStoreContract {
 
         hold(NAMES, "", ledger, "a", TTL);
 
-        assertThat(look("price").ledgerText()).isEqualTo(ledger);
-        assertThat(lookEach("price").get(0).ledgerText()).isEqualTo(ledger);
+        assertThat(readView("price").ledgerText()).isEqualTo(ledger);
+        assertThat(readViews("price").get(0).ledgerText()).isEqualTo(ledger);
     }
 
     @Test
@@ -356,12 +357,12 @@ abstract class RedisLockStoreContract extends LockStoreContract {
                     keys.ledger("price"),
                     "ledger",
                     Buffer.buffer(HexFormat.of().parseHex(hex)));
-            String seen = look("price").ledgerText();
-            assertThat(lookEach("price").get(0).ledgerText()).as(hex).isEqualTo(seen);
+            String seen = readView("price").ledgerText();
+            assertThat(readViews("price").get(0).ledgerText()).as(hex).isEqualTo(seen);
 
             assertThat(hold(NAMES, seen, "{}", "a", TTL).applied()).as(hex).isTrue();
 
-            assertThat(look("price").ledgerText()).as(hex).isEqualTo("{}");
+            assertThat(readView("price").ledgerText()).as(hex).isEqualTo("{}");
         }
     }
 
@@ -372,7 +373,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
 
         hold(List.of("app_lock:report"), "", "{}", "a", TTL);
 
-        assertThat(answer(store().applicationLocks())).containsExactly("app_lock:report");
+        assertThat(answer(store().namedSocketLocks())).containsExactly("app_lock:report");
         long expiry = (long) Double.parseDouble(tell("zscore", keys.held(), keys.lock("app_lock:report")));
         assertThat(expiry - TTL.toSeconds()).isBetween(before, serverMicros() / 1_000_000);
         assertThat(Long.parseLong(tell("ttl", keys.held()))).isPositive();

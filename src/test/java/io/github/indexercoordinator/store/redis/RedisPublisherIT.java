@@ -39,13 +39,13 @@ import org.junit.jupiter.api.Test;
 class RedisPublisherIT {
     private static final EventNames NAMES = new EventNames("indexer:events", "indexer:history", new DatabaseTag(0));
     private static final EventJson JSON = new EventJson("web1");
-    private static final Future<?> SILENCE = Future.failedFuture("no answer");
+    private static final Future<?> NO_RESPONSE = Future.failedFuture("no answer");
 
     private static final RedisProcess server = new RedisProcess();
     private static final Vertx vertx = Vertx.vertx();
     private static final RedisProbe redis = new RedisProbe(vertx, server.uri());
 
-    private final List<Future<?>> told = new ArrayList<>();
+    private final List<Future<?>> scriptCalls = new ArrayList<>();
 
     @BeforeAll
     static void startRedis() throws Exception {
@@ -60,18 +60,18 @@ class RedisPublisherIT {
 
     @BeforeEach
     void empty() throws Exception {
-        redis.tell("FLUSHALL");
-        redis.tell("CONFIG", "SET", "maxmemory", "0");
+        redis.command("FLUSHALL");
+        redis.command("CONFIG", "SET", "maxmemory", "0");
     }
 
     @Test
     void listenersAndTheHistoryGetTheSameJson() throws Exception {
-        BlockingQueue<String> heard = listen("indexer:events:released:price");
+        BlockingQueue<String> received = listen("indexer:events:released:price");
 
         publish(SampleEvents.released(), 1);
 
         String json = tagged(JSON.write(SampleEvents.released()));
-        assertEquals(json, heard.poll(20, TimeUnit.SECONDS));
+        assertEquals(json, received.poll(20, TimeUnit.SECONDS));
         assertEquals(List.of(json), entries("indexer:history"));
     }
 
@@ -87,7 +87,7 @@ class RedisPublisherIT {
     @Test
     void expiredEntriesAreRemovedExceptTheLastTwo() throws Exception {
         // Redis trims by whole nodes of a hundred entries.
-        redis.tell(
+        redis.command(
                 "EVAL",
                 "for i = 1, 102 do redis.call('XADD', KEYS[1], i .. '-0', 'event', 'old ' .. i) end",
                 1,
@@ -101,13 +101,13 @@ class RedisPublisherIT {
 
     @Test
     void onlyTheFirstEntryOfAnIntervalTrimsExpiredEntries() throws Exception {
-        redis.tell(
+        redis.command(
                 "EVAL",
                 "for i = 1, 102 do redis.call('XADD', KEYS[1], i .. '-0', 'event', 'old') end",
                 1,
                 NAMES.stream());
         // An entry from the future counts for the current interval, whenever this test runs.
-        redis.tell("XADD", NAMES.stream(), "9000000000000-0", "event", "recent");
+        redis.command("XADD", NAMES.stream(), "9000000000000-0", "event", "recent");
 
         publish(SampleEvents.released(), 1);
 
@@ -119,32 +119,32 @@ class RedisPublisherIT {
         publish(SampleEvents.skipped(), 2);
 
         String counts = NAMES.skipCounts(SampleEvents.AT);
-        assertEquals("0", redis.tell("EXISTS", "indexer:history"));
+        assertEquals("0", redis.command("EXISTS", "indexer:history"));
         assertEquals(2, length("indexer:history:skips"));
-        assertEquals("2", redis.tell("HGET", counts, "[\"price\",\"web1\",\"held\",\"web2\"]"));
-        long ttl = Long.parseLong(redis.tell("TTL", counts));
+        assertEquals("2", redis.command("HGET", counts, "[\"price\",\"web1\",\"held\",\"web2\"]"));
+        long ttl = Long.parseLong(redis.command("TTL", counts));
         assertTrue(ttl > 600_000 && ttl <= 604_800, "ttl " + ttl);
     }
 
     @Test
     void hourlySkipCountersAreLimitedEvenForJobTotals() throws Exception {
         String counts = NAMES.skipCounts(SampleEvents.AT);
-        redis.tell("EVAL", "for i = 1, 20000 do redis.call('HSET', KEYS[1], i, 1) end", 1, counts);
+        redis.command("EVAL", "for i = 1, 20000 do redis.call('HSET', KEYS[1], i, 1) end", 1, counts);
 
         publish(SampleEvents.skipped(), 1);
 
-        assertEquals("20001", redis.tell("HLEN", counts));
-        assertEquals("1", redis.tell("HGET", counts, "others"));
+        assertEquals("20001", redis.command("HLEN", counts));
+        assertEquals("1", redis.command("HGET", counts, "others"));
     }
 
     @Test
     void listenersReceiveEventsEvenWhenRedisMemoryIsFull() throws Exception {
-        BlockingQueue<String> heard = listen("indexer:events:lock-won:price");
-        redis.tell("CONFIG", "SET", "maxmemory", "1");
+        BlockingQueue<String> received = listen("indexer:events:lock-won:price");
+        redis.command("CONFIG", "SET", "maxmemory", "1");
 
         publish(SampleEvents.won(), 1);
 
-        assertEquals(tagged(JSON.write(SampleEvents.won())), heard.poll(20, TimeUnit.SECONDS));
+        assertEquals(tagged(JSON.write(SampleEvents.won())), received.poll(20, TimeUnit.SECONDS));
     }
 
     @Test
@@ -152,11 +152,11 @@ class RedisPublisherIT {
         RedisLink link = closedWith(
                 vertx, new RedisLink(vertx, options("publisher"), new Random(1), LinkListener.NONE), RedisLink::close);
         AtomicBoolean answersLost = new AtomicBoolean(true);
-        RedisPublisher.Script deaf = (script, keys, arguments) -> link.run(script, keys, arguments)
-                .compose(told -> answersLost.get() ? SILENCE : Future.succeededFuture());
+        RedisPublisher.Script losingReplies = (script, keys, arguments) -> link.run(script, keys, arguments)
+                .compose(reply -> answersLost.get() ? NO_RESPONSE : Future.succeededFuture());
         BlockingQueue<Runnable> later = new LinkedBlockingQueue<>();
         RedisPublisher publisher = new RedisPublisher(
-                deaf, NAMES, JSON, 100, Duration.ofDays(7), RedisPublisherIT::ledger, later::add, () -> {});
+                losingReplies, NAMES, JSON, 100, Duration.ofDays(7), RedisPublisherIT::ledger, later::add, () -> {});
 
         publisher.publish(SampleEvents.won(), false);
         Runnable catchUp = Objects.requireNonNull(later.poll(20, TimeUnit.SECONDS));
@@ -186,7 +186,7 @@ class RedisPublisherIT {
         for (int i = 0; i < times; i++) {
             publisher.publish(event, false);
         }
-        told.forEach(one -> answer(one.transform(done -> Future.succeededFuture())));
+        scriptCalls.forEach(one -> answer(one.transform(done -> Future.succeededFuture())));
         answer(link.close());
     }
 
@@ -199,22 +199,22 @@ class RedisPublisherIT {
     }
 
     private Future<?> remember(Future<?> one) {
-        told.add(one);
+        scriptCalls.add(one);
         return one;
     }
 
     private static BlockingQueue<String> listen(String channel) throws Exception {
-        Heard heard = new Heard();
+        MessageCollector received = new MessageCollector();
         RedisSubscription subscription = closedWith(
                 vertx,
                 new RedisSubscription(
                         vertx,
                         options("listener"),
                         new Random(1),
-                        List.of(new Channel(channel, false, 1 << 16, heard))),
+                        List.of(new Channel(channel, false, 1 << 16, received))),
                 RedisSubscription::close);
         Eventually.eventually("the subscription is confirmed", subscription::isConfirmed);
-        return heard.messages;
+        return received.messages;
     }
 
     private static RedisAddress options(String role) {
@@ -222,15 +222,15 @@ class RedisPublisherIT {
     }
 
     private static long length(String stream) throws Exception {
-        return Long.parseLong(redis.tell("XLEN", stream));
+        return Long.parseLong(redis.command("XLEN", stream));
     }
 
     private static List<String> entries(String stream) throws Exception {
-        Response entries = Objects.requireNonNull(redis.ask("XRANGE", stream, "-", "+"));
+        Response entries = Objects.requireNonNull(redis.rawCommand("XRANGE", stream, "-", "+"));
         return entries.stream().map(entry -> entry.get(1).get(1).toString()).toList();
     }
 
-    private static final class Heard implements RedisSubscription.Listener {
+    private static final class MessageCollector implements RedisSubscription.Listener {
         private final BlockingQueue<String> messages = new LinkedBlockingQueue<>();
 
         @Override

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 class RedisPublisherTest {
     private static final EventNames NAMES =
             new EventNames("shop1:indexer:events", "shop1:indexer:history", new DatabaseTag(5));
-    private static final Future<?> SILENCE = Future.failedFuture("connection refused");
+    private static final Future<?> CONNECTION_REFUSED = Future.failedFuture("connection refused");
 
     private final EventJson json = new EventJson("web1");
     private final List<List<String>> calls = new ArrayList<>();
@@ -83,7 +83,7 @@ class RedisPublisherTest {
 
     @Test
     void bufferedEventIsRetriedAfterAnAttemptHasThrown() {
-        answer = SILENCE;
+        answer = CONNECTION_REFUSED;
         publisher.publish(SampleEvents.released(), false);
         beforeRun = () -> {
             throw new IllegalStateException("simulated");
@@ -140,7 +140,7 @@ class RedisPublisherTest {
 
     @Test
     void bufferedEventsAreSentLateInOrderAndBeforeNewerEvents() {
-        answer = SILENCE;
+        answer = CONNECTION_REFUSED;
         publisher.publish(SampleEvents.won(), false);
         publisher.publish(SampleEvents.lost(), false);
         calls.clear();
@@ -150,26 +150,26 @@ class RedisPublisherTest {
         assertTrue(calls.isEmpty());
         later.remove().run();
 
-        assertEquals(List.of("lock-won late", "lock-lost late", "released late"), told());
+        assertEquals(List.of("lock-won late", "lock-lost late", "released late"), publishedEvents());
         assertTrue(later.isEmpty());
     }
 
     @Test
     void onlyOneBufferedEventIsRetriedWhileRedisIsDown() {
-        answer = SILENCE;
+        answer = CONNECTION_REFUSED;
         publishThreeTimes(SampleEvents.won());
         calls.clear();
 
         later.remove().run();
         later.remove().run();
 
-        assertEquals(List.of("lock-won late", "lock-won late"), told());
+        assertEquals(List.of("lock-won late", "lock-won late"), publishedEvents());
         assertEquals(1, later.size());
     }
 
     @Test
     void oldestEventsAreDroppedAndCountedBeyondAThousand() {
-        answer = SILENCE;
+        answer = CONNECTION_REFUSED;
         publisher.publish(SampleEvents.lost(), false);
         for (int i = 0; i < 1_000; i++) {
             publisher.publish(SampleEvents.won(), false);
@@ -178,7 +178,7 @@ class RedisPublisherTest {
         answer = Future.succeededFuture();
         later.remove().run();
 
-        assertEquals(Collections.nCopies(1_000, "lock-won late"), told());
+        assertEquals(Collections.nCopies(1_000, "lock-won late"), publishedEvents());
         assertEquals(List.of(Level.WARN, Level.WARN), levels());
         assertTrue(log.list.get(0).getFormattedMessage().contains("connection refused"));
         assertTrue(log.list.get(1).getFormattedMessage().contains("1 dropped"));
@@ -187,7 +187,7 @@ class RedisPublisherTest {
 
     @Test
     void eventsThatAreStillBufferedAtAStopAreLoggedAndReported() {
-        answer = SILENCE;
+        answer = CONNECTION_REFUSED;
         publisher.publish(SampleEvents.won(), false);
         publisher.publish(SampleEvents.released(), false);
         assertThat(discarded).hasValue(0);
@@ -208,7 +208,7 @@ class RedisPublisherTest {
 
     @Test
     void eventsAreNotMarkedLateAfterTheBufferHasDrained() {
-        answer = SILENCE;
+        answer = CONNECTION_REFUSED;
         publisher.publish(SampleEvents.lost(), false);
         answer = Future.succeededFuture();
         later.remove().run();
@@ -216,20 +216,20 @@ class RedisPublisherTest {
 
         publisher.publish(SampleEvents.won(), false);
 
-        assertEquals(List.of("lock-won"), told());
+        assertEquals(List.of("lock-won"), publishedEvents());
     }
 
-    private List<String> told() {
-        List<String> told = new ArrayList<>();
+    private List<String> publishedEvents() {
+        List<String> events = new ArrayList<>();
         for (int i = 1; i < calls.size(); i += 2) {
             String json = calls.get(i).stream()
                     .filter(text -> text.startsWith("{"))
                     .findFirst()
                     .orElseThrow();
             JsonObject event = new JsonObject(json);
-            told.add(event.getString("event") + (event.getBoolean("late", false) ? " late" : ""));
+            events.add(event.getString("event") + (event.getBoolean("late", false) ? " late" : ""));
         }
-        return told;
+        return events;
     }
 
     private List<Level> levels() {

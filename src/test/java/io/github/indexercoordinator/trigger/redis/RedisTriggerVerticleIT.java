@@ -37,14 +37,14 @@ class RedisTriggerVerticleIT {
     private final Vertx vertx = Vertx.vertx();
     private final RedisProcess server = new RedisProcess();
     private final RecordedEvents events = new RecordedEvents();
-    private final BlockingQueue<JsonObject> taken = new LinkedBlockingQueue<>();
+    private final BlockingQueue<JsonObject> received = new LinkedBlockingQueue<>();
     private final RedisTriggerVerticle source = source();
 
     @BeforeEach
     void takeTriggers() {
         for (String indexer : List.of("stock", "price")) {
             vertx.eventBus().<JsonObject>consumer(TriggerRouter.address(indexer), message -> {
-                taken.add(message.body());
+                received.add(message.body());
                 message.reply(new JsonObject());
             });
         }
@@ -88,7 +88,7 @@ class RedisTriggerVerticleIT {
         listen();
 
         new RedisProbe(vertx, server.uri())
-                .tell("EVAL", "redis.call('PUBLISH', ARGV[1], string.char(255, 0, 254))", 0, CHANNEL);
+                .command("EVAL", "redis.call('PUBLISH', ARGV[1], string.char(255, 0, 254))", 0, CHANNEL);
 
         assertTrue(events.next(TriggerRejected.class).error().startsWith("unknown indexer"));
     }
@@ -124,11 +124,11 @@ class RedisTriggerVerticleIT {
     }
 
     private void publish(String payload) throws Exception {
-        assertEquals("1", new RedisProbe(vertx, server.uri()).tell("PUBLISH", CHANNEL, payload));
+        assertEquals("1", new RedisProbe(vertx, server.uri()).command("PUBLISH", CHANNEL, payload));
     }
 
     private String next() throws InterruptedException {
-        return String.valueOf(taken.poll(20, TimeUnit.SECONDS));
+        return String.valueOf(received.poll(20, TimeUnit.SECONDS));
     }
 
     private RedisTriggerVerticle source() {

@@ -26,9 +26,9 @@ import java.util.concurrent.TimeUnit;
  * node writes one bounded response to a key that is deleted once it has been read. See {@link RelayResponder}.
  *
  * @param servers the read connection of each Redis server
- * @param patience the timeout for a chunk. Other requests, which need less work, get half of it.
+ * @param chunkTimeout the timeout for a chunk. Other requests, which need less work, get half of it.
  */
-public record OutputRelay(Vertx vertx, List<RedisLink> servers, EventNames names, Duration patience)
+public record OutputRelay(Vertx vertx, List<RedisLink> servers, EventNames names, Duration chunkTimeout)
         implements History {
     /**
      * Each request has the run's id in {@code TAIL}, {@code CHUNK} or {@code EVENTS}. Release 0.2 supports only the
@@ -77,19 +77,20 @@ public record OutputRelay(Vertx vertx, List<RedisLink> servers, EventNames names
                 .map(OutputChunk::read);
     }
 
-    /** @param silence the possible reasons why a node does not respond */
-    private Future<JsonObject> request(RunReference run, JsonObject request, String silence) {
+    /** @param possibleCauses the possible reasons why a node does not respond */
+    private Future<JsonObject> request(RunReference run, JsonObject request, String possibleCauses) {
         String id = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
         request.put("answer", id).put("job", run.job());
         run.node().ifPresent(node -> request.put("onNode", node));
         run.startedAt().ifPresent(start -> request.put("startedAt", start.toEpochMilli()));
         MissingOutput unanswered = run.node()
-                .map(node -> new MissingOutput(MissingOutput.Kind.UNREACHABLE, node + " did not respond: " + silence))
+                .map(node ->
+                        new MissingOutput(MissingOutput.Kind.UNREACHABLE, node + " did not respond: " + possibleCauses))
                 .orElseGet(MissingOutput::notHere);
         Exchange exchange = new Exchange(
                 names.tag().addTo(request.encode()),
                 names.response(id),
-                request.containsKey(CHUNK) ? patience : patience.dividedBy(2),
+                request.containsKey(CHUNK) ? chunkTimeout : chunkTimeout.dividedBy(2),
                 unanswered);
         return exchange.poll(0)
                 .compose(response -> response.getValue(MISSING) instanceof String reason

@@ -53,7 +53,7 @@ public record RedisHistory(
      * The maximum number of batches per stream. It covers a stream of the default length, which Redis trims only
      * approximately.
      */
-    private static final int MOST_PIECES = 102;
+    private static final int MAX_PIECES = 102;
     /** Text that every JSON encoder writes unchanged, so that Redis can search for it. */
     private static final Pattern PLAIN = Pattern.compile("[\\w.:-]+");
 
@@ -208,7 +208,7 @@ public record RedisHistory(
 
         /** Completes with the start of the period, or with a later time if the stream is too long to read. */
         Future<Instant> from(String newest) {
-            return read(newest, MOST_PIECES);
+            return read(newest, MAX_PIECES);
         }
 
         private Future<Instant> read(String from, int piecesLeft) {
@@ -259,7 +259,7 @@ public record RedisHistory(
         try {
             JsonObject event = DatabaseTag.removeFrom(new JsonObject(json));
             return EventId.parse(id).filter(place -> small(event)).map(place -> new EventEntry(place, event));
-        } catch (DecodeException strange) {
+        } catch (DecodeException malformed) {
             return Optional.empty();
         }
     }

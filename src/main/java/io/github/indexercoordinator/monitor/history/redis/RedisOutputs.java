@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param redis sends a command; should not use the locks' connection, because the responses are large
  */
 public record RedisOutputs(Function<Request, Future<@Nullable Response>> redis, EventNames names) {
-    private static final int MOST_RUNS = 100;
-    private static final int MOST_CHARACTERS = 16 << 10;
+    private static final int MAX_RUNS = 100;
+    private static final int MAX_CHARACTERS = 16 << 10;
     private static final Duration KEEP = Duration.ofDays(7);
 
     /**
@@ -45,7 +45,7 @@ public record RedisOutputs(Function<Request, Future<@Nullable Response>> redis, 
                 .arg("+")
                 .arg("-")
                 .arg("COUNT")
-                .arg(runId.isPresent() ? MOST_RUNS : 1);
+                .arg(runId.isPresent() ? MAX_RUNS : 1);
         return redis.apply(newestFirst).map(entries -> {
             for (Response entry : entries == null ? List.<Response>of() : entries) {
                 Response fields = entry.get(1);
@@ -120,7 +120,7 @@ public record RedisOutputs(Function<Request, Future<@Nullable Response>> redis, 
         Request add = Request.cmd(Command.XADD)
                 .arg(stream)
                 .arg("MAXLEN")
-                .arg(MOST_RUNS)
+                .arg(MAX_RUNS)
                 .arg("*")
                 .arg("event")
                 .arg(json.write(released).encode())
@@ -132,9 +132,8 @@ public record RedisOutputs(Function<Request, Future<@Nullable Response>> redis, 
     }
 
     private static String last(String text) {
-        return text.length() <= MOST_CHARACTERS
+        return text.length() <= MAX_CHARACTERS
                 ? text
-                : "[earlier output omitted]\n"
-                        + text.substring(text.indexOf('\n', text.length() - MOST_CHARACTERS) + 1);
+                : "[earlier output omitted]\n" + text.substring(text.indexOf('\n', text.length() - MAX_CHARACTERS) + 1);
     }
 }

@@ -16,7 +16,7 @@ import io.github.indexercoordinator.store.link.RedisAddress;
 import io.github.indexercoordinator.store.link.RedisLink;
 import io.github.indexercoordinator.store.redis.DatabaseTag;
 import io.github.indexercoordinator.store.redis.EventNames;
-import io.github.indexercoordinator.testing.DocumentedRights;
+import io.github.indexercoordinator.testing.DocumentedRedisAcl;
 import io.github.indexercoordinator.testing.RedisProcess;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -61,7 +61,7 @@ final class CompletenessRuleIT {
         assertThat(page(link, Instant.now().minus(Duration.ofDays(30))).warning(Instant::toString))
                 .isEmpty();
         assertThat(read(link, position).hasGap()).isFalse();
-        assertThat(server.ask("ACL", "LOG")).isEqualTo("[]");
+        assertThat(server.command("ACL", "LOG")).isEqualTo("[]");
     }
 
     @Test
@@ -92,12 +92,14 @@ final class CompletenessRuleIT {
         join("web1");
         EventId position = position(link);
         long silence = Membership.GONE_AFTER.toMillis();
-        server.ask("HSET", NAMES.completeness(), "node:web2", System.currentTimeMillis() - silence + 2000 + " id");
+        server.command("HSET", NAMES.completeness(), "node:web2", System.currentTimeMillis() - silence + 2000 + " id");
 
         eventually("web2 counts as lost", () -> read(link, position).hasGap());
 
         assertOneGap(link, position);
-        assertThat(server.ask("HKEYS", NAMES.completeness())).contains("web1").doesNotContain("web2");
+        assertThat(server.command("HKEYS", NAMES.completeness()))
+                .contains("web1")
+                .doesNotContain("web2");
     }
 
     @Test
@@ -106,7 +108,7 @@ final class CompletenessRuleIT {
             join("web1");
             EventId position = position(link);
             replica.follow(server);
-            replica.ask("REPLICAOF", "NO", "ONE");
+            replica.command("REPLICAOF", "NO", "ONE");
 
             assertOneGap(connect(replica), position);
         }
@@ -116,7 +118,7 @@ final class CompletenessRuleIT {
     void aRunningNodeNoticesAFlush() throws Exception {
         LossReporter web1 = join("web1");
         EventId position = position(link);
-        server.ask("FLUSHALL");
+        server.command("FLUSHALL");
         answer(web1.leave());
 
         assertOneGap(link, position);
@@ -132,7 +134,7 @@ final class CompletenessRuleIT {
 
     @Test
     void theHistoryOfAnEarlierReleaseIsCompleteOnlySinceItsOldestEntry() throws Exception {
-        server.ask("ACL", "SETUSER", "coordinator", "-info");
+        server.command("ACL", "SETUSER", "coordinator", "-info");
         append(NAMES.stream(), "1000-0");
         join("web1");
 
@@ -147,7 +149,7 @@ final class CompletenessRuleIT {
             EventId position = position(link);
             append(stream, "*");
             assertThat(read(link, position).hasGap()).isFalse();
-            server.ask("DEL", stream);
+            server.command("DEL", stream);
 
             assertOneGap(link, position);
         }
@@ -166,7 +168,7 @@ final class CompletenessRuleIT {
 
     @Test
     void cleanStopCausesNoGapWithoutTheHdelPermission() throws Exception {
-        server.ask("ACL", "SETUSER", "coordinator", "-hdel");
+        server.command("ACL", "SETUSER", "coordinator", "-hdel");
         answer(join("web1").leave());
         join("web1");
 
@@ -185,7 +187,7 @@ final class CompletenessRuleIT {
     }
 
     private RedisLink connect(RedisProcess redis) throws IOException {
-        redis.ask(DocumentedRights.read());
+        redis.command(DocumentedRedisAcl.read());
         String uri = redis.uri().replace("//", "//coordinator:pw@");
         RedisAddress address = RedisAddress.of(uri, Duration.ofSeconds(20), "history");
         return closedWith(vertx, new RedisLink(vertx, address, new Random(1), LinkListener.NONE), RedisLink::close);
@@ -199,7 +201,7 @@ final class CompletenessRuleIT {
     }
 
     private void append(String stream, String id) throws IOException {
-        server.ask("XADD", stream, id, "event", "{\"event\":\"released\",\"indexer\":\"price\"}");
+        server.command("XADD", stream, id, "event", "{\"event\":\"released\",\"indexer\":\"price\"}");
     }
 
     private static EventId position(RedisLink redis) {

@@ -54,7 +54,7 @@ class RedisHistoryIT {
         server.start();
         redis = new RedisProbe(vertx, server.uri());
         // The entries are older than the server, which would otherwise count as restarted.
-        server.ask("ACL", "SETUSER", "default", "-info", "-xrange");
+        server.command("ACL", "SETUSER", "default", "-info", "-xrange");
         RedisLink link = closedWith(
                 vertx,
                 new RedisLink(
@@ -161,7 +161,7 @@ class RedisHistoryIT {
     @Test
     void entriesFromBeforeARedisRestartDoNotProveCompleteness() throws Exception {
         append(NAMES.stream(), "1000-0", "price", "lock-won");
-        server.ask("ACL", "SETUSER", "default", "+info");
+        server.command("ACL", "SETUSER", "default", "+info");
 
         assertThat(page(Optional.empty(), 9).completeSince().orElseThrow())
                 .isAfter(Instant.now().minus(Duration.ofHours(1)));
@@ -178,7 +178,7 @@ class RedisHistoryIT {
     @Test
     void eventsOfOneJobAreFoundAmongThousandsOfOthers() throws Exception {
         append(NAMES.stream(), "1-0", "stock", "lock-won");
-        redis.tell(
+        redis.command(
                 "EVAL",
                 "for i = 2, 1800 do redis.call('XADD', KEYS[1], i, 'event', ARGV[1]) end",
                 1,
@@ -192,8 +192,8 @@ class RedisHistoryIT {
     @Test
     void streamEntriesThatAreNotEventsAreIgnored() throws Exception {
         append(NAMES.stream(), "1-0", "price", "of-a-later-version");
-        redis.tell("XADD", NAMES.stream(), "2-0", "event", "{half");
-        redis.tell("XADD", NAMES.stream(), "3-0", "another", "program");
+        redis.command("XADD", NAMES.stream(), "2-0", "event", "{half");
+        redis.command("XADD", NAMES.stream(), "3-0", "another", "program");
 
         assertEquals(List.of("of-a-later-version"), events(Optional.empty(), 0, 9, false));
     }
@@ -204,7 +204,7 @@ class RedisHistoryIT {
         append(NAMES.stream(), "1-0", "price", "lock-won");
         List<String> parts = Collections.nCopies(Limits.EVENT_PARTS + 1, "x");
         for (Object large : List.of("x".repeat(Limits.EVENT_BYTES), parts, new JsonObject(), List.of(List.of()))) {
-            redis.tell(
+            redis.command(
                     "XADD",
                     NAMES.stream(),
                     "*",
@@ -230,7 +230,7 @@ class RedisHistoryIT {
     private void append(String stream, String id, String indexer, String event) throws Exception {
         JsonObject json =
                 new JsonObject().put("event", event).put("indexer", indexer).put("later", true);
-        redis.tell("XADD", stream, id, "event", json.encode());
+        redis.command("XADD", stream, id, "event", json.encode());
     }
 
     private List<String> events(Optional<String> indexer, long since, int limit, boolean skips) {

@@ -1,7 +1,7 @@
 package io.github.indexercoordinator.monitor.history.redis;
 
 import static io.github.indexercoordinator.testing.Eventually.answer;
-import static io.github.indexercoordinator.testing.Eventually.persistently;
+import static io.github.indexercoordinator.testing.Eventually.retryUntilSuccess;
 import static io.github.indexercoordinator.testing.TestLinks.closedWith;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -63,7 +63,7 @@ class SkipCountersIT {
         redis = new RedisProbe(vertx, server.uri());
         RedisAddress address = RedisAddress.of(server.uri(), Duration.ofSeconds(30), "counters");
         link = closedWith(vertx, new RedisLink(vertx, address, new Random(1), LinkListener.NONE), RedisLink::close);
-        persistently(() -> answer(link.send(Request.cmd(Command.PING))));
+        retryUntilSuccess(() -> answer(link.send(Request.cmd(Command.PING))));
     }
 
     @AfterEach
@@ -78,12 +78,12 @@ class SkipCountersIT {
         for (int node = 0; node < 20; node++) {
             publishSkipOfPrice("web" + node);
         }
-        assertThat(redis.tell("HLEN", NAMES.skipCounts(HOUR))).isEqualTo("1001");
+        assertThat(redis.command("HLEN", NAMES.skipCounts(HOUR))).isEqualTo("1001");
 
         assertThat(job("price", NAMES).getLong("skipped"))
                 .as("skips that both the stream and the counters have")
                 .isEqualTo(20);
-        redis.tell("DEL", NAMES.skips());
+        redis.command("DEL", NAMES.skips());
         JsonObject price = job("price", NAMES);
         assertThat(price.getLong("skipped")).isEqualTo(20);
         assertThat(price.getLong("skippedWithoutNode")).isEqualTo(20);
@@ -94,9 +94,9 @@ class SkipCountersIT {
     @Test
     void hourThatAnOlderNodeHasFilledStillCountsByJob() throws Exception {
         count(NAMES, HOUR, "stock", "web", 5_000);
-        redis.tell("HSET", NAMES.skipCounts(HOUR), "others", 7);
+        redis.command("HSET", NAMES.skipCounts(HOUR), "others", 7);
         publishSkipOfPrice("web1");
-        redis.tell("DEL", NAMES.skips());
+        redis.command("DEL", NAMES.skips());
 
         assertThat(job("price", NAMES).getLong("skipped")).isEqualTo(1);
         assertThat(job("stock", NAMES).getLong("skipped")).isEqualTo(5_000);
@@ -124,7 +124,7 @@ class SkipCountersIT {
         EventNames second = new EventNames("second:events", "second:history", new DatabaseTag(0));
         count(NAMES, HOUR, "price", "web", 3);
         count(NAMES, HOUR, "stock", "web", 1);
-        redis.tell("HSET", second.skipCounts(HOUR), "[\"price\",\"(other)\",\"held\",\"(other)\"]", 2);
+        redis.command("HSET", second.skipCounts(HOUR), "[\"price\",\"(other)\",\"held\",\"(other)\"]", 2);
         count(second, HOUR, "stock", "web", 4);
 
         assertThat(job("price", NAMES, second).getLong("skipped")).isEqualTo(3);
@@ -133,7 +133,7 @@ class SkipCountersIT {
 
     @Test
     void unreadableCountersFailTheReport() throws Exception {
-        redis.tell("SET", NAMES.skipCounts(HOUR), "not a hash");
+        redis.command("SET", NAMES.skipCounts(HOUR), "not a hash");
 
         assertThatThrownBy(() -> report("price", NAMES))
                 .hasStackTraceContaining("cannot read the skip counters")
@@ -147,7 +147,7 @@ class SkipCountersIT {
                   redis.call('HSET', KEYS[1], cjson.encode({ARGV[1], ARGV[2] .. node, 'held', 'web0'}), 1)
                 end
                 return 0""";
-        redis.tell("EVAL", script, 1, names.skipCounts(hour), job, nodePrefix, nodes);
+        redis.command("EVAL", script, 1, names.skipCounts(hour), job, nodePrefix, nodes);
     }
 
     private void publishSkipOfPrice(String node) {

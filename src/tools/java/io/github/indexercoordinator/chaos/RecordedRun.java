@@ -13,7 +13,7 @@ import java.util.Map;
  * @param longestGap the longest time between two of its lines
  * @param state the first word of its last line
  */
-record RunSeen(
+record RecordedRun(
         Job job,
         String id,
         long fence,
@@ -27,12 +27,12 @@ record RunSeen(
     /**
      * Reads a job's runs, in order of their starts, from lines {@code STATE RUN FENCE TIME TRIGGER ATTEMPT NODE:PID}.
      */
-    static List<RunSeen> read(Job job, List<String> lines) {
-        Map<String, RunSeen> runs = new LinkedHashMap<>();
+    static List<RecordedRun> read(Job job, List<String> lines) {
+        Map<String, RecordedRun> runs = new LinkedHashMap<>();
         for (String line : lines) {
             String[] words = line.split(" ", -1);
             long time = Long.parseLong(words[3].replace(".", "").replace(",", ""));
-            RunSeen run = new RunSeen(
+            RecordedRun run = new RecordedRun(
                     job,
                     words[1],
                     Long.parseLong(words[2]),
@@ -43,14 +43,14 @@ record RunSeen(
                     time,
                     0,
                     words[0]);
-            runs.merge(run.id, run, RunSeen::continued);
+            runs.merge(run.id, run, RecordedRun::continued);
         }
         return new ArrayList<>(runs.values());
     }
 
-    private RunSeen continued(RunSeen later) {
+    private RecordedRun continued(RecordedRun later) {
         long gap = Math.max(longestGap, later.last - last);
-        return new RunSeen(job, id, fence, triggerId, attempt, process, start, later.last, gap, later.state);
+        return new RecordedRun(job, id, fence, triggerId, attempt, process, start, later.last, gap, later.state);
     }
 
     String node() {

@@ -14,7 +14,7 @@ import java.util.function.IntSupplier;
  * Enforces {@code maxRuns} for the jobs of one node. A job needs a permit to run, and a released permit goes to the job
  * that has waited longest. Thread-safe.
  */
-public final class RunSlots {
+public final class RunPermits {
     private final IntSupplier limit;
     private final Set<String> holders = new HashSet<>();
     private final Map<String, Runnable> waiters = new LinkedHashMap<>();
@@ -24,7 +24,7 @@ public final class RunSlots {
      *
      * @param limit supplies the current number of permits; 0 means no limit
      */
-    public RunSlots(IntSupplier limit) {
+    public RunPermits(IntSupplier limit) {
         this.limit = limit;
     }
 
@@ -59,7 +59,7 @@ public final class RunSlots {
         synchronized (this) {
             holders.remove(job);
         }
-        assignFreeSlots();
+        assignFreePermits();
     }
 
     /** Releases the job's permit, and removes the job from the queue. */
@@ -71,7 +71,7 @@ public final class RunSlots {
     }
 
     /** Gives the free permits to the jobs that have waited longest. Must also be called after the limit has changed. */
-    public void assignFreeSlots() {
+    public void assignFreePermits() {
         List<Runnable> assigned = new ArrayList<>();
         synchronized (this) {
             while (!waiters.isEmpty() && hasRoom()) {

@@ -5,8 +5,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Reads the Redis ACL commands from the documentation, so that tests use the documented permissions. */
-public final class DocumentedRights {
-    private DocumentedRights() {}
+public final class DocumentedRedisAcl {
+    private DocumentedRedisAcl() {}
 
     /** The command that creates the nodes' user, {@code coordinator}, with the password {@code pw}. */
     public static String[] read() throws IOException {

@@ -7,10 +7,10 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Finds processes by a marker string in their command line or, where /proc is available, in their environment. */
-public final class Traces {
+public final class ProcessFinder {
     private static final Path PROC = Path.of("/proc");
 
-    private Traces() {}
+    private ProcessFinder() {}
 
     /** The running processes that have the marker, except this JVM. Zombies never match. */
     public static List<ProcessHandle> of(String mark) {

@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /** Builds a history of the job {@code price} from the events that nodes would have published. */
-final class Sketch {
+final class HistoryBuilder {
     static final Instant START = Instant.parse("2026-11-30T00:00:00Z");
     private static final Instant END = START.plus(Duration.ofHours(24));
 
@@ -21,7 +21,7 @@ final class Sketch {
     /** Adds a run that a trigger started, and returns the run's id. */
     @CanIgnoreReturnValue
     String won(Duration at, String node) {
-        return began(at, node, event().put("reason", "trigger"));
+        return started(at, node, event().put("reason", "trigger"));
     }
 
     /** Adds an hourly counter of the triggers that one node skipped because the lock was held. */
@@ -42,16 +42,16 @@ final class Sketch {
 
     /** Adds a trigger that is queued because the lock is held. */
     void waited(Duration at, String node) {
-        tell("queued", at, node, event().put("reason", "held"));
+        addEvent("queued", at, node, event().put("reason", "held"));
     }
 
     /** Adds the run that serves the queued triggers. */
-    void begunForThoseWhoWaited(Duration at, String node) {
-        began(at, node, event().put("reason", "queued"));
+    void queuedRunStarted(Duration at, String node) {
+        started(at, node, event().put("reason", "queued"));
     }
 
     void slotQueued(Duration at, String node, String slot) {
-        tell(
+        addEvent(
                 "queued",
                 at,
                 node,
@@ -60,7 +60,7 @@ final class Sketch {
 
     /** Adds the run of a schedule slot that was stored before it started. */
     void storedSlotStarted(Duration at, String node, String slot) {
-        began(
+        started(
                 at,
                 node,
                 event().put("reason", "queued").put("source", "schedule").put("triggerId", slot));
@@ -68,17 +68,17 @@ final class Sketch {
 
     /** Adds a takeover of a run whose node died. */
     void takenOver(Duration at, String node, String from) {
-        began(at, node, event().put("reason", "takeover").put("previousNode", from));
+        started(at, node, event().put("reason", "takeover").put("previousNode", from));
     }
 
     /** Adds a handoff of a run that a stopping node interrupted. */
     void handedOff(Duration at, String node, String from) {
-        began(at, node, event().put("reason", "handoff").put("previousNode", from));
+        started(at, node, event().put("reason", "handoff").put("previousNode", from));
     }
 
     /** Adds one trigger with an id that two nodes receive. The loser receives it after {@code delay}. */
-    void heardByTwo(Duration at, String winner, String loser, Duration delay, String id) {
-        String run = began(at, winner, event().put("reason", "trigger").put("triggerId", id));
+    void receivedByTwoNodes(Duration at, String winner, String loser, Duration delay, String id) {
+        String run = started(at, winner, event().put("reason", "trigger").put("triggerId", id));
         held(
                 at.plus(delay),
                 loser,
@@ -89,14 +89,14 @@ final class Sketch {
     }
 
     @CanIgnoreReturnValue
-    private String began(Duration at, String node, JsonObject fields) {
+    private String started(Duration at, String node, JsonObject fields) {
         String run = "run%013d".formatted(runs++);
-        tell("lock-won", at, node, fields.put("runId", run));
+        addEvent("lock-won", at, node, fields.put("runId", run));
         return run;
     }
 
     void takenOver(Duration at, String node, String from, String run) {
-        began(
+        started(
                 at,
                 node,
                 event().put("reason", "takeover").put("previousNode", from).put("previousRunId", run));
@@ -107,7 +107,7 @@ final class Sketch {
     }
 
     void ended(Duration at, String run, Duration worked, String outcome) {
-        tell(
+        addEvent(
                 "released",
                 at,
                 "",
@@ -120,18 +120,18 @@ final class Sketch {
     }
 
     void held(Duration at, String node, JsonObject fields) {
-        tell("skipped", at, node, fields.put("reason", "held"));
+        addEvent("skipped", at, node, fields.put("reason", "held"));
     }
 
     void skipped(Duration at, String node, String reason) {
-        tell("skipped", at, node, event().put("reason", reason));
+        addEvent("skipped", at, node, event().put("reason", reason));
     }
 
     static JsonObject event() {
         return new JsonObject();
     }
 
-    void tell(String name, Duration at, String node, JsonObject fields) {
+    void addEvent(String name, Duration at, String node, JsonObject fields) {
         JsonObject event = fields.put("event", name)
                 .put("indexer", "price")
                 .put("node", node)

@@ -6,13 +6,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A trigger that the simulation has sent, with the nodes' responses. */
-final class Asked {
+final class SentTrigger {
     final String indexer;
     final @Nullable String id;
     final List<String> answers = new ArrayList<>();
     long at;
     /** The largest difference between the stores' clocks when the trigger was sent, in µs. */
-    long apart;
+    long clockSpread;
     /** Whether a node has responded that a future or current run covers the trigger. */
     boolean accepted;
     /** Whether the trigger needs no run, for example because of a pause, a revocation or another program's lock. */
@@ -22,7 +22,7 @@ final class Asked {
     /** How many copies the nodes have received. */
     int deliveries;
 
-    Asked(String indexer, @Nullable String id) {
+    SentTrigger(String indexer, @Nullable String id) {
         this.indexer = indexer;
         this.id = id;
     }
@@ -37,9 +37,9 @@ final class Asked {
         }
         switch (reason) {
             case "held" -> {
-                boolean stranger = decision.getValue("holder") == null;
-                accepted |= !stranger;
-                excused |= stranger && !accepted;
+                boolean externalHolder = decision.getValue("holder") == null;
+                accepted |= !externalHolder;
+                excused |= externalHolder && !accepted;
             }
             case "duplicate" -> accepted = true;
             case "paused", "given-up" -> excused = true;

@@ -3,16 +3,16 @@ package io.github.indexercoordinator.config.yaml;
 import org.jspecify.annotations.Nullable;
 
 /** A value is invalid for its key. The message says what is expected, and shows no secret. */
-public final class UnfitException extends Exception {
+public final class InvalidValueException extends Exception {
     private static final long serialVersionUID = 1L;
 
     private final transient @Nullable Place place;
 
-    public UnfitException(String message) {
+    public InvalidValueException(String message) {
         this(null, message);
     }
 
-    public UnfitException(@Nullable Place place, String message) {
+    public InvalidValueException(@Nullable Place place, String message) {
         super(message);
         this.place = place;
     }

@@ -8,12 +8,12 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
 /** A fake server on loopback that accepts every connection and sends the same reply, or none, to every request. */
-public final class StubbornServer implements AutoCloseable {
+public final class FixedReplyServer implements AutoCloseable {
     private final ServerSocket listener;
     private final byte[] answer;
 
     /** @param answer the reply to each packet, or empty for no reply */
-    public StubbornServer(String answer) throws IOException {
+    public FixedReplyServer(String answer) throws IOException {
         this.answer = answer.getBytes(StandardCharsets.ISO_8859_1);
         this.listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         daemon(this::accept);
