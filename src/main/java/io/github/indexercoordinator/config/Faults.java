@@ -74,7 +74,7 @@ final class Faults {
         warnings.addAll(others);
     }
 
-    /** Makes messages show this job's keys under {@code jobs}, as the file has them, instead of {@code indexers}. */
+    /** Makes messages show this job's keys under "jobs", as the file has them, instead of "indexers". */
     void showUnderJobs(String job) {
         underJobs.add(Schema.INDEXERS + "." + job);
     }

@@ -40,7 +40,7 @@ public final class LogPublisher implements EventPublisher {
      * Creates a publisher that logs to this class's logger.
      *
      * @param failures given a run id, removes and returns the masked exception that the run's handler threw
-     * @param minIntervals given a job's name, returns its {@code minInterval}; zero if that setting drops none of its
+     * @param minIntervals given a job's name, returns its minimum interval; zero if that setting drops none of its
      *     triggers
      */
     public LogPublisher(

@@ -76,7 +76,7 @@ public final class MagentoInstallations implements Installations {
 
     /**
      * {@return a reader that fails if Magento itself cannot list its indexers, instead of inferring them from its
-     * files}
+     * files} A process that runs as root never asks Magento, so it still uses the cached list or the files.
      */
     public MagentoInstallations insisting() {
         return new MagentoInstallations(environment, php, stateFolder, asRoot, true, mentioned);

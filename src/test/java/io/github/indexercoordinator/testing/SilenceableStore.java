@@ -46,7 +46,7 @@ public final class SilenceableStore implements LockStore {
     public volatile Duration age = FOREVER;
     /** Counts reads and writes, including those that failed. */
     public final AtomicInteger requests = new AtomicInteger();
-    /** Counts the requests to delete expired application locks. */
+    /** Counts the requests to delete expired named socket locks. */
     public final AtomicInteger sweeps = new AtomicInteger();
 
     @Override
