@@ -268,10 +268,11 @@ final class RaceTest {
         Lease lease = web1.lease(web1.granted());
         redis.unreachable = true;
         mysql.unreachable = true;
+        Duration lockExpiry = time.now().plus(TTL);
         Duration until = lease.validUntil();
         time.advance(TTL);
         assertEquals(List.of(Lease.Loss.STORES_SILENT), web1.losses);
-        assertTrue(until.compareTo(time.now().plus(TTL)) < 0);
+        assertTrue(until.compareTo(lockExpiry) < 0);
     }
 
     @Test
