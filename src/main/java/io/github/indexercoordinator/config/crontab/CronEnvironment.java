@@ -22,10 +22,6 @@ public record CronEnvironment(
         String path, Optional<List<String>> systemVariables, boolean worksAsEnvFile, PamUmask umask) {
     private static final String CLASSIC_PATH = "/usr/bin:/bin";
 
-    /** The environment of a default Debian 12 installation. */
-    public static final CronEnvironment PLAIN =
-            new CronEnvironment(CLASSIC_PATH, Optional.of(List.of()), /* worksAsEnvFile= */ false, PamUmask.UNUSED);
-
     private static final String SERVICE_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
     /** Additional directories that some versions of cron search, in the order of cronie 1.7. */

@@ -1,6 +1,5 @@
 package io.github.indexercoordinator.config.crontab;
 
-import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -15,8 +14,6 @@ import java.util.stream.Stream;
 record PamUmask(List<String> rule, SystemFiles files) {
     /** The umask that systemd gives to a service, and so to a packaged node. */
     static final int OF_SERVICES = 0b000_010_010;
-
-    static final PamUmask UNUSED = new PamUmask(List.of(), new SystemFiles(Path.of("/")));
 
     private static final int GROUP_BITS = 0b000_111_000;
 

@@ -29,7 +29,7 @@ final class CrontabImportTest {
             Map.of("www-data", "/var/www"),
             ZoneId.of("Europe/Berlin"),
             /* isCronie= */ false,
-            CronEnvironment.PLAIN);
+            CronEnvironments.PLAIN);
 
     @TempDir
     Path folder;
@@ -190,8 +190,8 @@ final class CrontabImportTest {
 
     @Test
     void cronieHonorsItsZoneVariable() throws Exception {
-        CronHost cronie =
-                new CronHost(DEBIAN.user(), DEBIAN.homes(), DEBIAN.zone(), /* isCronie= */ true, CronEnvironment.PLAIN);
+        CronHost cronie = new CronHost(
+                DEBIAN.user(), DEBIAN.homes(), DEBIAN.zone(), /* isCronie= */ true, CronEnvironments.PLAIN);
 
         assertThat(imported("CRON_TZ=Asia/Tokyo\n@daily work", cronie)).contains("    scheduleZone: Asia/Tokyo");
     }

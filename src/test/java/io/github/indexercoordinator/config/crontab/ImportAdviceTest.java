@@ -25,7 +25,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests the import's comments on lines that could behave differently as jobs, and the job names that it chooses. */
 final class ImportAdviceTest {
     private static final CronHost DEBIAN = new CronHost(
-            "www-data", Map.of("www-data", "/var/www"), ZoneId.of("UTC"), /* isCronie= */ false, CronEnvironment.PLAIN);
+            "www-data",
+            Map.of("www-data", "/var/www"),
+            ZoneId.of("UTC"),
+            /* isCronie= */ false,
+            CronEnvironments.PLAIN);
 
     @TempDir
     Path folder;

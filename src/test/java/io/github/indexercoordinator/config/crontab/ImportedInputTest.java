@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Imports crontab lines that have standard input after a {@code %}. */
 final class ImportedInputTest {
     private static final CronHost HOST = new CronHost(
-            "www-data", Map.of("www-data", "/var/www"), ZoneOffset.UTC, /* isCronie= */ false, CronEnvironment.PLAIN);
+            "www-data", Map.of("www-data", "/var/www"), ZoneOffset.UTC, /* isCronie= */ false, CronEnvironments.PLAIN);
 
     @TempDir
     Path folder;

@@ -258,7 +258,7 @@ final class ImportedScriptsTest {
                 Map.of("www-data", home.toString()),
                 ZoneId.of("UTC"),
                 /* isCronie= */ false,
-                CronEnvironment.PLAIN);
+                CronEnvironments.PLAIN);
         return String.join(
                 "\n", new CrontabImport(Crontab.parse("tab", crontab, /* hasUserColumn= */ false), host).yaml());
     }

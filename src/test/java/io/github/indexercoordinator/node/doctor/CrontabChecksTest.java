@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
-import io.github.indexercoordinator.config.crontab.CronEnvironment;
+import io.github.indexercoordinator.config.crontab.CronEnvironments;
 import io.github.indexercoordinator.config.crontab.CronHost;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -235,7 +235,7 @@ final class CrontabChecksTest {
                         Map.of("shop", "/srv"),
                         ZoneId.of("UTC"),
                         /* isCronie= */ false,
-                        CronEnvironment.PLAIN));
+                        CronEnvironments.PLAIN));
         checks.checkUsers(spool);
         return checks.findings();
     }
