@@ -2,6 +2,9 @@
 # usage: from-stream.sh REDIS_URL JOB COMMAND...
 # Runs COMMAND after each successful run of JOB, reading the history as a consumer group. Needs redis-cli and jq.
 # Connects as the Redis user "warmer", with the password in REDISCLI_AUTH.
+# An entry is acknowledged after COMMAND has succeeded. If Redis has lost its data, the script recreates the group and
+# runs COMMAND once. It detects no other gaps.
+# With a namespace, set NAMESPACE, and put the namespace in front of the key in the user's ACL.
 set -u
 url=$1 job=$2
 shift 2

@@ -50,7 +50,7 @@ RunEventHeader:
     owner: { type: string, description: The value stored in the lock. }
     fence: { type: integer, format: int64, description: "The fencing token, which grows with every run." }
     triggerId: { type: [string, "null"] }
-    source: { type: string }
+    source: { type: string, description: "The trigger's source, or exec for an exec." }
     scope:
       type: string
       description: >-
@@ -80,14 +80,18 @@ LockWonEvent:
   required: [event, reason, ttlMs]
   properties:
     event: { type: string, const: lock-won }
-    reason: { type: string, description: "trigger, queued, takeover or handoff." }
+    reason:
+      type: string
+      description: trigger, queued, takeover (the previous run's node died) or handoff (that run was interrupted).
     ttlMs: { type: integer, format: int64 }
-    previousRunId: { type: string }
-    previousNode: { type: [string, "null"] }
-    attempt: { type: integer, format: int64 }
+    previousRunId: { type: string, description: "For a repeat, the run that is repeated." }
+    previousNode: { type: [string, "null"], description: "For a repeat, the node of that run." }
+    attempt: { type: integer, format: int64, description: "For a repeat, the number of this attempt." }
 
 ReleasedEvent:
-  description: "All of the run's processes have exited, and the lock is free."
+  description: >-
+    All of the run's processes have exited, and the lock is free. The event is missing if the node died or could not
+    confirm the exit.
   type: object
   allOf:
     - $ref: "#/components/schemas/RunEventHeader"
@@ -96,10 +100,17 @@ ReleasedEvent:
     event: { type: string, const: released }
     outcome: { type: string, description: "succeeded, failed, timed-out, lock-lost, interrupted or deferred." }
     detail: { type: [string, "null"] }
-    exitCode: { type: [integer, "null"], format: int64 }
+    exitCode:
+      type: [integer, "null"]
+      format: int64
+      description: Null if there is none, as when a socket client disconnects without unlock.
     durationMs: { type: integer, format: int64 }
     heldMs: { type: integer, format: int64 }
-    outputTail: { type: [string, "null"], description: The last output of an unsuccessful run. An earlier error line is put first. Requires the token. }
+    outputTail:
+      type: [string, "null"]
+      description: >-
+        The last output of an unsuccessful run or exec --capture. An earlier error line is put first. Requires the
+        token.
     retryInMs: { type: integer, format: int64, description: The delay before the next attempt. }
     killedChildren: { type: boolean, description: Leftover processes were killed. }
     abandoned: { type: boolean, description: The run was interrupted and is not repeated. }
@@ -124,7 +135,7 @@ SkippedEvent:
       type: string
       description: held, duplicate, paused, disabled, draining, unavailable, given-up or not-eligible.
     intoRunMs: { type: [integer, "null"], format: int64 }
-    waitedMs: { type: integer, format: int64, description: "With `unavailable`, how long the trigger waited for the lock stores." }
+    waitedMs: { type: integer, format: int64, description: "With `unavailable`, how long the trigger waited for the lock stores since it arrived." }
 
 QueuedEvent:
   description: A trigger is waiting for a later run.
@@ -134,7 +145,11 @@ QueuedEvent:
   required: [event, reason, since]
   properties:
     event: { type: string, const: queued }
-    reason: { type: string, description: "held, group, deployment, nodes, max-runs, draining, recovery or store." }
+    reason:
+      type: string
+      description: >-
+        held, group, deployment, nodes, max-runs, draining, recovery (after a restart, a data loss or an outage of a
+        store) or store (the node lacks a lock store, or the job needs MySQL).
     since:
       type: integer
       format: int64
@@ -165,7 +180,9 @@ LockRevokedEvent:
     free: { type: boolean }
 
 TriggerRejectedEvent:
-  description: "A trigger was malformed, named an unknown job, or exceeded the limit."
+  description: >-
+    A trigger was malformed, named an unknown job, or found 1,000 others awaiting a decision. In the last case, a
+    trigger over HTTP gets status 503 instead.
   type: object
   allOf:
     - $ref: "#/components/schemas/EventHeader"
@@ -184,7 +201,7 @@ StoreDownEvent:
   required: [event, store, error]
   properties:
     event: { type: string, const: store-down }
-    store: { type: string }
+    store: { type: string, description: "redis or mysql. With Redlock, redis-1, redis-2 and so on." }
     error: { type: string }
 
 StoreUpEvent:
@@ -195,7 +212,7 @@ StoreUpEvent:
   required: [event, store]
   properties:
     event: { type: string, const: store-up }
-    store: { type: string }
+    store: { type: string, description: As in store-down. }
 
 HeartbeatEvent:
   description: This node renewed a lease. Not stored in the history.
@@ -215,4 +232,9 @@ GapEvent:
   required: [event, reason]
   properties:
     event: { type: string, const: gap }
-    reason: { type: string, description: expired (the history may lack events) or unavailable (Redis is down). }
+    reason:
+      type: string
+      description: >-
+        expired: the history may lack events since the subscriber's id. Without Redis, the id is too old or comes from
+        another process. unavailable: the subscriber resumed while Redis, or the first server of Redlock, is down. The
+        node sends the events that it sees itself, and the history when Redis is back.

@@ -27,7 +27,7 @@ TriggerRequest:
   properties:
     id: { type: string, description: Overrides the query parameter. }
     source: { type: string, description: Names the caller in events. }
-    onlyInvalid: { type: boolean, description: Rebuild only the invalid Magento indexes of the job's group. }
+    onlyInvalid: { type: boolean, description: Rebuild only the invalid Magento indexes of the job's group. Sent by reindex. }
     calledMsAgo:
       type: integer
       format: int64

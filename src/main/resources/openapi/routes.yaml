@@ -51,6 +51,10 @@ paths:
     get:
       operationId: getStatus
       summary: Read the fleet's problems, jobs, nodes and stores
+      description: >-
+        The report of status --json. A node that cannot evaluate the fleet within 0.4 s returns its previous report.
+        `nextExpectedAt` can be in the past. If a job has several schedules, a field that can hold only one has the
+        first.
       responses:
         "200":
           description: OK
@@ -96,6 +100,7 @@ paths:
     get:
       operationId: getHistory
       summary: Read past events, newest first
+      description: Events with the source changelog (see magento.watch) are included only if `indexer` names their job.
       parameters:
         - $ref: "#/components/parameters/JobFilter"
         - $ref: "#/components/parameters/Since"
@@ -158,7 +163,10 @@ paths:
       security: [{ token: [] }]
       parameters:
         - $ref: "#/components/parameters/Job"
-        - { name: by, in: query, schema: { type: string }, description: "The operator's name. A proxy's login wins." }
+        - name: by
+          in: query
+          schema: { type: string }
+          description: The operator's name, which is not verified. A proxy's login wins.
         - { name: for, in: query, schema: { type: string }, description: A duration such as 8h. A length in the body wins. }
         - { name: reason, in: query, schema: { type: string }, description: The same field in the body wins. }
         - { name: keepLonger, in: query, schema: { type: boolean }, description: The same field in the body wins. }
@@ -189,7 +197,10 @@ paths:
       security: [{ token: [] }]
       parameters:
         - $ref: "#/components/parameters/Job"
-        - { name: reason, in: query, schema: { type: string }, description: Ends the pause only if it has this reason. }
+        - name: reason
+          in: query
+          schema: { type: string }
+          description: Ends the pause only if it has this reason. An empty reason matches a pause without one.
       responses:
         "200":
           description: OK
@@ -270,7 +281,10 @@ paths:
       security: [{ token: [] }]
       parameters:
         - $ref: "#/components/parameters/Job"
-        - { name: by, in: query, schema: { type: string }, description: "The operator's name. A proxy's login wins." }
+        - name: by
+          in: query
+          schema: { type: string }
+          description: The operator's name, which is not verified. A proxy's login wins.
       responses:
         "200":
           description: "OK, also if there was nothing to cancel."
@@ -302,7 +316,7 @@ paths:
     delete:
       operationId: revokeLock
       summary: Revoke a job's lock and stop its run
-      description: Also accepts a removed job that is still running.
+      description: Acts like release --force. Also accepts a removed job that is still running.
       security: [{ token: [] }]
       parameters:
         - $ref: "#/components/parameters/Job"
@@ -395,7 +409,7 @@ paths:
   /api/runs/{runId}/output:
     get:
       operationId: getOutput
-      summary: Read the last lines of a run's output
+      summary: Read the last 64 KiB of a run's output
       security: [{ token: [] }]
       parameters:
         - name: runId
@@ -444,6 +458,7 @@ paths:
     get:
       operationId: getContention
       summary: Analyze skipped triggers
+      description: The report of contention --json.
       parameters:
         - $ref: "#/components/parameters/JobFilter"
         - $ref: "#/components/parameters/Since"
