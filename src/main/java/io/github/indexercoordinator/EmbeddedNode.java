@@ -80,13 +80,15 @@ public final class EmbeddedNode {
     }
 
     /**
-     * Starts a node without blocking the caller. {@code COORDINATOR_*} environment variables override the file.
+     * Starts a node without blocking the caller. {@code COORDINATOR_*} environment variables override the file. Unlike
+     * a node from a {@link Builder}, this node always opens the HTTP port. If a lock store is down or refuses the
+     * login, the node logs that and keeps trying.
      *
      * @param vertx the application's instance
      * @param configurationFile the fleet's configuration
      * @return completes when the node accepts triggers, even if a lock store is down; fails with a {@link
-     *     ConfigurationException} if the configuration is invalid, and with an {@link IllegalStateException} if the
-     *     application's Vert.x, Netty, SLF4J or Micrometer is too old
+     *     ConfigurationException} that lists every error if the configuration is invalid, and with an {@link
+     *     IllegalStateException} if the application's Vert.x, Netty, SLF4J or Micrometer is too old
      */
     public static Future<EmbeddedNode> start(Vertx vertx, Path configurationFile) {
         return start(vertx, configurationFile, Map.of());
@@ -154,6 +156,11 @@ public final class EmbeddedNode {
      * <p>After {@code skipped} with the reason {@code unavailable}, the job may still run, so a second call can cause a
      * second run. To retry safely, send the event's {@code triggerId} as the id of a trigger on the event bus.
      *
+     * <p>In a burst, a trigger waits for its turn. If the job then needs over 25 seconds to decide, the reply has only
+     * {@code indexer} and {@code error}, and the trigger stays pending. Triggers beyond the limits for undecided
+     * triggers get {@code trigger-rejected}, so await the replies during a burst. Each source of triggers has its own
+     * limits, and this method shares those of the event bus. A {@code queued} trigger does not count.
+     *
      * @param name the job's name
      * @return the {@code lock-won}, {@code queued}, {@code skipped} or {@code trigger-rejected} event, without waiting
      *     for the run; fails with an {@link IllegalStateException} after {@link #close}
@@ -205,6 +212,13 @@ public final class EmbeddedNode {
      *
      * <p>May be called more than once. {@link Vertx#close} also stops the node, but it can close the clients of
      * running jobs first. A job that fails while Vert.x or the JVM is shutting down counts as interrupted.
+     *
+     * <p>Once the node has closed, none of its threads is left, apart from one that is stuck: in a handler that ignores
+     * its interruption, on a hung mount, or on the output of a leftover process. One thread of Netty lasts a second
+     * longer.
+     *
+     * <p>If an event loop has ended, as after an {@code OutOfMemoryError}, this method and {@link #stop} can fail with
+     * a {@code RejectedExecutionException}. Exit the process then, instead of starting another node in it.
      *
      * @return completes when all jobs have exited and their locks are released. A handler that is still running {@code
      *     killGrace} after its interruption is not waited for, and its lock is left to expire.
@@ -298,7 +312,8 @@ public final class EmbeddedNode {
          *
          * @param key the names joined by dots, such as {@code jobs.report.timeout}
          * @param value a string, number, boolean, {@code Duration}, {@code Path} or {@code ZoneId}, or a collection or
-         *     map of these. Text is literal: it is not parsed as YAML, and variables are not replaced.
+         *     map of these. Text is literal: it is not parsed as YAML, and variables are not replaced. Give {@code env}
+         *     as a map.
          * @return this builder
          * @throws IllegalArgumentException if the value has any other type
          */
@@ -309,7 +324,8 @@ public final class EmbeddedNode {
         }
 
         /**
-         * Adds the node's meters to a registry until the node stops.
+         * Adds the node's meters to a registry until the node stops. With a composite registry, only the filters of its
+         * members apply.
          *
          * @param registry the application's registry, which should serve one node at a time
          * @return this builder
@@ -321,7 +337,11 @@ public final class EmbeddedNode {
         }
 
         /**
-         * Adds a job, or supplies the code of a job that the file defines without a command.
+         * Adds a job, or supplies the code of a job that the file defines without a command. It implies {@code command:
+         * []}.
+         *
+         * <p>The job runs on a thread from a pool, so clear your thread-local values. A stop request completes {@link
+         * JobContext#stopRequested()}, and interrupts that thread once.
          *
          * <p><b>The run ends when the job returns, and a returned value is ignored.</b> Wait for asynchronous work: use
          * {@code context -> service.work().toFuture().join()} for a {@code Mono}, and {@code context ->
@@ -344,8 +364,8 @@ public final class EmbeddedNode {
          * work, as {@link #job(String, BlockingJob)} shows.
          *
          * @param name the job's name
-         * @param schedule a cron expression, in UTC unless {@code defaults.scheduleZone} is set, or an interval such as
-         *     {@code @every 10s}; empty for no schedule
+         * @param schedule a cron expression, in UTC unless {@code defaults.scheduleZone} or {@code
+         *     jobs.NAME.scheduleZone} is set, or an interval such as {@code @every 10s}; empty for no schedule
          * @param job its work
          * @return this builder
          * @throws IllegalArgumentException if a job with this name was already added
@@ -356,8 +376,9 @@ public final class EmbeddedNode {
         }
 
         /**
-         * Adds a job whose run ends when its future completes. A stop request completes {@link
-         * JobContext#stopRequested()}, and interrupts no thread.
+         * Adds a job whose run ends when its future completes. A failed future fails the run. The handler is called on
+         * a new thread for each run. A stop request completes {@link JobContext#stopRequested()}, and interrupts no
+         * thread.
          *
          * @param name the job's name
          * @param job its work
@@ -389,7 +410,7 @@ public final class EmbeddedNode {
 
         /**
          * Adds a listener for the events of {@code indexer.fleet.events}, from the node's start. With Redis, these
-         * include the events of other nodes.
+         * include the events of other nodes, so filter by {@code node} to react once in the fleet.
          *
          * <p>Each listener is called in order on its own thread, and may block. Its exceptions are logged. While it is
          * 10,000 events behind, new events are dropped with a warning. A stopping node gives it five seconds to catch
