@@ -69,10 +69,12 @@ final class EventBusExampleIT {
     }
 
     @Test
-    void manualShowsTheWholeSourceOfTheEventBusExample() throws Exception {
+    void manualQuotesTheEventBusExample() throws Exception {
         MarkdownPage page = MarkdownPage.read(Path.of("docs/reference/embedding.md"));
+        List<String> excerpts = page.section("Use the event bus").codeBlocks("java");
 
-        assertThat(page.section("Use the event bus").codeBlocks("java")).containsExactly(Files.readString(SOURCE));
+        assertThat(excerpts).singleElement().asString().contains("start()", "indexer.fleet.events", "indexer.trigger");
+        assertThat(Files.readString(SOURCE)).contains(excerpts.get(0).replaceAll("(?m)^(?=.)", "    "));
     }
 
     @Test
