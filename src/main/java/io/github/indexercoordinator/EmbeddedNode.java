@@ -41,6 +41,10 @@ import org.jspecify.annotations.Nullable;
  * cluster to {@code indexer.fleet.trigger}. It receives this node's events on {@code indexer.events}, and those of all
  * nodes on {@code indexer.fleet.events}. Because these addresses are fixed, a {@code Vertx} instance should host one
  * node at a time. Thread-safe.
+ *
+ * <p>On {@code indexer.fleet.trigger}, {@code send} and {@code request} reach one node and cause one run. {@code
+ * publish} reaches every embedded node, so a trigger without an {@code id} can cause several runs. The event bus stores
+ * nothing, so use {@code request} to learn whether a node received the trigger.
  */
 public final class EmbeddedNode {
     /**
