@@ -215,7 +215,11 @@ public final class EmbeddedNode {
      * stop.wait} are interrupted.
      *
      * <p>May be called more than once. {@link Vertx#close} also stops the node, but it can close the clients of
-     * running jobs first. A job that fails while Vert.x or the JVM is shutting down counts as interrupted.
+     * running jobs first. A job that fails while Vert.x or the JVM is shutting down counts as interrupted, and its
+     * exception stays in the output. At any other time, including during this method, an exception fails the run.
+     *
+     * <p>A node does not call a job's handler again until an abandoned call has finished. A new node in the same JVM
+     * does not know about that call.
      *
      * <p>Once the node has closed, none of its threads is left, apart from one that is stuck: in a handler that ignores
      * its interruption, on a hung mount, or on the output of a leftover process. One thread of Netty lasts a second
