@@ -85,6 +85,19 @@ final class GateSelectionTest {
     }
 
     @Test
+    void commitThatBlameIgnoresSelectsNoTests() throws Exception {
+        createRepository();
+        commitAt("01:00");
+        writeClass("RewordedIT", SLOW);
+        writeClass("FixedIT", SLOW);
+        commitAt("09:00");
+        project.output("git rev-parse HEAD >.git-blame-ignore-revs && echo >>src/test/java/FixedIT.java");
+        commitAt("10:00");
+
+        assertThat(changedTests("HEAD~2")).containsExactly("integration FixedIT");
+    }
+
+    @Test
     void gateSelectionAppliesChangesAndTagsToSubclasses() throws Exception {
         createRepository();
         project.write("src/test/java/Contract.java", "abstract class Contract {}");
