@@ -14,7 +14,8 @@ import org.yaml.snakeyaml.nodes.Node;
 
 /**
  * The settings that an application gives in Java code. They override the files, and environment variables override
- * them. They pass the same checks as a file, but no text is parsed as YAML or searched for variables. Immutable.
+ * them. They are validated like a file's values, but their text is literal: it is not parsed as YAML, and references to
+ * variables are not replaced. Immutable.
  */
 public final class CodeSettings {
     /**
@@ -26,8 +27,8 @@ public final class CodeSettings {
     public static final CodeSettings NONE = new CodeSettings(List.of(), List.of());
 
     /**
-     * The location of all settings given in code. Like an environment variable, it has no line number and takes
-     * precedence over a file.
+     * The location that messages show for settings given in code. These settings count as environment variables: they
+     * have no line number and take precedence over a file.
      */
     private static final Place PLACE = Place.variable(NO_FILE.toString());
 
@@ -72,7 +73,7 @@ public final class CodeSettings {
         return new ConfigurationLoader(loader, this);
     }
 
-    /** Whether the code, a file or a variable gives the HTTP server an address. */
+    /** Whether {@code http.host} or {@code http.port} is set in code, in a file or by an environment variable. */
     public static boolean asksForHttp(Configuration configuration) {
         return Stream.of(Schema.HTTP_HOST, Schema.HTTP_PORT).anyMatch(configuration.settings()::isGiven);
     }
@@ -84,7 +85,10 @@ public final class CodeSettings {
         return own;
     }
 
-    /** Overrides the files' values with the result of {@link #read}. */
+    /**
+     * Overrides the files' values with {@code own}, the result of {@link #read}. A handler's job gets an empty command
+     * unless it sets a command itself.
+     */
     void overlay(Document own, Document files) {
         own.indexers().forEach(files.indexers()::putIfAbsent);
         files.values().putAll(own.values());

@@ -25,15 +25,15 @@ public final class ConfigurationException extends Exception {
         this.remainder = remainder;
     }
 
-    /** {@return one line for each fault, in the order of the file} */
+    /** {@return one line for each fault; the faults of one file are sorted by line number} */
     public List<String> faults() {
         return faults;
     }
 
     /**
-     * {@return what could be read, if only included files are invalid} Its lock stores are complete, because an
-     * included file cannot configure one. Jobs may be missing or have wrong settings, so it must not be used to run
-     * jobs or to select all of them.
+     * {@return the partial configuration if only included files are invalid; otherwise empty} Its lock store settings
+     * are complete, because an included file cannot contain any. Jobs may be missing or have wrong settings, so it must
+     * not be used to run jobs or to select all of them.
      */
     public Optional<Configuration> remainder() {
         return remainder;

@@ -33,9 +33,9 @@ record ConfigurationFile(Path path, String text, Optional<GroupPrincipal> operat
     }
 
     /**
-     * Reads the file that the user names, or else the one that the environment names, or else the first that exists in
-     * the default locations. The working directory is not searched, because a user with write access to it could then
-     * control the commands that other users run there.
+     * Reads the file that the user names, or else the one in {@code COORDINATOR_CONFIG}, or else the first that exists
+     * in the default locations ({@code elsewhere}). The working directory is not searched, because a user with write
+     * access to it could then control the commands that other users run there.
      */
     static ConfigurationFile find(
             @Nullable Path named, Map<String, String> environment, Path workingDirectory, List<Path> elsewhere)
@@ -66,7 +66,8 @@ record ConfigurationFile(Path path, String text, Optional<GroupPrincipal> operat
     }
 
     /**
-     * Unlike the main file, an included one cannot be a pipe: a glob could match one by accident, and block the load.
+     * Reads an included file. Unlike the main file, it must not be a pipe, because a glob could match one by accident
+     * and block the load.
      */
     static ConfigurationFile readIncluded(Path path) throws ConfigurationException {
         if (Files.exists(path) && !Files.isRegularFile(path)) {
@@ -134,7 +135,10 @@ record ConfigurationFile(Path path, String text, Optional<GroupPrincipal> operat
         }
     }
 
-    /** Returns advice on who can read the file or, if an inaccessible directory hides the file, that directory. */
+    /**
+     * Returns advice on how to get access to the file. If a parent directory is inaccessible, the advice is about that
+     * directory.
+     */
     private static String accessAdvice(Path path) {
         try {
             PosixFileAttributes file = Files.readAttributes(path, PosixFileAttributes.class);

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Finds the configuration file, applies the {@code COORDINATOR_*} variables, and validates the result. Loading blocks.
  */
 public final class ConfigurationLoader implements ConfigurationSource {
-    /** The file of the Debian package, which is found without {@code -c}. */
+    /** The configuration file of the Debian package, which is found without {@code -c}. */
     public static final Path OF_SYSTEM = Path.of("/etc/indexer-coordinator/coordinator.yaml");
 
     private final Map<String, String> environment;
@@ -125,7 +125,7 @@ public final class ConfigurationLoader implements ConfigurationSource {
     }
 
     /**
-     * Reads the Magento installation again. Edits to the files since they were loaded are ignored: they wait for a
+     * Reads the Magento installation again. The configuration files are not read again, so edits to them still need a
      * reload.
      *
      * @param active the configuration in use
@@ -219,7 +219,10 @@ public final class ConfigurationLoader implements ConfigurationSource {
         return folderOf(source.getLocation());
     }
 
-    /** Null if the program is not a file, as inside the jar of a Spring Boot application. */
+    /**
+     * The directory that contains the program. Null if the program is not a file, as inside the jar of a Spring Boot
+     * application.
+     */
     static @Nullable Path folderOf(URL program) {
         try {
             return Path.of(program.toURI()).getParent();

@@ -16,10 +16,10 @@ public interface ConfigurationSource {
     Configuration load(@Nullable Path file) throws ConfigurationException;
 
     /**
-     * Like {@link #load(Path)}, but may tolerate unset variables in keys that the purpose does not use.
+     * Like {@link #load(Path)}, but may tolerate unset environment variables in keys that the purpose does not use.
      *
      * @param file null to search the default locations
-     * @param purpose which keys must have their variables set
+     * @param purpose decides in which keys an unset variable is an error
      * @return the validated configuration
      * @throws ConfigurationException if there is no file, or it is invalid
      */

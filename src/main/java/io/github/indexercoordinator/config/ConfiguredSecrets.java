@@ -13,7 +13,10 @@ final class ConfiguredSecrets {
 
     private ConfiguredSecrets() {}
 
-    /** The credentials that can change without a reload, because they may be read from a file. */
+    /**
+     * The lock stores' passwords and the HTTP token. The passwords can change without a reload if they are read from a
+     * file, so the secrets are returned instead of their current values.
+     */
     static List<Secret> credentials(Configuration configuration) {
         return List.of(
                 configuration.redis().password(),
@@ -60,7 +63,7 @@ final class ConfiguredSecrets {
             return List.of(passwordIn(mail.uri().value()));
         }
         List<String> command = ((NotifySettings.Command) target).arguments();
-        // Any URL that a notification command calls is a webhook.
+        // A URL in a notification command is treated as a webhook URL, which is a credential.
         Stream<String> urls =
                 URL_WITH_PATH.matcher(String.join(" ", command)).results().map(MatchResult::group);
         return Stream.concat(urls, SecretRules.inCommand(command).stream()).toList();

@@ -21,16 +21,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A cron expression in the syntax of Debian's crontab(5) with the calendar forms {@code L} and {@code #}, evaluated in
- * local time without clock changes; or an interval such as {@code @every 10s}. Immutable; two expressions are equal if
- * their text is.
+ * A cron expression, or an interval such as {@code @every 10s}. An expression has the syntax of Debian's crontab(5),
+ * plus {@code L} (last day or weekday of the month) and {@code #} (nth weekday of the month). It is evaluated in local
+ * time; {@link Schedule} handles time zones and daylight saving changes. Immutable. Two expressions are equal if their
+ * text is.
  */
 public final class CronExpression {
     private static final Pattern BLANKS = Pattern.compile("[\\s\\h]+");
 
     /**
-     * Matches an AWS schedule: six fields, with a ? where Spring and Quartz have the hour or the month. Its first field
-     * is not seconds.
+     * Matches an AWS schedule, whose six fields end with the year instead of starting with seconds. It is recognized by
+     * a ? in the position where Spring and Quartz have the hour or the month.
      */
     private static final Pattern AWS_FIELDS = Pattern.compile("(\\S+ ){2}(\\? \\S+ \\S+|\\S+ \\S+ \\?) [\\d*]\\S*");
 
@@ -60,7 +61,7 @@ public final class CronExpression {
 
     /**
      * The value type of a schedule: one expression, a list, or the empty string for none. A list with one item is
-     * shown, and therefore hashed, like that item.
+     * formatted like that item alone, so both have the same configuration hash.
      */
     static ValueType<List<CronExpression>> type() {
         return new ValueType<>(
@@ -87,8 +88,8 @@ public final class CronExpression {
     }
 
     /**
-     * Parses an expression. Also accepts alternatives of whole expressions (||) and of fields (|), as version 0.1.0
-     * did.
+     * Parses an expression. For compatibility with version 0.1.0, it also accepts alternatives: || separates whole
+     * expressions, and | separates the choices within a field.
      */
     static CronExpression parse(String text) throws InvalidValueException {
         Matcher every = EVERY.matcher(text);
@@ -144,7 +145,8 @@ public final class CronExpression {
                 return interval;
             }
         } catch (InvalidValueException malformed) {
-            // The parser's message is meant for limits, which can be turned off, so the message below replaces it.
+            // The duration parser may suggest 0s to turn a limit off, which is wrong here, so the message below is used
+            // instead.
         }
         throw new InvalidValueException("@every needs a duration in whole seconds, from 5s to "
                 + Durations.show(Durations.LONGEST) + ", such as \"@every 10s\" or \"@every 90m\"");
@@ -197,7 +199,10 @@ public final class CronExpression {
         return explanation;
     }
 
-    /** Converts a Spring or Quartz expression to one with the same times. Empty if there is no equivalent. */
+    /**
+     * Converts a Spring or Quartz expression, which starts with seconds, to a schedule with the same times. Empty if no
+     * equivalent is found.
+     */
     private static Optional<String> withoutSeconds(String[] fields) {
         if (fields.length != 6 && !(fields.length == 7 && fields[6].equals("*"))) {
             return Optional.empty();
@@ -243,7 +248,10 @@ public final class CronExpression {
                 : Optional.of(String.join(" ", fields).replace('?', '*'));
     }
 
-    /** The length of {@code @every}, whose slots do not depend on a time zone. */
+    /**
+     * The interval of an {@code @every} expression, whose slots do not depend on a time zone. Empty for a cron
+     * expression.
+     */
     Optional<Duration> interval() {
         return interval;
     }
@@ -261,7 +269,10 @@ public final class CronExpression {
                 .orElseThrow();
     }
 
-    /** Whether the expression describes an interval instead of times of day. */
+    /**
+     * Whether the expression describes an interval instead of times of day: it is {@code @every}, or its hour field
+     * starts with a star.
+     */
     boolean everyHour() {
         return interval.isPresent() || alternatives.get(0).everyHour();
     }

@@ -27,7 +27,9 @@ enum CronField {
     /** The value of {@link #DAY} that stands for the last day of the month. */
     static final int LAST_DAY = 32;
 
-    /** The {@code nth} argument of {@link #nthWeekday} that selects the last such weekday of a month, as in FRIL. */
+    /**
+     * The {@code nth} argument of {@link #nthWeekday} that selects a weekday's last occurrence in a month, as in FRIL.
+     */
     static final int LAST = 6;
 
     private final int min;
@@ -65,7 +67,10 @@ enum CronField {
         }
     }
 
-    /** The value of {@link #WEEKDAY} that stands for the nth such weekday of a month. Monday is 1, and Sunday is 7. */
+    /**
+     * The value of {@link #WEEKDAY} that stands for a weekday's nth occurrence in a month. Monday is 1, and Sunday is
+     * 7.
+     */
     static int nthWeekday(int nth, int weekday) {
         return 8 * nth + weekday;
     }
@@ -105,7 +110,7 @@ enum CronField {
             to = from;
         }
         if (this == WEEKDAY && (from > to || text.startsWith("7/"))) {
-            // Sunday can start or end a range, whichever way it is written.
+            // Sunday counts as 0 at the start of a range and as 7 at its end, whichever number is written.
             from = from == 7 ? 0 : from;
             to = to == 0 && from > 0 ? 7 : to;
         }

@@ -13,7 +13,10 @@ record CronHabitWarnings(Values values, IndexerSettings job) {
     private static final Pattern EXPANSION = Pattern.compile("(?<![^:])~(?=/|$)|\\$\\{?([A-Za-z_]\\w*+)}?");
     private static final Pattern SUBSTITUTION = Pattern.compile("(\\$\\(|`)[a-z/]{2,40}\\d?[ )`]");
 
-    /** Other values with a {@code $} may be passwords or patterns. */
+    /**
+     * Matches a value that clearly uses {@code ~} or a shell variable. Other values with a {@code $} may be passwords
+     * or patterns.
+     */
     private static final Pattern REFERS_TO_VARIABLE =
             Pattern.compile("(?<![^:])~(/|$)|(?<![^/:=_ -])\\$[A-Z_][A-Z_\\d]++(?![^/:. -])|^\\$[a-z_]++/");
 

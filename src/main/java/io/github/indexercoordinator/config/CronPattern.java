@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 /** The local times that five cron fields select. Immutable. */
 final class CronPattern {
-    /** Every date falls on every weekday within this many years. */
+    /** The calendar repeats after this many years, so this period contains every combination of date and weekday. */
     static final int CALENDAR_CYCLE_YEARS = 28;
 
     static final LocalDate CYCLE_START = LocalDate.of(2000, 1, 1);
@@ -123,19 +123,25 @@ final class CronPattern {
                 || (isLast && weekday.contains(CronField.nthWeekday(CronField.LAST, value)));
     }
 
-    /** Debian's cron requires both day fields to match as soon as one starts with a star, even with a step. */
+    /**
+     * Whether Debian's cron would run the pattern on different days. If both day fields are restricted, this class
+     * accepts a match of either. Cron requires both to match if one starts with a star, even with a step.
+     */
     boolean cronSelectsDifferentDays() {
         return restrictsBothDays()
                 && (day.startsWithStar() || weekday.startsWithStar())
                 && calendarCycle().anyMatch(date -> matchesEitherDay(date) != matchesBothDays(date));
     }
 
-    /** Whether the pattern describes an interval instead of times of day. */
+    /** Whether the hour field starts with a star, so that the pattern describes an interval instead of times of day. */
     boolean everyHour() {
         return hour.startsWithStar();
     }
 
-    /** Debian's cron also treats a star in the minute field as an interval. */
+    /**
+     * Whether only the minute field, and not the hour field, starts with a star. Debian's cron treats such a pattern as
+     * an interval, whereas {@link #everyHour} does not.
+     */
     boolean isIntervalOnlyForCron() {
         return minute.startsWithStar() && !everyHour();
     }

@@ -6,12 +6,16 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Finds the jobs that cannot start on this server because they set no {@code directory}. */
+/**
+ * Finds the jobs that cannot start on this server because they set no {@code directory} and the default one does not
+ * exist.
+ */
 public final class DefaultDirectory {
     private DefaultDirectory() {}
 
     /**
-     * Returns a warning if such jobs exist. This reads the file system, so it is not part of loading a configuration.
+     * Returns a warning that names the jobs that cannot start, if there are any. This reads the file system, so it is
+     * not part of loading a configuration.
      */
     public static Optional<String> warning(Configuration configuration) {
         return warning(configuration, Path.of(Schema.DIRECTORY_OF_INDEXER.defaultValue()));

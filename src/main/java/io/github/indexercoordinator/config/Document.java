@@ -10,10 +10,11 @@ import java.util.Set;
 /**
  * The raw values from the files and the environment, before they are converted to their types.
  *
- * @param file the location to report for a fault that belongs to no line
- * @param values by path
- * @param indexers the location of each job by name, in the order of the file
- * @param found the key paths and job names that {@link MagentoReader} has added and that the configuration hash omits
+ * @param file the location to report for an error that belongs to no line
+ * @param values the values by key path, such as {@code lock.ttl}
+ * @param indexers where each job is defined, by name and in the order of definition
+ * @param found the key paths and job names that {@link MagentoReader} has added and that are omitted from the
+ *     configuration hash, which nodes compare to detect different settings
  * @param inherited the paths of job values that come from the {@code defaults} of an included file
  */
 record Document(

@@ -69,8 +69,8 @@ public final class Durations {
     }
 
     /**
-     * Formats a duration in the largest unit that divides it evenly at least twice, so {@code 60s} and {@code 24h} are
-     * printed unchanged.
+     * Formats a duration as a whole number of the largest possible unit. Minutes, hours and days are used only from 2
+     * upward, so one minute is {@code 60s} and one day is {@code 24h}.
      */
     public static String show(Duration duration) {
         long millis = duration.toMillis();

@@ -43,7 +43,7 @@ public final class EnvFile {
     private final Path file;
     private final String text;
     private final Matcher match;
-    /** The numbers of the lines with a reference to a variable. */
+    /** The numbers of the lines whose values contain a reference to a variable, which is not expanded. */
     private final List<Integer> references = new ArrayList<>();
 
     private int at;
@@ -110,7 +110,10 @@ public final class EnvFile {
         }
     }
 
-    /** The variables that a job would get from this file; empty if the file would fail its runs. Blocks. */
+    /**
+     * The variables that a job would get from this file. Empty if the file is unreadable or invalid, which would fail
+     * the job's runs. Blocks.
+     */
     public static Optional<Map<String, String>> preview(Path file) {
         Map<String, String> variables = new LinkedHashMap<>();
         try {
@@ -121,7 +124,10 @@ public final class EnvFile {
         }
     }
 
-    /** Why {@code env} would not accept a variable, without its name or value; empty if it would. */
+    /**
+     * Why a job's {@code env} setting would reject this variable; empty if it is valid. The message omits the
+     * variable's value.
+     */
     public static Optional<String> refusal(String name, String value) {
         try {
             var unused = CommandTypes.variables().read(new RawValue.Entries(Place.variable(name), Map.of(name, value)));

@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares Magento's {@code env.php} with the database settings that a node started with. It adopts a new password,
- * and only reports other changes: the locks are in the old table, and nodes would switch at different moments.
- * Thread-safe.
+ * Compares Magento's {@code env.php} with the database settings that a node started with. A new password is applied.
+ * Other changes are only reported, because the locks are in the old table, and nodes that switched at different moments
+ * would not exclude each other. Thread-safe.
  */
 public final class EnvPhpFollower {
     private static final Logger LOG = LoggerFactory.getLogger(EnvPhpFollower.class);
@@ -29,13 +29,17 @@ public final class EnvPhpFollower {
     private volatile Optional<Change> change = Optional.empty();
 
     /**
-     * A difference that only a restart applies.
+     * A change in {@code env.php} that takes effect only after a restart.
      *
      * @param keys the changed keys of {@code env.php}
-     * @param passwordIsConfigured whether the node's own configuration overrides the file's password
+     * @param passwordIsConfigured whether the host, database or user has changed while the node's own configuration
+     *     overrides the password of {@code env.php}
      */
     public record Change(Path file, List<String> keys, Instant since, boolean passwordIsConfigured) {
-        /** Whether a restarted node may use different tables than the running ones. */
+        /**
+         * Whether a restarted node may use different lock tables than the running nodes. False if only the user has
+         * changed.
+         */
         public boolean isMove() {
             return !keys.equals(List.of(USER));
         }
@@ -47,7 +51,7 @@ public final class EnvPhpFollower {
         this.clock = clock;
     }
 
-    /** Creates a follower. Empty without Magento, or if the configuration turns MySQL off. */
+    /** Creates an instance for a running node. Empty without Magento, or if the configuration turns MySQL off. */
     public static Optional<EnvPhpFollower> of(LiveConfiguration live, InstantSource clock) {
         boolean usesMysql = live.current().mysql().isPresent();
         return live.current()
@@ -66,7 +70,10 @@ public final class EnvPhpFollower {
         return change;
     }
 
-    /** Reads the file. A value that is unknown now counts as unchanged since the last check. Blocks. */
+    /**
+     * Reads {@code env.php} and compares it. A value that cannot be evaluated now counts as unchanged since the last
+     * check. Blocks.
+     */
     public synchronized void check() {
         DatabaseReading reading;
         try {
@@ -76,7 +83,8 @@ public final class EnvPhpFollower {
             return;
         }
         reading.database().ifPresent(this::maskNewPassword);
-        // A node that started without a database would not find one after a restart while the password is unknown.
+        // If the node started without a database, a new one is reported only once its password is known, because a
+        // restarted node could not use it before then.
         boolean isComparable = imported.found().database().isPresent() || reading.passwordKnown();
         if (imported.supplies(Schema.MYSQL_URI)
                 && isComparable

@@ -25,7 +25,7 @@ final class EnvironmentSource {
         this.faults = faults;
     }
 
-    /** Overlays these variables, which must be {@link Variables#known}. */
+    /** Applies the variables in {@code targets} that are set in the environment. See {@link Variables#known}. */
     void read(Map<String, List<Variables.Target>> targets, Map<String, String> environment) {
         targets.forEach((name, candidates) -> {
             String text = environment.get(name);

@@ -11,14 +11,16 @@ import java.util.stream.Stream;
 /** Warns about an {@code expectEvery} or {@code expectSchedule} that the job's own schedule cannot meet. */
 record ExpectationWarnings(Values values) {
     /**
-     * A Friday, so that the first slots include a night and a weekend. The date is fixed so that all nodes give the
-     * same warnings.
+     * Where the check of a schedule starts. It is a Friday, so that the first slots include a night and a weekend. The
+     * date is fixed so that all nodes give the same warnings.
      */
     private static final Instant START = Instant.parse("2027-01-01T00:00:00Z");
 
     private static final Duration SPAN = Duration.ofDays(366);
 
-    /** More than a day of one-minute slots. It bounds the time to load a file. */
+    /**
+     * Limits the slots that are checked, and so the time to load a file. It covers more than a day of one-minute slots.
+     */
     private static final int MAX_SLOTS = 1500;
 
     void check(IndexerSettings job) {
@@ -46,8 +48,8 @@ record ExpectationWarnings(Values values) {
     }
 
     /**
-     * Finds a gap between slots that exceeds the limit. Gaps are measured in local time, because the overdue rule
-     * allows for daylight saving changes.
+     * Finds a gap between slots that exceeds the limit. Gaps are measured in local time, because a daylight saving
+     * change does not make a job overdue.
      */
     private static Optional<Duration> gapLongerThan(Duration limit, Timetable schedule) {
         return slots(schedule)

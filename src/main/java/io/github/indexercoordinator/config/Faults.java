@@ -51,7 +51,7 @@ final class Faults {
         cause.faults().forEach(fault -> unreadIncludes.add(escape(fault)));
     }
 
-    /** Notes a value that is allowed but probably a mistake, and prefixes the message with its place. */
+    /** Adds a warning, and prefixes its message with the location and the key. */
     void warn(Place place, String path, Warning warning) {
         String message = escape(place + ": " + asWritten(path) + ": " + warning.message());
         warnings.add(new Warning(warning.kind(), warning.path(), message, escape(warning.correction())));
@@ -88,7 +88,7 @@ final class Faults {
         return List.copyOf(warnings);
     }
 
-    /** Whether this key has an error, whose consequences need not be reported. */
+    /** Whether this key has an error. Callers use this to avoid reporting further errors that follow from it. */
     boolean hasErrorFor(String path) {
         return paths.contains(path);
     }

@@ -19,7 +19,10 @@ final class ForeignSchedules {
 
     private ForeignSchedules() {}
 
-    /** What to write instead of an invalid schedule; empty if it has neither form. */
+    /**
+     * Advice on what to write instead of an invalid schedule. Empty unless it contains a time zone or is written in
+     * words.
+     */
     static Optional<String> advice(String line) {
         Matcher interval = INTERVAL.matcher(line);
         if (interval.matches()) {

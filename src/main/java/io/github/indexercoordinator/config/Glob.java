@@ -4,7 +4,10 @@ package io.github.indexercoordinator.config;
 public final class Glob {
     private Glob() {}
 
-    /** Letter case is ignored. The pattern may otherwise contain only letters, digits, '.', '_' and '-'. */
+    /**
+     * Whether the name matches, ignoring letter case. Apart from wildcards, the pattern must contain only letters,
+     * digits, '.', '_' and '-'.
+     */
     public static boolean matches(String glob, String name) {
         return name.matches("(?i)" + glob.replace(".", "\\.").replace('?', '.').replaceAll("\\*+", ".*"));
     }

@@ -26,8 +26,9 @@ record IncludeSearch(Values values) {
     private static final String KEY = Schema.INCLUDE.path();
 
     /**
-     * The files of each glob, sorted by name. Each is read once, and the main file is never included. Failures are
-     * noted as faults and not thrown, so that an operator can still stop a job.
+     * Reads the files of each glob, sorted by name. Each is read once, and the main file is never included. Failures
+     * are recorded instead of thrown, so that the lock store settings are still loaded and an operator can still stop a
+     * job.
      */
     List<ConfigurationFile> read(ConfigurationFile main) {
         List<ConfigurationFile> files = new ArrayList<>();
@@ -120,7 +121,10 @@ record IncludeSearch(Values values) {
         return paths;
     }
 
-    /** As in a shell, a wildcard does not match a leading dot, so editors' temporary files are ignored. */
+    /**
+     * Lists the directory's entries that match the glob. As in a shell, a wildcard does not match a leading dot, so
+     * editors' temporary files are ignored.
+     */
     private List<Path> list(Path directory, String glob) {
         if (Files.notExists(directory)) {
             values.warn(KEY, "the directory " + directory + " does not exist, so no job is read from it");

@@ -21,7 +21,7 @@ public final class IndexSources {
     private static final Pattern INDEX_CRON_GROUP = Pattern.compile("cron:run .*--group[= ]index( |$)");
 
     private final Collection<IndexerSettings> jobs;
-    /** By index, what Magento rebuilds along with it, including the index itself. */
+    /** For each index, the indexes that its reindex rebuilds, including itself. */
     private final Map<String, List<String>> rebuilds = new TreeMap<>();
 
     private final boolean declared;
@@ -29,7 +29,7 @@ public final class IndexSources {
     IndexSources(Optional<MagentoSettings> magento, Collection<IndexerSettings> configured) {
         jobs = magento.isPresent() ? configured : List.of();
         declared = magento.filter(shop -> !shop.reindexes().isEmpty()).isPresent();
-        // Magento can have indexers that no indexer.xml declares, and those files can be unreadable.
+        // The commands count too, because an indexer may be declared in no indexer.xml, or in one that is unreadable.
         jobs.stream()
                 .filter(job -> job.command().containsAll(List.of(REINDEX, job.id())))
                 .forEach(job -> rebuilds.put(job.id(), List.of(job.id())));
@@ -62,14 +62,17 @@ public final class IndexSources {
     }
 
     /**
-     * Whether the shop definitely has no such index. False if its declarations could not be read, which the
-     * configuration reports separately.
+     * Whether the Magento installation definitely has no index of this name. False if its indexer declarations could
+     * not be read, which is reported separately.
      */
     boolean isKnownToLack(String index) {
         return declared && !rebuilds.containsKey(index);
     }
 
-    /** The jobs whose runs report changed indexes. */
+    /**
+     * The jobs whose runs can change indexes: those that update views, run Magento's {@code index} cron group or
+     * reindex.
+     */
     public Set<String> jobs() {
         return jobs.stream()
                 .filter(job -> job.updatesViews()
@@ -79,7 +82,7 @@ public final class IndexSources {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Whether the job runs Magento's own cron group, which rebuilds whichever indexes are invalid. */
+    /** Whether the job runs Magento's {@code index} cron group, which rebuilds whichever indexes are invalid. */
     public static boolean runsIndexCronGroup(IndexerSettings job) {
         return INDEX_CRON_GROUP.matcher(String.join(" ", job.command())).find();
     }
@@ -112,7 +115,9 @@ public final class IndexSources {
         return List.of(String.join(" ", job.command()).split("[\\s;&|'\"]+", -1));
     }
 
-    /** The named indexes and their dependents, or all if none is named. */
+    /**
+     * The indexes that these words name, and those that Magento rebuilds with them. All indexes if the words name none.
+     */
     private Set<String> namedIn(List<String> words) {
         Set<String> rebuilt = new TreeSet<>();
         words.forEach(word -> rebuilt.addAll(rebuilds.getOrDefault(word, List.of())));

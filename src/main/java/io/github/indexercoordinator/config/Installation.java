@@ -28,7 +28,7 @@ public record Installation(
         Map<String, List<String>> reindexes,
         Map<String, String> views,
         List<String> warnings) {
-    /** The warning for an installation whose database is unknown and not configured either. */
+    /** The warning that {@code env.php} names no complete database and {@code mysql.uri} is not set either. */
     public static final String NO_DATABASE =
             "MySQL is not used, because app/etc/env.php does not name a complete database"
                     + " (host, dbname, username and password under db/connection/default)."

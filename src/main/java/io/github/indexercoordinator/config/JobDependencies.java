@@ -15,16 +15,18 @@ import java.util.Set;
 record JobDependencies(Values values, Map<String, IndexerSettings> jobs, IndexSources sources) {
     private static final int SHOWN_OF_CYCLE = 10;
 
-    // What a ledger stores for each parent (besides its name), for its recent triggers, and for each dependent.
+    // The bytes that a job's ledger (its stored state) needs for each job that it runs after (besides that job's name),
+    // for each recent trigger id, and for each job that runs after it.
     private static final int PARENT_BYTES = 56;
     private static final int TRIGGER_ID_BYTES = 36;
     private static final int MAX_TRIGGER_IDS = 50;
     private static final int DEPENDENT_BYTES = 19;
 
-    // What a job that changes indexes stores for each index with dependents, besides its name and those dependents.
+    // The bytes that a job that changes indexes stores for each index that other jobs run after, besides the index's
+    // name and those jobs.
     private static final int INDEX_BYTES = 130;
 
-    // The rest of a ledger, which grows with failures and pauses.
+    // The size of the rest of a ledger, which grows with failures and pauses.
     private static final int MIN_OTHER_BYTES = 300;
     private static final int MAX_OTHER_BYTES = 6_000;
 

@@ -8,10 +8,10 @@ import java.util.Optional;
 /** Reads each job's {@link JobPolicy}. */
 record JobPolicyReader(Values values) {
     JobPolicy read(String id, ZoneId zone, boolean inheritedEarlyTakeover) {
-        // The jobs named in defaults.after would otherwise depend on themselves.
+        // A job named in defaults.after does not inherit that setting, because it would depend on itself.
         List<String> defaultAfter = values.inherited(Schema.AFTER);
         List<String> inheritedAfter = defaultAfter.contains(id) ? List.of() : defaultAfter;
-        // A job's own expectation replaces an inherited one of the other kind.
+        // A job's own expectEvery replaces an inherited expectSchedule, and vice versa.
         List<CronExpression> inheritedSlots =
                 values.has(Schema.EXPECT_EVERY.of(id)) ? List.of() : values.inherited(Schema.EXPECT_SCHEDULE);
         List<CronExpression> slots = values.of(id, Schema.EXPECT_SCHEDULE, inheritedSlots);

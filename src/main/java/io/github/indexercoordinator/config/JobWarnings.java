@@ -13,7 +13,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Warns about jobs that are valid but behave differently from the crontab line they were probably copied from. */
+/**
+ * Warns about job settings that are valid but have no effect, or that behave differently from the crontab line they
+ * were probably copied from.
+ */
 record JobWarnings(Values values, Substitution substitution, String node) {
     private static final Pattern SET_AT_RUN_TIME = Pattern.compile(
             "INDEXER_\\w+|BASH\\w*|PWD|OLDPWD|RANDOM|SECONDS|LINENO|PPID|E?UID|REPLY|OPTARG|PIPESTATUS|IFS");

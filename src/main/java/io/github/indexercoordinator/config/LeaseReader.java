@@ -32,8 +32,8 @@ record LeaseReader(Values values, SlowestStore slowest) {
     }
 
     /**
-     * The heartbeat before it is capped. A default that was capped by a short global TTL is restored for a job with a
-     * longer TTL.
+     * The heartbeat that a job inherits, before it is capped by the job's TTL. If {@code lock.heartbeat} is not set,
+     * this is the built-in default, even if a short global TTL has capped the global heartbeat.
      */
     private Duration uncappedHeartbeat(LockSettings lock) {
         return values.has(Schema.LOCK_HEARTBEAT.path()) ? lock.heartbeat() : Schema.LOCK_HEARTBEAT.defaultValue();

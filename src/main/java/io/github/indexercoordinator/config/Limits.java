@@ -4,8 +4,9 @@ import io.github.indexercoordinator.config.host.UntrustedFile;
 import java.time.Duration;
 
 /**
- * Limits on input from local users, Redis clients, commands and Magento's files. docs/reference/limits.md has the same
- * table, and says what happens beyond each limit. A test compares the two, and checks that each limit has a test.
+ * Limits on input from local users, Redis clients, commands and Magento's files. docs/reference/limits.md lists the
+ * same limits, and says what happens beyond each. {@code LimitsTest} compares that page with this class, and checks
+ * that each limit has a test.
  */
 public final class Limits {
     /** Open HTTP connections. Each uses a file descriptor, and may hold a request body in memory. */
@@ -26,7 +27,7 @@ public final class Limits {
     public static final int HISTORY_READERS = 2;
 
     public static final int HISTORY_WAITING = 100;
-    /** How far back a contention report can reach. */
+    /** How far back a report on lock contention can reach. */
     public static final Duration CONTENTION_TIME = Duration.ofDays(31);
 
     /** Clients connected to the local socket. */
@@ -49,12 +50,13 @@ public final class Limits {
     /** How far in the future a requested slot may be, to allow for a caller whose clock is ahead. */
     public static final Duration SLOT_AHEAD = Duration.ofMinutes(2);
     /**
-     * Triggers from one source that are decided concurrently. This bounds the work that can delay a job's heartbeat.
+     * Triggers from one source that a node processes concurrently. This bounds the work that can delay a job's
+     * heartbeat.
      */
     public static final int TRIGGERS_AT_ONCE = 50;
-    /** Triggers of one job that are waiting for a decision. */
+    /** Triggers of one job that are queued for processing. */
     public static final int TRIGGERS_OF_ONE = 1_000;
-    /** Triggers of all jobs that are waiting for a decision. */
+    /** Triggers of all jobs that are queued for processing. */
     public static final int TRIGGERS = 20_000;
 
     /** The size of an event in the history. */
@@ -69,7 +71,10 @@ public final class Limits {
      * The size of a job's ledger in a lock store. {@code lua/read-ledger.lua} and {@code schema.sql} repeat this value.
      */
     public static final int LEDGER_BYTES = 16_000;
-    /** The value of a shared record, which must fit the ledger's MySQL column together with its envelope. */
+    /**
+     * The size of a record that nodes share through a lock store, such as a node's heartbeat. Together with its
+     * metadata, it must fit the MySQL column that also holds ledgers.
+     */
     public static final int RECORD_BYTES = 15_000;
     /** The displayed length of a lock's owner. {@code lua/store.lua} repeats this value. */
     public static final int OWNER_CHARACTERS = 200;

@@ -50,7 +50,7 @@ public final class LiveConfiguration {
     }
 
     /**
-     * Calls the listener after each reload, on the reloading thread. It must not block.
+     * Registers a listener that is called after each reload, on the reloading thread. The listener must not block.
      *
      * @param listener receives the new configuration
      */

@@ -5,11 +5,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * An option in a mail server's address, as in {@code smtp://user:password@relay:587?from=cron@example.com}. A login
- * ends at the last {@code @}, so the option's domain would be taken for the server, and would receive the password.
+ * An unsupported option in a mail server's address, as in {@code smtp://user:password@relay:587?from=cron@example.com}.
+ * It must be detected because a URI's login ends at the last {@code @}: {@code example.com} would be taken for the
+ * server, and would receive the password.
  *
  * @param server the address before the options
- * @param name one of the known names, so it is safe to print
+ * @param name the option's name; it is a well-known one, so it is not part of a password and can be printed
  */
 public record MailUriOption(ServerUri server, String name) {
     /** The options of common mailers. Any other text after a {@code ?} can be part of a password. */
@@ -54,7 +55,7 @@ public record MailUriOption(ServerUri server, String name) {
         return new Secret(server.encoded() + "?" + name + "=");
     }
 
-    /** Why the target sends nothing, and what to do. */
+    /** The message that the mail target sends nothing because of this option, and how to fix that. */
     public String refusal() {
         return "no mail is sent, because uri has the option ?" + name + "= and options are not supported;"
                 + " remove them, and use the keys from, to and tls. In a password, write ? as %3F";

@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the secrets in a job's {@code maskFile}. The dialects of dotenv, Compose, systemd and INI files disagree about
- * comments, escapes and references, so every possible interpretation of a value is masked.
+ * Finds the secrets in a job's {@code maskFile}. Dotenv, Compose, systemd and INI files differ in their comments,
+ * escapes and references, so each value is masked in all of the interpretations known here.
  */
 public final class MaskFile {
     private static final Pattern IGNORED = Pattern.compile(
@@ -53,7 +53,8 @@ public final class MaskFile {
         for (String name : job.policy().maskFiles()) {
             try {
                 Path file = Path.of(job.directory()).resolve(name);
-                // Output is decoded in the same way, so a secret in a different encoding is still found.
+                // A job's output gets the same replacement characters for invalid bytes, so a secret that is not UTF-8
+                // is still found.
                 all.add(file, FileContent.decodeLeniently(FileContent.read(file)));
             } catch (IOException | InvalidPathException unreadable) {
                 all.denied |= unreadable instanceof FileContent.Unreadable file && file.isDenied();
@@ -108,7 +109,10 @@ public final class MaskFile {
         }
     }
 
-    /** Returns the match of the value and the rest of its line; empty if it is malformed. */
+    /**
+     * Records a variable's secrets. Returns the match of its value and the rest of its line; empty if the value is
+     * malformed.
+     */
     private Optional<Matcher> addVariable(String name, String text, int start) {
         Optional<Matcher> quoted = match(QUOTED, text, start);
         Optional<Matcher> match = quoted.or(() -> match(UNQUOTED, text, start));

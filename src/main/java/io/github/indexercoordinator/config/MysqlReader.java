@@ -10,8 +10,8 @@ record MysqlReader(Values values, NamedFiles files) {
     private static final String KEY = "{key}";
 
     /**
-     * Matches the names of Magento's own locks, which follow the database name. If the node used such a name, a command
-     * would wait for a lock that its own node holds.
+     * Matches the names of Magento's own GET_LOCK locks, with or without the database name as a prefix. If the node
+     * used such a name, a command would wait for a lock that its own node holds.
      */
     private static final Pattern MAGENTO = Pattern.compile("(.*\\|)?(indexer_lock_|INDEXER|MVIEW|CRON_).*");
 

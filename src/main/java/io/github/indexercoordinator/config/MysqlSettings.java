@@ -27,7 +27,7 @@ public record MysqlSettings(
         boolean required,
         boolean requiredByMagento) {
     /**
-     * Settings that treat Magento's jobs like all others.
+     * Settings with {@code requiredByMagento} off.
      *
      * @param uri of the form {@code mysql[s]://user[:password]@host[:port]/database}
      * @param password used if the URI has none

@@ -7,7 +7,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** Warns about the names of jobs and groups that are valid but probably mean something else. */
+/**
+ * Warns about valid names that are probably mistakes: group names that are almost equal, and job names that also name
+ * something else, such as a lock store.
+ */
 record NameWarnings(Values values) {
 
     /**

@@ -25,7 +25,10 @@ final class NearestKey {
 
     private NearestKey() {}
 
-    /** What to do instead of a job key that cron or another scheduler has, and that has no counterpart here. */
+    /**
+     * Advice for a job key from cron or another scheduler that has no counterpart here, such as {@code user}. Empty for
+     * other names.
+     */
     static Optional<String> alternative(String name) {
         return Optional.ofNullable(
                 switch (name.toLowerCase(Locale.ROOT).replaceAll("[_-]", "")) {
@@ -40,7 +43,7 @@ final class NearestKey {
                 });
     }
 
-    /** A name in this section that is a synonym or differs in few letters. */
+    /** The key in this section for which the name is a synonym or a likely misspelling. */
     static Optional<String> inSection(String name, String section) {
         Set<String> names = Schema.namesIn(section);
         return names.stream()

@@ -15,7 +15,7 @@ public record NodeProfile(String name, Set<String> handlers) {
     /** The handlers of a node whose handlers are unknown. Such a node is assumed to have one for every job. */
     public static final Set<String> ANY_HANDLER = Set.of("*");
 
-    /** Explains why a trigger was skipped by every node. */
+    /** The message for a trigger that no running node is eligible to run. */
     public static final String NO_ELIGIBLE_NODE =
             "no running node can start this job; with command: [], run its crontab line (or start the Java application"
                     + " that runs it), and otherwise check its nodes setting";
@@ -33,7 +33,7 @@ public record NodeProfile(String name, Set<String> handlers) {
         return new NodeProfile(name, ANY_HANDLER);
     }
 
-    /** Whether this node may start the job's runs, including its takeovers and follow-ups. */
+    /** Whether this node may start runs of the job, whatever causes them. */
     public boolean mayRun(IndexerSettings job) {
         return job.policy().nodes().matches(name)
                 && (job.hasCommand() || handlers.contains(job.id()) || handlers.equals(ANY_HANDLER));
@@ -44,7 +44,9 @@ public record NodeProfile(String name, Set<String> handlers) {
         return job.hasCommand() && !job.policy().nodes().isRestricted();
     }
 
-    /** The configuration's warnings, except for those that this node's handlers resolve. */
+    /**
+     * The configuration's warnings, without those about a missing handler for a job that this node has a handler for.
+     */
     public List<String> warningsOf(Configuration configuration) {
         List<String> resolved = Warning.in(configuration, Warning.Kind.MISSING_HANDLER, handlers::contains);
         return configuration.warnings().stream()
@@ -68,8 +70,9 @@ public record NodeProfile(String name, Set<String> handlers) {
     }
 
     /**
-     * Whether nodes start the job without a trigger. Its {@code retries} do not count: they may come from
-     * {@code defaults}, and never repeat an {@code exec}.
+     * Whether nodes start the job without an external trigger, because it has a {@code schedule} or {@code after}. Its
+     * {@code retries} do not count, because they may come from {@code defaults} and never repeat a run under
+     * {@code exec}.
      */
     public static boolean isStartedByNodes(IndexerSettings job) {
         return job.schedule().isPresent() || !job.policy().after().isEmpty();

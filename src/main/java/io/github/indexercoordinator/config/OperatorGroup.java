@@ -8,8 +8,8 @@ import java.nio.file.attribute.PosixFileAttributes;
 import java.util.Optional;
 
 /**
- * The Unix group whose members operate the nodes. An installation opts in by giving its configuration file to the
- * group, so the same file works on servers that do not have the group.
+ * The Unix group whose members operate the nodes. It is used only if it is the group of the configuration file. No
+ * setting names it, so the same file works on servers that do not have the group.
  */
 public final class OperatorGroup {
     public static final String NAME = "indexer-coordinator";

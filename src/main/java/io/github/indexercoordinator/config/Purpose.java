@@ -2,9 +2,12 @@ package io.github.indexercoordinator.config;
 
 import java.util.regex.Pattern;
 
-/** Why the configuration is loaded. It decides which keys must have their {@code ${NAME}} variables set. */
+/**
+ * Why the configuration is loaded. A reference to an unset environment variable ({@code ${NAME}}) is an error in the
+ * keys that the purpose needs, and a warning in the others.
+ */
 public enum Purpose {
-    /** Running a node, or checking the file for one. */
+    /** Running a node, or checking a node's configuration. All keys are needed. */
     NODE,
     /** A command that works with the lock stores but runs no configured job. */
     CLIENT,

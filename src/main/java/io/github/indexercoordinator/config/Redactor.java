@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Removes secrets from job output, displayed settings, errors and problems. An instance masks the secrets of the
+ * Masks secrets in job output, displayed settings, errors and problems. An instance masks the secrets of the
  * configurations that it was given. The static methods are for text whose secrets are not known. Thread-safe.
  */
 public final class Redactor {
@@ -39,8 +39,8 @@ public final class Redactor {
     private static final int MAX_ESCAPE_LENGTH = 9;
 
     /**
-     * Matches the end of a text that may stop inside a URL's login. A password is recognizable only from the text both
-     * before and after it. The lookbehind is slow, so it is tried only at a final colon.
+     * Matches the end of a text that may be cut off inside a URL's login. Such a password cannot be recognized until
+     * its closing {@code @} arrives. The lookbehind is slow, so it is tried only at a final colon.
      */
     private static final Pattern UNFINISHED_LOGIN =
             Pattern.compile(":(?:(?=\\z)(?<=(?:http|ftp|mysql|redis|smtp|amqp)s?:)"
@@ -58,8 +58,8 @@ public final class Redactor {
     private final Set<String> secrets = ConcurrentHashMap.newKeySet();
     private final Map<String, Pattern> encodings = new ConcurrentHashMap<>();
     /**
-     * Credentials that appeared without a reload. The set is shared with this redactor's copies, so that a run in
-     * progress masks them too.
+     * Credentials that became known without a reload, such as a new password in {@code env.php}. The set is shared with
+     * this redactor's copies, so that a run in progress masks them too.
      */
     private volatile Set<String> laterCredentials = ConcurrentHashMap.newKeySet();
 
@@ -95,14 +95,17 @@ public final class Redactor {
         return copy;
     }
 
-    /** Adds the secrets of a reload. Earlier secrets stay masked because a running job may still print them. */
+    /**
+     * Adds the secrets of a configuration, as after a reload. Earlier secrets stay masked because a running job may
+     * still print them.
+     */
     public void add(Configuration configuration) {
         ConfiguredSecrets.of(configuration).forEach(this::remember);
         credentials = ConfiguredSecrets.credentials(configuration);
         references = configuration.settings().references();
     }
 
-    /** Adds a credential that has appeared without a reload. */
+    /** Adds a credential that became known without a reload. */
     void addCredential(Secret credential) {
         laterCredentials.add(credential.value());
     }
@@ -138,7 +141,9 @@ public final class Redactor {
         return Stream.of(secret, json, ascii, json.replace("/", "\\/"), ascii.replace("/", "\\/"));
     }
 
-    /** Masks the known secrets, also where they are cut short, and the secrets in the login of any URL. */
+    /**
+     * Masks the known secrets, including their beginnings before an ellipsis, and the secrets in the login of any URL.
+     */
     public String redact(String text) {
         return mask(text, findSecrets(text));
     }
@@ -190,7 +195,10 @@ public final class Redactor {
         return text.length();
     }
 
-    /** Marks all secrets before any is replaced, because they may overlap. */
+    /**
+     * Returns the positions of all secrets in the text. They are all found before any is replaced, because they may
+     * overlap.
+     */
     private BitSet findSecrets(String text) {
         for (Secret credential : credentials) {
             if (credential.present() && !secrets.contains(credential.value())) {
@@ -226,8 +234,8 @@ public final class Redactor {
     }
 
     /**
-     * Marks truncated secrets that end at this index. A stack trace shows the start of a long argument, such as PHP's
-     * {@code 'fifteen-letters...'}.
+     * Marks the truncated secrets that end at this index, where an ellipsis starts. A stack trace shows the start of a
+     * long argument, such as PHP's {@code 'fifteen-letters...'}.
      */
     private void hideCutSecrets(String text, int end, BitSet hidden) {
         for (int start = Math.max(0, end - MAX_CUT_LENGTH); start <= end - MIN_LENGTH; start++) {
@@ -241,14 +249,17 @@ public final class Redactor {
         }
     }
 
-    /** A command for display. Unlike in output, short secrets and values that only might be secret are hidden too. */
+    /**
+     * Masks a command for display. Unlike {@link #redact}, this also hides short secrets and values that only might be
+     * secret.
+     */
     public List<String> command(List<String> arguments) {
         BitSet hidden = findSecrets(String.join(" ", arguments));
         hidden.or(likelySecrets(arguments));
         return eachArgument(arguments, hidden, this::restoreReferences);
     }
 
-    /** A command as written in a file, before its variables are replaced. Hides what looks like a secret. */
+    /** Masks what looks like a secret in a command as it is written in a file. References to variables stay visible. */
     static List<String> writtenCommand(List<String> arguments) {
         String line = String.join(" ", arguments);
         BitSet hidden = likelySecrets(arguments);
@@ -295,7 +306,10 @@ public final class Redactor {
         return mask(argument, hidden);
     }
 
-    /** A variable's value for display. Almost any variable may hold a secret, whatever its name. */
+    /**
+     * Masks a variable's value for display, unless it is a well-known one such as PATH. Any other variable may hold a
+     * secret, whatever its name.
+     */
     static String variable(String name, String value) {
         return PUBLIC_VARIABLE.matcher(name).matches() ? value : MASK;
     }
@@ -311,7 +325,10 @@ public final class Redactor {
         return uri.replaceFirst("//.*@", "//");
     }
 
-    /** Cuts an invalid key or value where a different setting's value, a URL or an option may start. */
+    /**
+     * Shortens an invalid key or value for an error message. It is cut where a secret could follow, as after
+     * {@code password:}, in a URL or in an option.
+     */
     public static String excerpt(String text) {
         Matcher start = START_OF_VALUE.matcher(text);
         return start.find() && start.end() < text.length() ? text.substring(0, start.end()) + "…" : text;

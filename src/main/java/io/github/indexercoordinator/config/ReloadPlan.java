@@ -59,13 +59,15 @@ public record ReloadPlan(Configuration configuration, List<String> restartRequir
             restartRequired.add(Schema.HTTP_TOKEN_FILE.path());
         }
         if (restartRequired.contains(Schema.MAGENTO_ROOT.path())) {
-            // The loaded jobs may belong to a different shop than the database this node is connected to.
+            // The loaded jobs may belong to a different Magento installation than this node's database, so nothing is
+            // applied.
             return new ReloadPlan(active, restartRequired);
         }
         refuseUnknownDatabase(active, loaded);
         restartRequired.removeIf(path ->
                 active.settings().isLeftToEnvPhp(path) && loaded.settings().isLeftToEnvPhp(path));
-        // Setting mysql.required to its default changes no value, but it stops Magento's jobs from requiring MySQL.
+        // An explicit mysql.required: false equals the default, so the comparison above misses it. It still needs a
+        // restart, because it stops Magento's jobs from requiring MySQL.
         if (active.mysql().isPresent() == loaded.mysql().isPresent()
                 && isRequiredByMagento(active) != isRequiredByMagento(loaded)
                 && restartRequired.stream().noneMatch(path -> path.startsWith("mysql."))) {
@@ -82,8 +84,8 @@ public record ReloadPlan(Configuration configuration, List<String> restartRequir
     }
 
     /**
-     * Rejects a reload if {@code env.php} no longer names a database. The defaults of Magento's jobs depend on the
-     * database, so the reload would turn off early takeover.
+     * Rejects a reload if {@code env.php} no longer names a database. Magento's jobs default to {@code earlyTakeover}
+     * only with that database, so the reload would turn the setting off.
      */
     private static void refuseUnknownDatabase(Configuration active, Configuration loaded)
             throws ConfigurationException {

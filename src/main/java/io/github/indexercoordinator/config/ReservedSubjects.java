@@ -3,7 +3,10 @@ package io.github.indexercoordinator.config;
 import io.github.indexercoordinator.config.Configuration.MagentoSettings;
 import java.util.Optional;
 
-/** The subjects of problems that are not jobs. A silence names only a subject, so it also mutes a job of that name. */
+/**
+ * The names under which problems of something other than a job are reported, such as {@code redis} or {@code fleet}. A
+ * silence applies by name, so it covers both such a subject and a job with the same name.
+ */
 public final class ReservedSubjects {
     private ReservedSubjects() {}
 

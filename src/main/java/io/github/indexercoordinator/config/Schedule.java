@@ -13,8 +13,9 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
- * A job's cron schedule. At a daylight saving change, an expression that names hours runs once: in the first pass of a
- * repeated hour, or at the moment when an hour is skipped. An expression that matches every hour keeps its interval.
+ * A job's cron schedule. At a daylight saving change, a time in a repeated hour runs only at its first occurrence, and
+ * a time in a skipped hour runs at the moment of the change. An expression whose hour field starts with a star keeps
+ * its interval instead.
  *
  * @param expression the cron expression
  * @param zone the time zone of the expression; {@code @every} ignores it

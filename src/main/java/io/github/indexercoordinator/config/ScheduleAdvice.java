@@ -27,7 +27,8 @@ record ScheduleAdvice(CronPattern pattern) {
 
     List<String> warnings() {
         List<String> warnings = new ArrayList<>();
-        // If cron would select different days, the schedule already has a warning about that.
+        // If Debian's cron would run the pattern on different days than a node does, a separate warning covers the day
+        // fields.
         if (pattern.restrictsBothDays() && !pattern.cronSelectsDifferentDays()) {
             adviceForWeek()
                     .ifPresent(advice -> warnings.add(
@@ -52,14 +53,16 @@ record ScheduleAdvice(CronPattern pattern) {
     }
 
     /**
-     * Whether the hour field has no plain range. A range, as in {@code * 9-17}, shows that the author meant a period
-     * rather than a time.
+     * Whether the hour field lists only single hours or steps, such as {@code 9,17} or {@code 9-17/2}. A star or a
+     * range without a step shows that the author meant a period rather than a time.
      */
     private boolean selectsSingleHours() {
         return Stream.of(pattern.text(CronField.HOUR).split(",", -1)).noneMatch(RANGE.asMatchPredicate());
     }
 
-    /** The expression for the dates on which both day fields match, if there is one. */
+    /**
+     * An expression that selects only the dates on which both the day and the weekday match. Empty if none is found.
+     */
     Optional<String> onBothDays() {
         BitSet days = pattern.values(CronField.DAY);
         if (days.cardinality() == CronField.DAY.size()) {

@@ -22,7 +22,7 @@ record ScheduleWarnings(Values values, ZoneId hostZone) {
     }
 
     private void checkExpression(IndexerSettings job, Key<?> key, Schedule schedule) {
-        // Correcting only an expectation would not change when the job runs.
+        // Correcting only expectSchedule would not change when the job runs.
         String source = key.equals(Schema.EXPECT_SCHEDULE) ? ". First correct whatever starts the job" : "";
         schedule.expression().alternatives().stream()
                 .flatMap(pattern -> new ScheduleAdvice(pattern).warnings().stream())

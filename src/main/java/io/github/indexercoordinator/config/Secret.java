@@ -9,8 +9,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A password or token, which {@link #toString} never shows. A secret from a file can be replaced there at any time.
- * Thread-safe.
+ * A password or token, which {@link #toString} never shows. If it comes from a file, {@link #readAgain} picks up a new
+ * value from that file. Thread-safe.
  */
 public final class Secret {
     /** The empty secret, which means that none is set. */

@@ -16,7 +16,7 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
 
 /** Finds the files of a configuration that contain secrets. */
 public final class SecretFiles {
-    /** The settings that name such a file. */
+    /** The settings whose value is the path of a file that contains a secret. */
     static final List<Key<String>> KEYS = List.of(
             Schema.REDIS_PASSWORD_FILE,
             Schema.SENTINEL_PASSWORD_FILE,

@@ -14,7 +14,7 @@ final class SecretRules {
             Pattern.compile("(?i)^(old)?pwd$|author(?!i[sz])|passive|passenger|(by|com)pass|basalt"
                     + "|key(word|board|map|space)|(sort|cache|primary|foreign)[_-]?key");
 
-    /** A name such as TOKEN_TTL or passwordFile describes a secret instead of holding it. */
+    /** Matches the end of a name that describes a secret instead of holding it, such as TOKEN_TTL or passwordFile. */
     private static final Pattern DESCRIPTIVE_SUFFIX = Pattern.compile("(?:[_-]|(?<=[a-z])(?=[A-Z]))"
             + "(?i:prefix|suffix|ttl|timeout|lifetime|length|size|enabled|disabled|required|type|mode|method"
             + "|algorithm|file|path|dir|directory|sock|host|port|user|username|name)$");
@@ -25,7 +25,10 @@ final class SecretRules {
     private static final Pattern PASSWORD_NAME = Pattern.compile("(?i).*(pass|password|passwd|pwd?)");
     private static final Pattern SHELL_EXPANSION = Pattern.compile("\\$([A-Z_][A-Z0-9_]*|\\{\\w+}|\\(.*)");
 
-    /** An option that is followed by a secret. Stricter than other names, because it may take no value at all. */
+    /**
+     * Matches a command-line option whose next argument is a secret. It accepts fewer names than {@link #SECRET_WORD},
+     * because an option may take no value at all.
+     */
     private static final String OPTION =
             "--?(?!-|no-|skip-|ask-)[\\w-]*(?i:pass(?:word|wd|phrase)?|pwd|secret|token|key)";
 
@@ -158,7 +161,10 @@ final class SecretRules {
         return found;
     }
 
-    /** Without a shell, an option's value extends to the end of its argument, including spaces and quotes. */
+    /**
+     * The positions of the values of secret options. Without a shell, a value extends to the end of its argument,
+     * including spaces and quotes.
+     */
     private static List<Span> optionValues(List<String> arguments) {
         List<Span> found = new ArrayList<>();
         String previous = "";

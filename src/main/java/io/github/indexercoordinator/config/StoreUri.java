@@ -20,8 +20,8 @@ record StoreUri(String scheme, String expected) {
     private static final String SOCKET_PATH = "/([\\w./~+=,:-]|%\\p{XDigit}{2}){1,107}";
 
     /**
-     * A complete address with an option such as {@code ?password=a@b}, where {@code b} would be taken for the host.
-     * A port or a database after the {@code @} indicates a real host.
+     * Matches a complete address with an option such as {@code ?password=a@b}, where {@code b} would be taken for the
+     * host. It does not match if a port or a database follows {@code b}, which is then probably the real host.
      */
     private static final String PASSWORD_OPTION = "(?i)rediss?://([^@/?]*@)?([\\w.-]+|\\[[^]]+])(:[0-9]+)?(/[0-9]*)?"
             + "\\?(.*&)?(password|pass|auth)(\\[\\w*])?=.*@[\\w.-]+";
@@ -121,7 +121,10 @@ record StoreUri(String scheme, String expected) {
         return uri.encoded();
     }
 
-    /** An @ in the path is usually the end of a password that contains both @ and /. */
+    /**
+     * Creates the error for an invalid path. It adds advice on escaping if the path has an @, which is usually the end
+     * of a password that contains both @ and /.
+     */
     private static InvalidValueException invalidPath(ServerUri uri, String message) {
         return new InvalidValueException(uri.path().contains("@") ? message + "; " + ServerUri.ESCAPE_HINT : message);
     }

@@ -11,7 +11,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Replaces references to environment variables as a shell does: an empty variable takes the default, if there is one.
+ * Replaces {@code ${NAME}} and {@code ${NAME:-default}} with environment variables, and records each reference. As in a
+ * shell, the default applies if the variable is unset or empty.
  */
 final class Substitution {
     private static final Pattern REFERENCE =
@@ -24,7 +25,8 @@ final class Substitution {
      * One use of a variable.
      *
      * @param path the key in whose value it appears
-     * @param value the variable's value; if it is not set, the default of a secret, otherwise empty
+     * @param value the variable's value; if that is unset or empty and the name suggests a secret, the default, so that
+     *     it gets masked
      * @param resolved false if the variable is not set and has no default
      */
     record Reference(String path, String name, Secret value, boolean resolved) {

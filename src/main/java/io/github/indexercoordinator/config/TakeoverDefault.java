@@ -9,10 +9,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The default of {@code earlyTakeover}. It is true only for Magento's own commands, whose work is known to happen in
- * local processes and in the database of {@code env.php}.
+ * The default of {@code earlyTakeover}, which lets a restarted node free the locks of runs that died with its previous
+ * process. The default is true only for Magento's own commands, whose work is known to happen in local processes and in
+ * the database of {@code env.php}.
  *
- * @param root the shop's directory; empty if the default is false for all jobs
+ * @param root the Magento root directory; empty if the default is false for all jobs
  */
 record TakeoverDefault(Optional<Path> root) {
     /** Matches a PHP binary and its options. The words are joined by NUL, which no argument contains. */
@@ -25,7 +26,8 @@ record TakeoverDefault(Optional<Path> root) {
      * @param commands the commands of all jobs
      */
     static TakeoverDefault of(Optional<Path> root, Collection<List<String>> commands) {
-        // An indexer's runs also start scripts with the words that precede update-views.php.
+        // The words before update-views.php also start the scripts in indexers' runs. If they are more than PHP and its
+        // options, the work of those runs may not be local either.
         boolean local = commands.stream()
                 .filter(command -> command.contains(IndexerSettings.UPDATE_VIEWS))
                 .allMatch(command -> isPlainPhp(command.subList(0, command.indexOf(IndexerSettings.UPDATE_VIEWS))));

@@ -57,12 +57,14 @@ public record Timetable(List<Schedule> schedules) {
                 .orElseThrow();
     }
 
-    /** How late the run of this slot may start: until the next slot, but between one and five minutes. */
+    /**
+     * How late the run of this slot may start: the time until the next slot, but at least one and at most five minutes.
+     */
     public Duration graceAfter(Instant slot) {
         return graceFor(Duration.between(slot, next(slot)));
     }
 
-    /** Like {@link #graceAfter}, for a slot that the next one follows after this interval. */
+    /** Like {@link #graceAfter}, given the time between the slot and the next one. */
     public static Duration graceFor(Duration interval) {
         return Collections.max(List.of(MIN_GRACE, Collections.min(List.of(interval, MAX_GRACE))));
     }

@@ -37,7 +37,7 @@ final class Types {
         return text().where(text -> compiled.matcher(text).matches(), requirement);
     }
 
-    /** Text that is masked in all messages. */
+    /** Text that is shown as {@code ***} in messages and in the printed configuration. */
     static ValueType<String> secret() {
         return new ValueType<>(ValueType.Form.SCALAR, given -> text().read(given), text -> "***");
     }
@@ -113,7 +113,7 @@ final class Types {
                         "be a name of 1 to 64 letters, digits, '.', '_' or '-', or a list of names");
     }
 
-    /** Job names and {@code index:NAME}s. */
+    /** The entries of {@code after}: job names, and Magento indexes as {@code index:NAME}. */
     static ValueType<List<String>> dependencies(String pattern) {
         return new ValueType<>(ValueType.Form.COMMA_SEPARATED, Types::names, String::valueOf)
                 .where(
@@ -160,7 +160,8 @@ final class Types {
         return new ValueType<>(
                 delays.form(),
                 given -> {
-                    // Elsewhere "retries: 3" is a count, and "retries: 0" must not mean one immediate retry.
+                    // In other tools, "retries: 3" is a count. "retries: 0" would otherwise be read as one retry with a
+                    // delay of zero.
                     String single = given instanceof RawValue.Entries ? "" : String.join(",", oneOrMany(given));
                     if (single.matches("[0-9]+")) {
                         throw new InvalidValueException(
@@ -214,7 +215,8 @@ final class Types {
     static String shorten(String text) {
         String shown = Redactor.excerpt(text);
         if (shown.length() > SHOWN) {
-            // A word is dropped whole, because a part of a secret could no longer be recognized.
+            // A word that would be cut is dropped entirely, because a truncated secret would not be recognized and
+            // masked.
             shown = shown.substring(0, SHOWN).replaceFirst("[^ \"\\[]*\\z", "") + "…";
         }
         return text.startsWith("\"") && text.endsWith("\"") && !shown.equals(text) ? shown + '"' : shown;
@@ -260,7 +262,7 @@ final class Types {
 
     private static List<String> items(RawValue given) throws InvalidValueException {
         if (given instanceof RawValue.Scalar scalar) {
-            // A comma may also be part of a password.
+            // Splits only at a comma before a scheme, because a comma may also be part of a password.
             return List.of(scalar.text().split(",\\s*(?=\\w+://)", -1));
         }
         if (given instanceof RawValue.Items list && !list.items().isEmpty()) {

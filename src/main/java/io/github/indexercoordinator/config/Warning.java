@@ -5,14 +5,15 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * One of {@link Configuration#warnings()}, for code that reacts to it.
+ * One of {@link Configuration#warnings()} in structured form, so that code can select warnings by kind.
  *
  * @param path the key that it is about, or a job's name for {@link Kind#MISSING_HANDLER}; may be empty
- * @param correction follows the message; it may contain secrets, and is masked in {@link Configuration#warnings()}
+ * @param correction the suggested value, which is appended to the message; it may contain secrets, and is masked in
+ *     {@link Configuration#warnings()}
  */
 public record Warning(Kind kind, String path, String message, String correction) {
     /**
-     * The suffix of any advice that moves the locks to a different store. Nodes with different stores do not exclude
+     * The suffix for advice that would move the locks to a different store. Nodes with different stores do not exclude
      * each other.
      */
     public static final String STOP_NODES_FIRST =

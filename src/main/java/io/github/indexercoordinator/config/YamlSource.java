@@ -22,8 +22,8 @@ import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 
 /**
- * Reads YAML into a {@link Document}, guided by the schema. It constructs no objects and descends no deeper than the
- * schema, so neither tags nor nested aliases can do harm.
+ * Reads YAML into a {@link Document}, guided by {@link Schema}. It constructs no objects and limits how deep it
+ * descends, so YAML tags cannot run code and nested aliases cannot cause endless recursion.
  */
 final class YamlSource {
     private final Document document;
@@ -104,7 +104,7 @@ final class YamlSource {
                 .findFirst()
                 .orElse(key.getValue());
         if (path.isEmpty() && name.startsWith("x-")) {
-            return; // A place to define anchors, as in Compose files.
+            return; // Top-level x- keys are ignored, so that they can define anchors, as in Compose files.
         }
         name = displayName(name, entry, schemaPath);
         Integer first = lines.putIfAbsent(name, place.line());

@@ -3,7 +3,8 @@
  * {@link ConfigurationLoader}, which returns a {@link Configuration}. {@code Schema} declares every setting,
  * {@link LiveConfiguration} holds the active configuration across reloads, and {@link Redactor} masks secrets in text.
  *
- * <p>This layer may use only {@code time}. It reads a Magento shop through the interface {@link Installations}.
+ * <p>Of this project's other top-level packages, it may depend only on {@code time}. It therefore reads a Magento
+ * installation through the interface {@link Installations}.
  */
 @NullMarked
 package io.github.indexercoordinator.config;

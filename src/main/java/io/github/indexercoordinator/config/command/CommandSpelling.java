@@ -12,8 +12,9 @@ import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 
 /**
- * Finds text in a {@code command} that YAML or {@code sh -c} splits, joins or ignores. Each check works on the result
- * of the previous one, so one warning shows the whole corrected command. An instance checks one command.
+ * Finds text in a {@code command} that YAML or {@code sh -c} splits, joins or ignores against the author's likely
+ * intent. Each check works on the result of the previous one, so one warning shows the whole corrected command. An
+ * instance checks one command.
  */
 public final class CommandSpelling {
 
@@ -34,7 +35,7 @@ public final class CommandSpelling {
 
     /** What is wrong with a command, and its corrected words, in which variables are not yet replaced. */
     public record Correction(String causes, List<String> words, boolean isList) {
-        /** The corrected value of {@code command}, after a mask has hidden its secrets. */
+        /** Formats the corrected command as a YAML value. The {@code mask} function hides the secrets in its words. */
         public String toYaml(UnaryOperator<List<String>> mask) {
             String text =
                     mask.apply(words).stream().map(CommandSpelling::quoted).collect(Collectors.joining(", "));

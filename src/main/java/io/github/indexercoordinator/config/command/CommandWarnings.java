@@ -10,7 +10,8 @@ import java.util.regex.Pattern;
 /**
  * Recognizes crontab lines that break when they become a job's {@code command}, and says what to do instead.
  *
- * @param defaultChildWait the value of {@code waitForChildren}, unless the operator has chosen it
+ * @param defaultChildWait the default of {@code waitForChildren}, for display; empty if the job has a different value,
+ *     which turns off the warning about background work
  * @param quote makes a word safe to show in a warning
  */
 public record CommandWarnings(
@@ -114,7 +115,7 @@ public record CommandWarnings(
         });
     }
 
-    /** Why a simple command must not become a job, if it starts a scheduler or a queue consumer. */
+    /** Why a single command must not become a job, if it starts a scheduler or a queue consumer. */
     public static Optional<String> unfitAsJob(List<String> words) {
         return unfitAsJob(words, "");
     }
@@ -125,7 +126,7 @@ public record CommandWarnings(
                 .or(() -> consumer(words, firstStep));
     }
 
-    /** Whether a simple command starts a queue worker that exits after a time limit. */
+    /** Whether a single command starts a queue worker that exits after a time limit. */
     public static boolean isTimedWorker(List<String> words) {
         String text = String.join(" ", words);
         // curl has an option --max-time too.

@@ -31,8 +31,8 @@ public final class CurlCalls {
     private static final Pattern TAKES_VALUE = Pattern.compile(FLAGS + "[AbcCdDeEFHmoPQrtTuUwxXyYz]");
 
     /**
-     * Arguments that make the warning unnecessary: an explicit choice about {@code --fail}, a config file or variable
-     * that may contain that option, {@code --version}, or a protocol whose errors curl always reports.
+     * Arguments that make the warning unnecessary: {@code --fail} or {@code --no-fail}, a config file or variable that
+     * may contain {@code --fail}, {@code --version}, or a protocol whose errors curl always reports.
      */
     private static final Pattern NEEDS_NO_ADVICE = Pattern.compile("(?s)" + FLAGS + "[fKV].*"
             + "|--(fail|fail-with-body|no-fail|config|version)|\\$\\{?\\w*(OPTS|OPTIONS|ARGS|FLAGS)}?"
@@ -46,7 +46,7 @@ public final class CurlCalls {
 
     private CurlCalls() {}
 
-    /** A simple command, starting with its program. */
+    /** One program and its arguments in a shell line. */
     private record Call(List<String> words, boolean readsPipe) {
         String program() {
             return words.stream().findFirst().map(CommandWarnings::program).orElse("");

@@ -9,8 +9,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Finds the places in a shell line where a step can fail while the line succeeds. A failure counts as handled in a
- * condition, in a statement with {@code ||}, and if the line examines {@code $?}. Substitutions are not searched.
+ * Finds the places in a shell line where a command can fail while the line succeeds. A failure counts as handled in a
+ * condition, in a statement with {@code ||}, and if the line examines {@code $?}. The commands inside a command
+ * substitution are not analyzed.
  */
 final class HiddenFailures {
     /** Commands whose failure does not matter, or makes the shell exit anyway. */
@@ -68,7 +69,9 @@ final class HiddenFailures {
     private boolean errexit;
     private boolean pipefail;
 
-    /** The position of the last statement that would hide an earlier failure without the option {@code -e}. */
+    /**
+     * The token index of the last statement that would hide an earlier failure if the shell option {@code -e} were off.
+     */
     private int lastGuarded = -1;
 
     private HiddenFailures(String line, int depth) {
@@ -78,7 +81,10 @@ final class HiddenFailures {
                 .toList();
     }
 
-    /** The first cause of a hidden failure. The command must start a shell with a line. */
+    /**
+     * The first cause of a hidden failure. The command must have the form {@code sh -c LINE}, with any shell and
+     * options.
+     */
     static Optional<Cause> in(List<String> command) {
         return in(command, 0);
     }
@@ -111,7 +117,7 @@ final class HiddenFailures {
         pipefail |= words.contains("pipefail");
     }
 
-    /** Reads up to one of these words, and returns the risk of the last statement. */
+    /** Reads statements up to one of these tokens, and returns what a failure in them would cause afterward. */
     private Risk statements(String... ends) {
         Risk risk = Risk.NONE;
         while (at < tokens.size() && !tokens.get(at).is(ends)) {
@@ -149,7 +155,8 @@ final class HiddenFailures {
         Risk risk = pipeline();
         while (skip("&&", "||")) {
             handled |= tokens.get(at - 1).is("||");
-            // The option -e ignores a failure before &&, also inside a group.
+            // The shell ignores the option -e to the left of &&, even inside a group, so a later command there hides a
+            // failure.
             if (lastGuarded > start) {
                 found.add(Cause.NEXT_COMMAND);
             }

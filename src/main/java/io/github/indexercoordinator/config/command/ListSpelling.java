@@ -35,7 +35,10 @@ record ListSpelling(List<Word> words, List<String> causes) {
     private static final Pattern USES_ARG_ZERO = Pattern.compile("\\$\\{?0");
     private static final Pattern NAME_OF_SHELL = Pattern.compile("(.*/)?(ba|da|a|k|z)?sh|--?|_");
 
-    /** In a list whose other commas are followed by a space, a comma without one is probably part of an argument. */
+    /**
+     * Collects the words, and rejoins the items that YAML has split at a comma inside an argument. A comma without a
+     * following space counts as such after an option with a value, or if the list's other commas have a space.
+     */
     void rejoinAtCommas(List<ScalarNode> items) {
         boolean usesSpaces = false;
         for (int i = 1; i < items.size(); i++) {

@@ -10,7 +10,10 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Follows the output of a shell line through its redirections and pipes. Accurate enough for advice. */
+/**
+ * Determines where the output of a shell line goes, through its redirections and pipes. The result is an approximation,
+ * meant only for advice.
+ */
 public final class Redirections {
     /** The output streams of PID 1 or of the cron daemon, through which a crontab line reaches a container's log. */
     public static final Pattern CONTAINER_LOG = Pattern.compile("/proc/(?:1|\\$\\([^()]{1,100}\\))/fd/[12]\\b");
@@ -29,10 +32,13 @@ public final class Redirections {
     private final List<String> words = new ArrayList<>();
     private final List<String> redirections = new ArrayList<>();
 
-    /** The streams that the finished commands of the current group write to. */
+    /**
+     * The streams that the finished commands of the current group write to, as a bit set of {@link #OUTPUT} and
+     * {@link #ERRORS}.
+     */
     private int written;
 
-    /** The streams that the group that has just ended writes to, before its own redirections apply. */
+    /** Like {@link #written}, for the group that has just ended, before that group's own redirections apply. */
     private int ofClosedGroup;
 
     private Redirections(int depth) {

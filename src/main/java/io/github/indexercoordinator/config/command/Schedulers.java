@@ -6,8 +6,8 @@ import java.util.regex.Pattern;
 
 /**
  * Recognizes application schedulers that lose work if they run as a job: they run only the tasks of the current minute,
- * start them in the background, or never exit. Those that catch up on missed tasks, as in WordPress and TYPO3, can be
- * jobs.
+ * start them in the background, or never exit. Schedulers that catch up on missed tasks, as in WordPress and TYPO3, can
+ * be jobs.
  */
 public final class Schedulers {
     private static final List<Task> TASKS = List.of(
@@ -37,7 +37,7 @@ public final class Schedulers {
         }
     }
 
-    /** The name of the scheduler that a simple command starts. */
+    /** The name of the scheduler that a single command starts, if any. */
     public static Optional<String> in(List<String> words) {
         List<String> programs = words.stream().map(CommandWarnings::program).toList();
         if (words.isEmpty() || TAKES_TEXT.matcher(programs.get(0)).matches() || losesNothing(words, programs)) {
@@ -49,7 +49,7 @@ public final class Schedulers {
         return script(programs).or(() -> task(words, programs));
     }
 
-    /** Says why a scheduler must not be a job. */
+    /** The warning that explains why this scheduler must not be a job. */
     public static String warning(String name) {
         return warning(name, "");
     }

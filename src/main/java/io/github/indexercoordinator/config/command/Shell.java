@@ -6,7 +6,7 @@ import java.util.List;
 public enum Shell {
     /** As under cron: the last command decides the result. */
     SH,
-    /** The line fails as soon as one of its steps does. */
+    /** Bash with {@code -eo pipefail}: a failed command ends the line, even inside a pipe. */
     BASH;
 
     public List<String> command(String line) {

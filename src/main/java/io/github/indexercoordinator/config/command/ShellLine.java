@@ -10,7 +10,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Splits the line of {@code sh -c LINE} into its simple commands. Accurate enough for warnings, not for execution. */
+/**
+ * Inspects and corrects the line of {@code sh -c LINE}, and splits it into its commands. The parsing is accurate enough
+ * for warnings, but not for execution.
+ */
 public final class ShellLine {
     /** A program that runs its arguments as a command on this server. */
     public static final Pattern WRAPPER = Pattern.compile(
@@ -123,7 +126,7 @@ public final class ShellLine {
         return result + line.substring(copied);
     }
 
-    /** Keeps each {@code &} inside a word, as in a URL, from starting a background process. */
+    /** Quotes or escapes each {@code &} inside a word, as in a URL, so that it does not start a background process. */
     public static String withQuotedAmpersands(String line) {
         List<Token> tokens = ShellScanner.scan(line);
         StringBuilder result = new StringBuilder();

@@ -12,7 +12,10 @@ public final class ShellScanner {
     private static final Pattern REDIRECTION = Pattern.compile("[0-9&]?(<<<|<<-?|>>|[<>][&|>]?)(?!\\()[ \\t]*");
     private static final Pattern OPERATOR = Pattern.compile("&&|\\|[|&]?|;;?|[&()\\n]");
 
-    /** This pattern and the next match text that can contain an unpaired apostrophe. */
+    /**
+     * This pattern and {@link #SIMPLE_EXPANSION} are skipped as a whole, because their text can contain an apostrophe
+     * that does not open or close a quote.
+     */
     private static final Pattern BASH_STRING = Pattern.compile("\\$'(?:[^'\\\\]++|\\\\.)*+'");
 
     private static final Pattern SIMPLE_EXPANSION = Pattern.compile("\\$\\{[^\"${}]*+}");
@@ -45,7 +48,10 @@ public final class ShellScanner {
             return kind == Kind.WORD;
         }
 
-        /** The text without its quotes, which is accurate enough to recognize a program, an option or an inner line. */
+        /**
+         * The text with its quotes removed. Escapes are not interpreted, which is accurate enough to recognize a
+         * program, an option or the line of a nested {@code sh -c}.
+         */
         public String unquoted() {
             return text.matches("'[^']*+'|\"[^\"]*+\"")
                     ? text.substring(1, text.length() - 1)
@@ -114,7 +120,7 @@ public final class ShellScanner {
         }
     }
 
-    /** Returns whether all of the word's quotes and substitutions are closed. */
+    /** Advances past a word, and returns whether all of its quotes and substitutions are closed. */
     private boolean skipWord() {
         Deque<Character> closers = new ArrayDeque<>();
         for (; at < line.length(); at++) {

@@ -86,7 +86,10 @@ record YamlSpelling(List<String> fileLines, List<String> causes) {
         return word.with(text.strip());
     }
 
-    /** The part of a word that is on its first line in the file; empty for a block. */
+    /**
+     * The part of a word that is on its first line in the file; empty for a folded YAML block, whose text starts on the
+     * next line.
+     */
     private String startOf(Word word) {
         String line = fileLine(word.node().getStartMark().getLine());
         int start = word.node().getStartMark().getColumn() + (word.isUnquoted() ? 0 : 1);

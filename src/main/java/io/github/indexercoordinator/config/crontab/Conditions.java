@@ -6,7 +6,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Finds the conditions in a crontab line: the tests that decide whether its main command runs. */
+/**
+ * Finds the conditions in a crontab line: the tests that decide whether its main command runs, as in
+ * {@code is-leader && work}. A step is one command of the line.
+ */
 final class Conditions {
     private static final Pattern TEST =
             Pattern.compile("test|\\[+|[efzp]?grep|pidof|ps|kill|ping6?|nc|mountpoint|findmnt"
@@ -115,8 +118,8 @@ final class Conditions {
     }
 
     /**
-     * Whether the check controls more than a monitoring ping or an alert. If not, the check itself is the line's main
-     * command.
+     * Whether the step at index {@code check} decides whether more than a monitoring ping or an alert runs. If not,
+     * that step is itself the line's main command.
      */
     private boolean decidesMoreThanAReport(int check) {
         boolean reachesPastSemicolon =

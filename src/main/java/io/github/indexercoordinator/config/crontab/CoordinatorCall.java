@@ -12,12 +12,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A call of {@code exec} or {@code trigger} in a crontab line.
+ * A call of the coordinator's {@code exec} or {@code trigger} command in a crontab line.
  *
- * @param options the values by name; the empty text for an option without a value
+ * @param options the values by name; the empty string for an option without a value
  * @param commands what {@code exec} runs
  * @param followsWork whether the line does other work first, as in {@code bin/import && … trigger feed}
- * @param followsSleep whether the line sleeps first, which cron needs for several calls in a minute
+ * @param followsSleep whether the line sleeps first, which is how a crontab makes several calls in a minute
  */
 public record CoordinatorCall(
         boolean isExec,
@@ -55,17 +55,19 @@ public record CoordinatorCall(
         return calls;
     }
 
-    /** The length of the slot as written; empty without {@code --slot}. */
+    /** The value of {@code --slot} as written, or {@code 1m} if it has no value. Empty without that option. */
     public Optional<String> slot() {
         return option("--slot").map(length -> length.isEmpty() ? "1m" : length);
     }
 
-    /** Whether the same call on several servers can cause only one run. */
+    /**
+     * Whether the call has {@code --slot} or {@code --id}, which merge the same call from several servers into one run.
+     */
     public boolean isDeduplicated() {
         return slot().isPresent() || option("--id").isPresent();
     }
 
-    /** Whether it names one job and no group, as {@code exec --slot} requires. */
+    /** Whether the call names one job and no group, as {@code exec --slot} requires. */
     public boolean locksOneJob() {
         return jobs.size() == 1
                 && option("--group").isEmpty()
@@ -92,8 +94,8 @@ public record CoordinatorCall(
     }
 
     /**
-     * Replaces a shell call by the steps of its line. {@link Step} does not split a shell's line if it contains the
-     * coordinator's {@code exec}.
+     * Replaces a call of {@code sh -c} by the steps of its line. {@link Step} leaves such a call whole if it contains
+     * the coordinator's {@code exec}.
      */
     private static Stream<Step> withoutOuterShell(Step step) {
         List<String> words =

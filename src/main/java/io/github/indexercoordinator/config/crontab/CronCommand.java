@@ -12,7 +12,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Rewrites a crontab's command for a job. Each rewrite applies only where the program cannot notice a difference. */
+/**
+ * Rewrites a crontab's command for a job. A leading {@code cd} becomes the job's directory, {@code flock} is replaced
+ * by the job's lock, and redirections that discard output are removed. Each rewrite is skipped where it could change
+ * what the program does.
+ */
 final class CronCommand {
     private static final Pattern BEFORE_INPUT = Pattern.compile("(?s)(?:[^\\\\%]++|\\\\.?)*+");
     private static final Pattern DISCARDS_OUTPUT = Pattern.compile("[12&]?>>?\\s*/dev/null");
@@ -47,7 +51,8 @@ final class CronCommand {
         directory = variables.getOrDefault("HOME", "/");
         line = withoutEnding(line);
         boolean hasRecipient = !variables.getOrDefault("MAILTO", "").isBlank();
-        // Output that the line redirects away from cron's mail must not trigger warnOnOutput either.
+        // Output that cron may mail becomes a warning (warnOnOutput). The line then keeps its redirections, so that the
+        // output that it discards causes no warning.
         boolean mayBeMailed = hasRecipient && Redirections.reachesCaller(line);
         if (!mayBeMailed) {
             keepOutput();
@@ -110,8 +115,8 @@ final class CronCommand {
     }
 
     /**
-     * The shell line, with the text after the first {@code %} as its input. Prefers a here-document, because the
-     * subshell of a pipe looks like a second copy to a script that searches the process list.
+     * The shell line, with the text after the first {@code %} as its standard input. A here-document is preferred to a
+     * pipe, because a script that searches the process list would take the pipe's subshell for a second copy of itself.
      */
     String lineWithInput() {
         if (!hasInput()) {
@@ -141,8 +146,8 @@ final class CronCommand {
     }
 
     /**
-     * The crontab command with the {@code exec} prefix, arranged so that all of it runs on only one server and in the
-     * foreground.
+     * The crontab command behind {@code indexer-coordinator exec --slot}. Unless it is a plain program call, it is
+     * passed to a shell, so that all of it runs under the lock and in the foreground.
      */
     String prefixed(String job) {
         String text = ShellLine.withPosixRedirections(withoutEnding(written));
@@ -160,7 +165,10 @@ final class CronCommand {
         return ShellScanner.scan(line);
     }
 
-    /** Removes a final comment and a final {@code &}. */
+    /**
+     * Removes a final comment and a final {@code ;}. A final {@code &} is removed too, unless the line has standard
+     * input.
+     */
     private String withoutEnding(String text) {
         return text.substring(
                 0,
@@ -172,7 +180,10 @@ final class CronCommand {
                         .orElse(0));
     }
 
-    /** Removes the final redirections that only keep cron from sending mail, or lead to a container's log. */
+    /**
+     * Removes the final redirections to {@code /dev/null} or to a container's log, so that the node can store the
+     * output.
+     */
     private void keepOutput() {
         List<Token> tokens = tokens();
         int kept = tokens.size();

@@ -15,8 +15,8 @@ import java.util.stream.Stream;
  *
  * @param path applies if the crontab sets no {@code PATH}
  * @param systemVariables the names in {@code /etc/environment}; empty if this user cannot read that file
- * @param worksAsEnvFile whether that file would give the same values as a job's {@code envFile}, although the syntax
- *     differs
+ * @param worksAsEnvFile whether a job would get the same values from that file as an {@code envFile}, whose syntax
+ *     differs from PAM's
  */
 public record CronEnvironment(
         String path, Optional<List<String>> systemVariables, boolean worksAsEnvFile, PamUmask umask) {
@@ -35,7 +35,11 @@ public record CronEnvironment(
             "usr/lib/systemd/system/cron.service",
             "lib/systemd/system/cron.service");
 
-    /** Reads the settings of cronie's PAM service or, if {@code cronieService} is empty, those of Debian's cron. */
+    /**
+     * Reads cron's environment from the system's files.
+     *
+     * @param cronieService the name of cronie's PAM service; empty for Debian's cron
+     */
     static CronEnvironment of(SystemFiles files, Optional<String> cronieService) {
         Optional<Map<String, String>> variables = readVariables(files);
         String path = CLASSIC_PATH;

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The facts about the server that an import must assume, because a crontab does not state them.
+ * The facts about the server that the import of a crontab must assume, because the crontab does not state them.
  *
  * @param user the user who runs the import, and is assumed to own a crontab without a user column
  * @param homes the home directories by user
@@ -45,7 +45,7 @@ public record CronHost(
                 user, homes, HostZone.of(environment, root), cronie.isPresent(), CronEnvironment.of(files, cronie));
     }
 
-    /** The name of cronie's PAM service, which differs between Red Hat and Debian. */
+    /** The name of cronie's PAM service, which differs between Red Hat and Debian. Empty if cronie is not installed. */
     private static Optional<String> cronieService(SystemFiles files) {
         if (files.exists("etc/pam.d/crond")) {
             return Optional.of("crond");
@@ -72,7 +72,7 @@ public record CronHost(
         }
     }
 
-    /** Whether the line sleeps, so that its work can start later than its times say. */
+    /** Whether the line calls {@code sleep}, so that its work can start later than its scheduled time. */
     public boolean sleeps(Crontab.Entry entry) {
         return Step.of(new CronCommand(entry.command(), variablesOf(entry)).expandedLine()).stream()
                 .anyMatch(step -> step.name().equals("sleep"));

@@ -41,7 +41,7 @@ public final class Crontab {
      * One line that is not blank. A comment or a variable has neither an entry nor an error.
      *
      * @param place the file and the line number
-     * @param ignored why cron does not run the command in this line, which then has no entry
+     * @param ignored why cron does not run the command in this line; if it is present, {@code entry} is empty
      */
     public record Line(
             String place, String text, Optional<Entry> entry, Optional<String> error, Optional<String> ignored) {

@@ -18,7 +18,10 @@ public final class CrontabFile {
 
     private static final int WRITABLE_BY_OTHERS = 0b000_010_010;
 
-    /** Cronie also refuses the special and the executable bits. */
+    /**
+     * The mode bits with which cronie ignores a file: write access for group or others, and the executable and special
+     * bits.
+     */
     private static final int REFUSED_BY_CRONIE = 0b111_001_011_011;
 
     private final Path file;
@@ -74,7 +77,7 @@ public final class CrontabFile {
                                     + (cutOff ? "no line break follows it" : "its user is unknown"))
                             : line);
         }
-        // Debian's cron ignores the whole file for a fault in one line.
+        // Unlike cronie, Debian's cron ignores the whole file if one line is invalid.
         return ofContent
                 .filter(reason -> !host.isCronie())
                 .map(reason -> lines.stream()
@@ -112,7 +115,10 @@ public final class CrontabFile {
                         "it is executable, or has a special mode bit"));
     }
 
-    /** Asks the system, because the user may be defined in a directory service. */
+    /**
+     * Whether the user exists. This asks the system instead of reading /etc/passwd, because the user may be defined in
+     * a directory service.
+     */
     private boolean exists(String user) throws IOException {
         try {
             return file.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName(user) != null;

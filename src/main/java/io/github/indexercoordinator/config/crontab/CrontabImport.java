@@ -15,7 +15,10 @@ import java.util.stream.Stream;
 import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.Yaml;
 
-/** Translates crontabs to a file for {@code include}. Every line of the input appears in it as a comment. */
+/**
+ * Translates crontabs to a YAML file of jobs, to be listed under {@code include}. Every line of the input that is not
+ * blank appears in it as a comment.
+ */
 public final class CrontabImport {
     private static final String HEADER = """
         Imported from cron. Review this file, add it to include, and run: indexer-coordinator config check
@@ -56,7 +59,7 @@ public final class CrontabImport {
         writeJobs(writeDefaults());
     }
 
-    /** The lines of the file. */
+    /** The lines of the generated YAML file. */
     public List<String> yaml() {
         return output;
     }
@@ -98,7 +101,8 @@ public final class CrontabImport {
     }
 
     /**
-     * Replaces each shared lock file by a group. That is possible only if all lines that use the file join the group.
+     * Puts the jobs that share a {@code flock} file into one group. If a line that keeps its {@code flock} uses the
+     * same file, none of these lines is imported, because a group would not exclude that line.
      */
     private void groupByLockFile() {
         Map<String, List<Translation>> users = new LinkedHashMap<>();

@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Says how the environment of imported jobs differs from the one that the local cron gives to their lines. */
+/**
+ * Explains how the environment of imported jobs differs from the one that the local cron gives to their crontab lines.
+ */
 record EnvironmentAdvice(List<Crontab.Entry> jobs, CronHost host) {
 
     /**

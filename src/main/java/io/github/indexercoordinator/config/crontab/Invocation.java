@@ -31,7 +31,7 @@ public record Invocation(String program, List<String> arguments) {
                 .map(work -> all(steps, job.directory(), job.environment()).get(steps.indexOf(work)));
     }
 
-    /** All calls that a crontab line makes without a lock. */
+    /** All calls in a crontab line, except for the commands that it runs under the coordinator's {@code exec}. */
     public static List<Invocation> of(Crontab.Entry entry, CronHost host) {
         Map<String, String> variables = host.variablesOf(entry);
         CronCommand command = new CronCommand(entry.command(), variables);

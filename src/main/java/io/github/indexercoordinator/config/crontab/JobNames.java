@@ -12,7 +12,10 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Gives each line a readable, unique job name. It uses no argument that looks like a secret. */
+/**
+ * Gives each imported crontab line a readable, unique job name. Arguments that look like secrets are not used in a
+ * name.
+ */
 final class JobNames {
     private static final Pattern VAGUE = Pattern.compile("cron|run|index|main");
     private static final Pattern READABLE =
@@ -30,7 +33,8 @@ final class JobNames {
     private final Map<String, Integer> lastNumbers = new HashMap<>();
 
     /**
-     * The number of lines for each base name. {@code occurrences} counts how many of those lines contain each argument.
+     * The number of lines for each base name, which is the name derived from a line's program. {@code occurrences}
+     * counts how many of those lines contain each argument.
      */
     private final Map<String, Integer> lines = new HashMap<>();
 

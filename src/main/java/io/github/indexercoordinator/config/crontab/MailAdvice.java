@@ -15,7 +15,10 @@ final class MailAdvice {
 
     private MailAdvice() {}
 
-    /** The lines of a comment, with one target for each {@code MAILTO} of these entries. Empty without any. */
+    /**
+     * The lines of advice, with one mail target for each {@code MAILTO} of these entries. Empty if there are no
+     * entries.
+     */
     static List<String> of(List<Crontab.Entry> mailed) {
         return mailed.isEmpty()
                 ? List.of()

@@ -57,7 +57,10 @@ final class PamEnvironment {
         }
     }
 
-    /** A closing quote is removed only if nothing follows it, not even a blank. */
+    /**
+     * Removes the quotes around a value as PAM does: a closing quote is removed only if nothing follows it, not even a
+     * space.
+     */
     private static String withoutQuotes(String value) {
         Matcher quoted = QUOTED.matcher(value);
         return quoted.matches() ? quoted.group(1) : value;

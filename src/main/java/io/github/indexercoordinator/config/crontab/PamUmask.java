@@ -7,7 +7,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Finds the umask of cron's commands. Without {@code pam_umask}, they have the same umask as a packaged node.
+ * Finds the umask of cron's commands. Without the PAM module {@code pam_umask}, they have the same umask as a node that
+ * runs as the packaged systemd service.
  *
  * @param rule the words of the line that loads that module; empty if cron does not use it
  */
@@ -23,8 +24,8 @@ record PamUmask(List<String> rule, SystemFiles files) {
     }
 
     /**
-     * The user's umask, or two candidates: with the option {@code usergroups}, and without it. That option gives a
-     * user's own group the same access as the user, and no file shows whether it is on by default.
+     * The user's umask. If it depends on the option {@code usergroups}, whose default no file shows, returns two
+     * candidates: with that option, and without it. The option gives a user's own group the same access as the user.
      */
     List<Integer> of(String user) {
         if (rule.isEmpty()) {

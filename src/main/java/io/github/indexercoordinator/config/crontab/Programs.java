@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Classifies the program of a step by its name and path. */
+/** Classifies the program of a {@link Step} (one command of a crontab line) by its name and path. */
 final class Programs {
     /** Words in the name of a script or task that suggest server maintenance. */
     private static final Pattern MAINTENANCE =
@@ -49,7 +49,10 @@ final class Programs {
                 || ALERT.matcher(step.task()).find();
     }
 
-    /** The program that takes a lock on this server, as the step itself or as its wrapper. Excludes {@code flock}. */
+    /**
+     * The locking tool other than {@code flock} that the step runs, as its program or as a wrapper. Its lock applies
+     * only to one server.
+     */
     static Optional<String> lockTool(Step step) {
         return Stream.concat(step.prefix().stream(), Stream.of(step.path()))
                 .map(JobNames::baseName)

@@ -7,10 +7,10 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * A simple command in a script or crontab line. Unlike {@link Step}, it consults the file system to distinguish a
+ * A single command in a script or crontab line. Unlike {@link Step}, it consults the file system to distinguish a
  * wrapper's arguments from the program, and it keeps an interpreter as the program.
  *
- * @param prefix the keywords, assignments and wrappers
+ * @param prefix the keywords, assignments and wrappers, such as {@code nice} or {@code sudo}
  * @param words the program and its arguments; empty if there is no program, or if a wrapper's program was not found
  */
 record ScriptCommand(List<String> prefix, List<String> words) {

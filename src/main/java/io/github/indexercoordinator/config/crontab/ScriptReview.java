@@ -18,8 +18,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Searches a crontab line and the shell scripts that it calls for background work, schedulers and workers. It executes
- * nothing, and assumes that every branch is taken. An instance stands for one shell process.
+ * Searches a crontab line and the shell scripts that it calls for background processes, application schedulers and
+ * queue workers. It executes nothing, and assumes that every branch is taken. An instance represents one shell process.
  */
 final class ScriptReview {
     /** These limits end the review of scripts that include themselves or are very complex. */
@@ -188,14 +188,18 @@ final class ScriptReview {
     }
 
     private void callFunction(String name) {
-        List<Token> body = functions.remove(name); // A recursive call adds nothing.
+        // The function is removed while its body is read, so that a recursive call is skipped.
+        List<Token> body = functions.remove(name);
         if (body != null) {
             read(body);
             functions.put(name, body);
         }
     }
 
-    /** Reads each file once, because a script calls programs such as {@code echo} many times. */
+    /**
+     * Returns a script's tokens. Each file is read only once, because a script calls programs such as {@code echo} many
+     * times.
+     */
     private List<Token> tokensOf(File file) {
         return result.scripts.computeIfAbsent(
                 file, unread -> ShellScanner.scan(ScriptFiles.read(unread).orElse("")));

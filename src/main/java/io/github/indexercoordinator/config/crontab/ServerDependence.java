@@ -4,7 +4,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** Finds the signs that a line's effect depends on the server that runs it: a condition, or a system tool. */
+/**
+ * Finds signs that a crontab line's effect depends on the server that runs it: a condition, a system tool or a local
+ * lock.
+ */
 final class ServerDependence {
     private final List<Step> steps;
     private final Conditions conditions;
@@ -38,7 +41,10 @@ final class ServerDependence {
         return steps.stream().flatMap(step -> Programs.lockTool(step).stream()).findFirst();
     }
 
-    /** The first program that is not a test, a preparation or an error handler. An application takes precedence. */
+    /**
+     * The step that does the line's main work: the first that is not a test, a preparation or an error handler. A step
+     * that runs neither a system tool nor a database or HTTP client is preferred.
+     */
     Optional<Step> work() {
         List<Step> programs = IntStream.range(0, steps.size())
                 .filter(at ->

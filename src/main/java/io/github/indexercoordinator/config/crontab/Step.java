@@ -10,12 +10,12 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * One simple command of a shell line.
+ * One command of a shell line, delimited by operators such as {@code &&} and {@code |}.
  *
- * @param prefix the keywords, variables, wrappers and interpreter before the program
+ * @param prefix the keywords, variable assignments, wrappers and interpreter before the program
  * @param words the program or script, and its arguments; empty if the command has only a prefix
- * @param next the operator after it, apart from parentheses
- * @param nesting the number of parentheses and inner shells around that operator
+ * @param next the operator after the command, ignoring parentheses; empty if there is none
+ * @param nesting the number of parentheses and nested {@code sh -c} calls around that operator
  */
 record Step(List<String> prefix, List<String> words, String next, int nesting) {
     private static final String INTERPRETERS = "(\\S*/)?((ea-)?php[\\d.]*(-cli|-cgi)?|python[\\d.]*|perl|ruby|node(js)?"
@@ -58,7 +58,7 @@ record Step(List<String> prefix, List<String> words, String next, int nesting) {
                 add(steps, words, token.is(")") ? "" : token.text(), nesting, depth);
             }
             if (token.is("(", ")")) {
-                // The pattern of a case has no opening parenthesis.
+                // The closing parenthesis of a case pattern has no opening one, so the nesting needs a lower bound.
                 nesting = Math.max(outerNesting, nesting + (token.is("(") ? 1 : -1));
             }
         }

@@ -20,7 +20,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The result of importing one crontab entry: a job, a prefixed line, or a line that stays as it is. */
+/**
+ * The result of importing one crontab entry: a job, a line that stays in cron behind {@code indexer-coordinator exec}
+ * (a prefixed line), or a line that stays as it is.
+ */
 final class Translation {
     /** Variables that configure cron itself. A job gets one only if its command mentions it. */
     static final Set<String> CRON_SETTINGS =
@@ -219,7 +222,8 @@ final class Translation {
             }
         } else {
             String line = command.lineWithInput();
-            // A single word would run without a shell, which matters for built-in commands.
+            // A job runs a single word without a shell, which would break a built-in command, so such a line is written
+            // as a list.
             boolean asLine = command.shell().equals("/bin/sh") && (ShellLine.isShellLine(line) || line.contains("/"));
             keys.put("command", asLine ? line : words(line));
             keys.put("schedule", entry.times());
@@ -370,7 +374,7 @@ final class Translation {
         checks(List.of(0)).of(words(command.line())).forEach(warning -> notes.add("Warning: " + warning + "."));
     }
 
-    /** Creates the checks for a command. Unless 1 is a success code, they warn about a final grep. */
+    /** Creates the checks for a command. They warn about a final grep unless the success codes include 1. */
     private static CommandWarnings checks(List<Integer> successCodes) {
         return new CommandWarnings(successCodes, Optional.empty(), word -> word);
     }

@@ -3,8 +3,8 @@ package io.github.indexercoordinator.config.host;
 import java.util.Map;
 
 /**
- * The launcher sets {@code LC_ALL} so that the JVM uses UTF-8, and passes the caller's own setting in a system
- * property. Commands must get the caller's setting back.
+ * Restores the user's locale for commands. The launcher script sets {@code LC_ALL} so that the JVM uses UTF-8, and
+ * passes the original value in a system property.
  */
 public final class CallerLocale {
     /**

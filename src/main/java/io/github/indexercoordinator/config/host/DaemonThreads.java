@@ -11,8 +11,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Creates all threads that Vert.x does not manage. They do not keep the JVM alive, and {@link ThreadLifetime} lets them
- * exit when a node stops.
+ * Creates the background threads that Vert.x does not manage. They do not keep the JVM alive, and
+ * {@link ThreadLifetime} lets them exit when a node stops.
  */
 public record DaemonThreads(String name) implements ThreadFactory {
     private static final Duration IDLE_TIME = Duration.ofMinutes(1);

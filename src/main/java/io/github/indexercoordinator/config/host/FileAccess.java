@@ -19,10 +19,10 @@ import java.util.function.Consumer;
  * Accesses a user-supplied path within a time limit. On a hung network mount, a system call can neither be interrupted
  * nor timed out, so it runs on a separate thread that is abandoned at the limit. Thread-safe.
  *
- * <p>While a thread is stuck, further accesses with the same name fail at once. They work again as soon as that thread
- * returns. If the mount was replaced, the thread never returns, so a change of the mount table allows a new attempt. A
- * new attempt is also allowed after a delay that doubles each time, unless 64 threads are already stuck. No name gets
- * more than 32 such attempts.
+ * <p>While a thread is stuck, further accesses to the same path fail at once, until that thread returns. If the mount
+ * was replaced, the thread never returns, so up to 32 retries are allowed, at least twice the time limit apart. A retry
+ * is allowed if the mount table has changed, or else after a delay that doubles each time, provided that fewer than 64
+ * accesses are pending in this JVM.
  */
 public final class FileAccess {
     /** The default time limit, which is long enough for a busy file server to respond. */
@@ -30,7 +30,7 @@ public final class FileAccess {
 
     private static final Executor THREADS = DaemonThreads.pool("file-access");
 
-    /** The accesses that await a response, by name, the oldest first. */
+    /** The unfinished accesses by path, the oldest first. */
     private static final Map<String, List<Attempt>> PENDING = new HashMap<>();
 
     private static final int MAX_RETRIES = 32;
@@ -62,7 +62,11 @@ public final class FileAccess {
         this.limit = limit;
     }
 
-    /** Creates an access with the default time limit. The name is the path, or a description that contains it. */
+    /**
+     * Creates an access with the default time limit.
+     *
+     * @param name the path, or a description of what is accessed; it identifies stuck accesses and appears in the error
+     */
     public static FileAccess to(Object name) {
         return new FileAccess(name.toString(), LIMIT);
     }
@@ -93,7 +97,7 @@ public final class FileAccess {
     }
 
     /** Like {@link #call(Work)}, and passes a result that arrives after the limit to {@code discard}. */
-    @SuppressWarnings("unchecked") // Apart from the timeout, only the work completes the result.
+    @SuppressWarnings("unchecked") // Apart from the timeout, any checked exception comes from the work, and so is an E.
     public <T, E extends Exception> T call(Work<T, E> work, Consumer<T> discard) throws E, NoResponseException {
         try {
             return start(work, discard).join();

@@ -14,7 +14,7 @@ public final class LaunchMechanism {
     private static final String WITH_HELPER = "POSIX_SPAWN";
     private static final boolean LINUX = "Linux".equals(System.getProperty("os.name"));
 
-    /** The attributes of the helper when it last worked. */
+    /** The file attributes of {@code jspawnhelper} when it last started a process successfully. */
     private static volatile Map<String, Object> working = Map.of();
 
     private LaunchMechanism() {}
@@ -31,9 +31,9 @@ public final class LaunchMechanism {
     }
 
     /**
-     * Tests the helper if this JVM uses one and it is untested or has changed. Call this before starting a process, not
-     * after a failed start: with more than 64 KiB of arguments and variables, Java waits forever for a helper that has
-     * rejected the JVM.
+     * Tests {@code jspawnhelper} if this JVM uses it and it is untested or has changed. Call this before starting a
+     * process, not after a failed start: with more than 64 KiB of arguments and variables, Java waits forever for a
+     * helper that has rejected the JVM.
      *
      * @throws IOException if a Java update keeps this JVM from starting processes
      */
@@ -57,7 +57,7 @@ public final class LaunchMechanism {
             return false;
         } catch (IOException failure) {
             String message = String.valueOf(failure.getMessage());
-            // Signal 9 comes from outside, such as from the OOM killer.
+            // Signal 9 is not a rejection by the helper: it comes from outside, such as from the OOM killer.
             boolean rejected = message.contains("Failed to exec spawn helper") && !message.contains("signal: 9");
             return rejected || Files.notExists(helper);
         }

@@ -31,7 +31,7 @@ public final class ServiceAdvice {
         return "systemctl " + action + " indexer-coordinator";
     }
 
-    /** Like {@link #of}, but always an instruction, and never a bare command. */
+    /** Like {@link #of}, but phrased as an instruction, such as "run sudo systemctl restart indexer-coordinator". */
     public static String instruction(String action) {
         if (IN_CONTAINER) {
             return forContainer(action);

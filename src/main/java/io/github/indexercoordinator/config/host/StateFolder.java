@@ -31,7 +31,8 @@ public final class StateFolder {
         }
         Path ours = system.resolve(NAME);
         boolean writable = Files.isWritable(Files.exists(ours) ? ours : system);
-        // The JVM reports "?" for a user without a passwd entry. A relative path could put the token in a web root.
+        // The JVM reports "?" as the home of a user without a passwd entry. Such a relative path could put the HTTP
+        // token in a web root.
         Path userHome = home.isAbsolute() ? home : Path.of(environment.getOrDefault("HOME", ""));
         return (writable || !userHome.isAbsolute())
                 ? ours

@@ -26,13 +26,16 @@ public final class ThreadLifetime {
 
     private static final long POLL_INTERVAL_MS = 10;
 
-    /** Not zero, because the last thread of a scheduler polls at this interval while a task is pending. */
+    /**
+     * The executors' keep-alive time while their threads are being stopped. It is not zero, because the last thread of
+     * a scheduler polls at this interval while a task is pending.
+     */
     private static final long IDLE_TIME_WHILE_ENDING_MS = 5;
 
     private static final Set<Thread> THREADS = Collections.newSetFromMap(new WeakHashMap<>());
     private static final Map<ThreadPoolExecutor, Duration> IDLE_TIMES = new WeakHashMap<>();
 
-    /** The values are times of {@link System#nanoTime}. */
+    /** When each registered process may be killed, as a value of {@link System#nanoTime}. */
     private static final Map<Process, Long> KILL_TIMES = new WeakHashMap<>();
 
     private static int users;
@@ -51,10 +54,10 @@ public final class ThreadLifetime {
     }
 
     /**
-     * Registers a process that a thread waits for.
+     * Registers a process that one of the threads waits for, so that the last node of this JVM to stop can kill it.
      *
-     * @param runTime the time from now after which the last node to stop kills the process; until then, that node waits
-     *     for it
+     * @param runTime how long from now the process may still run; the stopping node waits that long before it kills the
+     *     process
      */
     public static synchronized void killAtLastStop(Process process, Duration runTime) {
         KILL_TIMES.put(process, System.nanoTime() + runTime.toNanos());
@@ -75,10 +78,12 @@ public final class ThreadLifetime {
     }
 
     /**
-     * Ends the idle threads. If no node uses the threads any more, this also waits for the busy ones.
+     * Lets the idle threads exit. If no node uses the threads any more, this also waits a limited time for the busy
+     * ones.
      *
-     * @param vertx supplies the timer, because a waiting thread of our own would outlast the result
-     * @return never fails
+     * @param vertx supplies the timer, because a separate thread for waiting would still be alive when the future
+     *     completes
+     * @return a future that never fails
      */
     public static Future<Void> endUnused(Vertx vertx) {
         return poll(vertx, System.nanoTime() + EXIT_TIMEOUT.toNanos()).otherwiseEmpty();

@@ -18,7 +18,8 @@ public final class Timeouts {
 
     static {
         TIMER.setRemoveOnCancelPolicy(true);
-        // A running node keeps this thread, so that timeouts still work when the host allows no further threads.
+        // The long idle time keeps this thread alive while a node runs, so that timeouts still work when the host
+        // allows no further threads.
         ThreadLifetime.manage(TIMER, Duration.ofDays(365));
     }
 

@@ -31,8 +31,8 @@ public final class UntrustedFile {
             if (size > MAX_BYTES) {
                 throw new IOException(file + " is larger than 4 MiB");
             }
-            // Reads only the reported size. The kernel's log is a regular file of size 0, and reading more from it
-            // would block.
+            // Reads only the reported size. /proc/kmsg is a regular file of size 0, and reading more from it would
+            // block.
             return in.readNBytes((int) size);
         }
     }

@@ -17,7 +17,9 @@ import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
 
-/** Converts Java values to the nodes that the parser would produce for them. Every scalar is literal text. */
+/**
+ * Converts Java values to the YAML nodes that {@link YamlParser} would produce for them. Every scalar is literal text.
+ */
 public final class JavaValues {
     private static final Mark START = new Mark("", 0, 0, 0, new int[0], 0);
 

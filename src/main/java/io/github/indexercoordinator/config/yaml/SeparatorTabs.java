@@ -10,8 +10,8 @@ import org.yaml.snakeyaml.scanner.ScannerImpl;
 import org.yaml.snakeyaml.tokens.ScalarToken;
 
 /**
- * Replaces the tabs between YAML tokens. YAML allows tabs everywhere except as indentation, but SnakeYAML rejects them
- * between tokens.
+ * Replaces the tabs between YAML tokens with spaces. YAML allows tabs everywhere except as indentation, but SnakeYAML
+ * rejects them between tokens.
  */
 final class SeparatorTabs {
     private SeparatorTabs() {}

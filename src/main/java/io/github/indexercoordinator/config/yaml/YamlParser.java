@@ -30,7 +30,7 @@ public final class YamlParser {
 
     private YamlParser() {}
 
-    /** The root node; a null scalar if the text is empty. */
+    /** Parses the text and returns its root node, which is a YAML null scalar if the text is empty. */
     public static Node parse(String text, Place file) throws InvalidValueException {
         try {
             return compose(SeparatorTabs.replace(text), file);

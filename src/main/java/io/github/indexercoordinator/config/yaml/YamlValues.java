@@ -74,7 +74,7 @@ public record YamlValues(Place file, ScalarReading<String> substitution, UnaryOp
         return of(place, node);
     }
 
-    /** A map's own entries, then those of its merge keys that no earlier entry overrides. */
+    /** A map's own entries, followed by those that it merges with {@code <<} and that no earlier entry overrides. */
     public List<NodeTuple> merged(MappingNode mapping) throws InvalidValueException {
         List<NodeTuple> entries = new ArrayList<>();
         merge(mapping, entries, new HashSet<>());
