@@ -35,11 +35,11 @@ public sealed interface CoordinatorEvent {
     /**
      * Identifies a run in each of its events.
      *
-     * @param ownerToken the value of its locks; never log it
+     * @param ownerToken the value of the run's locks; never log it, because it is enough to release them
      * @param fencingToken grows with every run of the job
      * @param source the trigger's source, or the kind of {@code exec}; see {@link RunKind}
-     * @param locks the names of its locks, including those of groups
-     * @param stores the lock stores in which it holds them
+     * @param locks the names of the run's locks, including those of groups
+     * @param stores the lock stores in which the run holds its locks
      */
     record Run(
             String runId,
@@ -116,9 +116,10 @@ public sealed interface CoordinatorEvent {
     }
 
     /**
-     * A trigger was stored, and a node will run it later. The holder's fields are those of {@link Skipped}.
+     * A trigger was stored, and a node will run it later. The fields from {@code holder} on have the same meaning as in
+     * {@link Skipped}.
      *
-     * @param minFencingToken the first completed run with at least this fencing token answers the trigger;
+     * @param minFencingToken the trigger stays pending until a run with at least this fencing token has completed;
      *     {@code since} in JSON
      */
     record Queued(
@@ -140,10 +141,10 @@ public sealed interface CoordinatorEvent {
     }
 
     /**
-     * All processes of a run have exited, and its locks are released.
+     * All processes of a run have exited, and its locks are released or left to expire.
      *
-     * @param detail why it failed, such as {@code needs-repair}
-     * @param repaired the Magento indexers whose state, left behind by an earlier run, this run has reset
+     * @param detail why the run failed or was deferred, such as {@code needs-repair}
+     * @param repaired the Magento indexers whose stale state this run has reset
      * @param duration how long the command ran
      * @param held how long the locks were held
      * @param killedChildren whether leftover child processes were killed

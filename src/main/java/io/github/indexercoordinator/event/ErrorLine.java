@@ -26,8 +26,9 @@ public final class ErrorLine {
     private ErrorLine() {}
 
     /**
-     * The last line that names an error, or else the last line that is no usage hint. The message of a Symfony Console
-     * exception counts as one line that names an error. Empty if there is no output.
+     * Returns the last line that names an error, or else the last ordinary line, or else the last usage hint. Stack
+     * trace lines are ignored. The message of a Symfony Console exception counts as one line that names an error.
+     * Returns an empty string if no line qualifies.
      */
     public static String of(String output) {
         List<String> lines = PrintableText.withoutColors(ShortOutput.overwritten(output))
@@ -82,8 +83,8 @@ public final class ErrorLine {
     }
 
     /**
-     * Joins the lines up to the first blank one with spaces. Even a wrapped word keeps the space: the pieces of a
-     * wrapped secret were not masked, so joining them directly would reveal it.
+     * Joins the lines up to the first blank one with spaces. A space is inserted even where Symfony has wrapped a word.
+     * Masking misses a secret that is split across lines, so joining the pieces directly would print it intact.
      */
     private static String paragraph(List<String> lines) {
         return lines.stream()

@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * An event's JSON with its position in a history or in {@link RecentEvents}. The JSON is not validated, because it may
+ * An event's JSON with its position in a stored history or in {@link RecentEvents}. The JSON is not validated, and may
  * come from a different version or an external client.
  *
  * @param json must not be modified
@@ -15,7 +15,10 @@ public record EventEntry(EventId id, JsonObject json) {
     private static final List<String> ORDER_IN_RUN = List.of("lock-won", "lock-lost", "released");
     private static final int POSITIONS_PER_TYPE = 1_000_000;
 
-    /** An event from a source that assigns no ids. Its position follows from its time and its contents. */
+    /**
+     * Creates an entry for an event whose source assigns no ids. The id is derived from the given time and the event's
+     * contents. Within one millisecond, {@code lock-won} sorts before {@code lock-lost} and {@code released}.
+     */
     public static EventEntry at(long epochMillis, JsonObject json) {
         EventEntry event = new EventEntry(EventId.NONE, json);
         long type = ORDER_IN_RUN.indexOf(event.name()) + 1L;
@@ -41,7 +44,7 @@ public record EventEntry(EventId id, JsonObject json) {
         return RecentEvents.EncodedEvent.identity(json, json::encode);
     }
 
-    /** A hash of the {@link #identity} (FNV-1a), for sets that would otherwise be large. */
+    /** Returns a hash of the {@link #identity} (FNV-1a), which takes less memory in a set than the identity itself. */
     public long digest() {
         String identity = identity();
         long hash = 0xcbf29ce484222325L;

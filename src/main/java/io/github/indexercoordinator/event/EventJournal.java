@@ -12,8 +12,8 @@ import java.util.Optional;
 @FunctionalInterface
 public interface EventJournal {
     /**
-     * How many consecutive ids denote the same position. The journal uses the first of them, and a reader may use the
-     * others to number events that are not in the journal.
+     * The number of consecutive ids that denote one position in the journal. The journal issues only the first of them.
+     * A caller may use the others to number additional events that are not in the journal.
      */
     int IDS_PER_POSITION = 1_000;
 

@@ -41,7 +41,7 @@ public record EventJson(String node) {
         return common.mergeIn(details(event));
     }
 
-    /** A time in the format of events. */
+    /** Formats a time as events do: ISO 8601 in UTC, with milliseconds. */
     public static String timestamp(Instant time) {
         return TO_THE_MILLISECOND.format(time);
     }

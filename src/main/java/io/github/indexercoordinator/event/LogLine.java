@@ -37,7 +37,10 @@ public final class LogLine extends DefaultLoggingEventBuilder {
         super(logger, level);
     }
 
-    /** Stops copying the key-value pairs into the messages of this process, because users parse the standalone log. */
+    /**
+     * Selects the standalone log format for this process: key-value pairs are no longer copied into messages. Users
+     * parse that log, so its messages must not change.
+     */
     public static void useInStandaloneProgram() {
         standalone = true;
     }

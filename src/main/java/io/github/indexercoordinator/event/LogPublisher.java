@@ -40,8 +40,8 @@ public final class LogPublisher implements EventPublisher {
      * Creates a publisher that logs to this class's logger.
      *
      * @param failures given a run id, removes and returns the masked exception that the run's handler threw
-     * @param minIntervals given a job's name, returns its minimum interval; zero if that setting drops none of its
-     *     triggers
+     * @param minIntervals given a job's name, returns its {@code minInterval}; zero if the setting does not apply to
+     *     the job
      */
     public LogPublisher(
             EventJson json, Function<String, Optional<Throwable>> failures, Function<String, Duration> minIntervals) {
@@ -107,8 +107,9 @@ public final class LogPublisher implements EventPublisher {
     }
 
     /**
-     * Whether the skipped trigger is a schedule slot that is not on a whole minute. These skips are not warnings,
-     * because {@code @every} would repeat them every few seconds during a store outage, which has its own warning.
+     * Whether the skipped trigger is a schedule slot that is not on a whole minute. These skips are not logged as
+     * warnings, because during a store outage an {@code @every} schedule would cause one every few seconds. The outage
+     * has its own warning.
      */
     private static boolean isBetweenMinutes(Skipped skip) {
         return skip.source().equals("schedule")

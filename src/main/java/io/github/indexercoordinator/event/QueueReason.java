@@ -4,21 +4,23 @@ import java.util.Locale;
 
 /** What a queued trigger waits for. */
 public enum QueueReason {
-    /** The job's current run. */
+    /** The end of the job's current run. */
     HELD,
-    /** A run of another job in its group, or the jobs that have waited longer for that group. */
+    /**
+     * The end of a run of another job in the same group, or the turns of jobs that have waited longer for the group.
+     */
     GROUP,
     /** The end of a deployment that holds back new runs. */
     DEPLOYMENT,
-    /** A node that the job's {@code nodes} setting allows. */
+    /** A node that may run the job: its name matches {@code nodes}, and it has the job's handler if one is needed. */
     NODES,
     /** A node with fewer than {@code maxRuns} runs. */
     MAX_RUNS,
     /** A node that is not stopping. */
     DRAINING,
     /**
-     * The end of a recovery wait, which follows when a lock store has lost its data, or has become unreachable while it
-     * may hold a run's lock.
+     * The end of the time that lock holders get to restore their locks. This wait follows when a lock store has lost
+     * its data, or has become unreachable while it may hold a run's lock.
      */
     RECOVERY,
     /** A lock store that the job needs, or a node that reaches both lock stores. */

@@ -20,9 +20,11 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Keeps the last 1,000 events of this node and the other nodes in memory, without heartbeats or duplicates. It stores
- * them as text, because any Redis client can publish events, and parsed JSON takes up to fifty times the memory.
+ * Keeps up to 1,000 recent events of this node and the other nodes in memory, without heartbeats or duplicates.
  * Thread-safe.
+ *
+ * <p>Events are stored as text to bound their memory: any Redis client can publish them, and parsed JSON can be fifty
+ * times as large.
  */
 public final class RecentEvents implements EventPublisher {
     private static final Set<String> ONCE_PER_RUN = Set.of("lock-won", "released");
@@ -34,8 +36,8 @@ public final class RecentEvents implements EventPublisher {
     private final Map<String, Boolean> isOwnByIdentity = new HashMap<>();
     private final Set<Consumer<EncodedEvent>> subscribers = new CopyOnWriteArraySet<>();
     /**
-     * The ids of the events of {@link FrequentRuns}. When the buffer is full, these are evicted first if they exceed a
-     * quarter of its capacity.
+     * The ids of the events of {@link FrequentRuns}. When the buffer is full, these events are evicted first if they
+     * fill more than a quarter of it.
      */
     private final NavigableSet<EventId> frequent = new TreeSet<>();
 
@@ -73,8 +75,9 @@ public final class RecentEvents implements EventPublisher {
         }
 
         /**
-         * Returns a key that is the same for all copies of one event, ignoring the {@code late} field. A run starts and
-         * ends only once, so its id identifies those two events, whichever node reported them.
+         * Returns a key that is the same for all copies of one event. It ignores the {@code late} field, which marks a
+         * copy that was published after a Redis outage. A run has only one {@code lock-won} and one {@code released}
+         * event, so their key is the event's name and the run's id, whichever node reported them.
          */
         static String identity(JsonObject event, Supplier<String> encoded) {
             String name = String.valueOf(event.getValue("event"));
@@ -118,7 +121,7 @@ public final class RecentEvents implements EventPublisher {
         return events.tailMap(position, false).values().stream().limit(limit).toList();
     }
 
-    /** Whether this process issued the id and still remembers every event after it. */
+    /** Whether this instance issued the id and still holds every event after it. */
     public synchronized boolean continuesFrom(EventId position) {
         return (events.containsKey(position) && !hasGapAfter(position))
                 || (position.equals(newestEvicted) && !position.equals(EventId.NONE));

@@ -38,7 +38,7 @@ public record RunDurations(Optional<Duration> median, Optional<Duration> hungAft
         return ofDurations(lengths, job);
     }
 
-    /** Computes the median and the limit from the durations of a job's successful runs. */
+    /** Computes {@code median} and {@code hungAfter} from the durations of a job's successful runs. */
     public static RunDurations ofDurations(List<Duration> durations, IndexerSettings job) {
         List<Duration> lengths = durations.stream().sorted().toList();
         Optional<Duration> usual = lengths.isEmpty() ? Optional.empty() : Optional.of(lengths.get(lengths.size() / 2));
@@ -47,8 +47,9 @@ public record RunDurations(Optional<Duration> median, Optional<Duration> hungAft
     }
 
     /**
-     * Returns the limit for a job that does not set {@code hungAfter}. For a job without a timeout it is zero (never),
-     * because such a job may run for any length of time.
+     * Returns the default for {@code hungAfter}: twice the longest successful run but at least 15 minutes, or half the
+     * timeout if no run has succeeded. For a job without a timeout it is zero (never), because that job may run for any
+     * length of time.
      */
     private static Duration automaticLimit(List<Duration> successes, Duration timeout) {
         if (timeout.isZero() || successes.isEmpty()) {

@@ -5,12 +5,14 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * The kind of work that a lock was taken for. Ledgers store it as a prefix of {@code source}, and this is the only
- * class that interprets that prefix. Public JSON has the source {@code exec} for all three kinds of exec, and tells
- * them apart by {@code scope}.
+ * The kind of work that a lock was taken for. Ledgers encode it in a run's {@code source}, which starts with
+ * {@code exec} for every kind except {@link #JOB}. Use this class to write and interpret those values.
+ *
+ * <p>Public JSON has the source {@code exec} for {@link #EXEC}, {@link #MULTI_EXEC} and {@link #DEPLOYMENT}, and tells
+ * them apart by the field {@code scope}.
  */
 public enum RunKind {
-    /** A node runs the job's configured command. Only this kind answers a trigger. */
+    /** A node runs the job's configured command or handler. Only this kind completes a pending trigger. */
     JOB(""),
     /** {@code exec} runs a command of the caller's choice under the locks of exactly one job. */
     EXEC(""),
@@ -41,8 +43,8 @@ public enum RunKind {
     }
 
     /**
-     * Returns the source to store for an exec of this kind. Earlier releases read a source with a scope as a socket
-     * lock, so they also do not count its outcome as the job's result.
+     * Returns the source to store for an exec of this kind, such as {@code exec (all jobs)}. Earlier releases read a
+     * source with a scope as {@link #HOLD}, so they too do not count the outcome as the job's result.
      */
     public String source() {
         return scope.isEmpty() ? PREFIX : PREFIX + " (" + scope + " jobs)";
@@ -53,12 +55,15 @@ public enum RunKind {
         return of(requested) == JOB ? requested : "trigger:" + requested;
     }
 
-    /** The source to store for a socket lock of this program, or for {@code exec} if the program is empty. */
+    /**
+     * Returns the source to store for a lock that this program holds through the local socket. An empty program gives
+     * the source of {@link #EXEC}.
+     */
     public static String execSource(String program) {
         return (PREFIX + " " + program).strip();
     }
 
-    /** The program that a socket lock's source names; empty for other kinds. */
+    /** Returns the program that a {@link #HOLD} source names; empty for other kinds. */
     public static String program(String source) {
         return of(source) == HOLD ? source.substring(PREFIX.length()).strip() : "";
     }
@@ -69,7 +74,7 @@ public enum RunKind {
         return scope.isEmpty() ? JsonObject.of("source", source) : JsonObject.of("source", PREFIX, "scope", scope);
     }
 
-    /** The stored source of an event or run in public JSON. */
+    /** Reverses {@link #toJson}: returns the stored source for the public JSON of an event or a run. */
     public static String sourceIn(JsonObject json) {
         String source = json.getValue("source") instanceof String text ? text : "";
         return Stream.of(MULTI_EXEC, DEPLOYMENT)

@@ -1,8 +1,9 @@
 package io.github.indexercoordinator.event;
 
 /**
- * How a run ended. This is not an enum, because a newer node may record an outcome that this version does not know.
- * Such an outcome keeps its label, equals no constant, and is neither completed nor cut short.
+ * How a run ended. This is not an enum, because a newer node may record an outcome that this version does not know. An
+ * unknown outcome keeps its label and equals no constant. Both {@link #completed} and {@link #isCutShort} are false for
+ * it.
  *
  * @param label the name in events, ledgers and metrics, such as {@code timed-out}
  * @param neverStarted true only for {@link #NEVER_STARTED}
@@ -18,8 +19,8 @@ public record RunOutcome(String label, boolean neverStarted) {
     public static final RunOutcome INTERRUPTED = of("interrupted");
 
     /**
-     * A rebuild was left for a later run. The run's trigger is no longer pending, but the run counts as neither a
-     * success nor a failure.
+     * The rebuild of a Magento index was left for a later run. The run's trigger is no longer pending, but the run
+     * counts as neither a success nor a failure.
      */
     public static final RunOutcome DEFERRED = of("deferred");
 
@@ -40,7 +41,7 @@ public record RunOutcome(String label, boolean neverStarted) {
         return new RunOutcome(label, /* neverStarted= */ false);
     }
 
-    /** For codecs: the outcome that the stored fields {@code outcome} and {@code detail} describe. */
+    /** Returns the outcome that the stored fields {@code outcome} and {@code detail} describe. */
     public static RunOutcome decode(String label, String detail) {
         return label.equals(INTERRUPTED.label) && detail.equals(NEVER_STARTED_DETAIL) ? NEVER_STARTED : of(label);
     }
@@ -68,7 +69,7 @@ public record RunOutcome(String label, boolean neverStarted) {
         return succeeded() || failedOrTimedOut();
     }
 
-    /** Whether the run was interrupted or lost its lock, which leaves it pending. */
+    /** Whether the run was interrupted or lost its lock. It then stays pending, unless it may not be repeated. */
     public boolean isCutShort() {
         return equals(LOCK_LOST) || equals(INTERRUPTED) || neverStarted;
     }

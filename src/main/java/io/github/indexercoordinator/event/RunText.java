@@ -22,8 +22,9 @@ public final class RunText {
     }
 
     /**
-     * Describes how a run ended. A socket lock has no result, so its success is shown as "unlocked". The outcome of an
-     * {@code exec} of several jobs is prefixed with its kind, because it is not this job's result.
+     * Describes how a run ended. Work under a lock of the local socket has no known result, so its success is shown as
+     * "unlocked". The outcome of a deployment or an {@code exec} of several jobs is prefixed with its kind, because it
+     * is not this job's result.
      */
     public static String outcome(Released end) {
         RunKind kind = end.run().kind();

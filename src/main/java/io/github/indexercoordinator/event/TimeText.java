@@ -18,7 +18,7 @@ public final class TimeText {
         return DAY_AND_TIME.format(moment.atZone(ZoneId.systemDefault()));
     }
 
-    /** Like {@link #absolute}, for a message that is read elsewhere: {@code 2026-12-27 14:05:09 CET}. */
+    /** Like {@link #absolute}, for a message that may be read in another time zone: {@code 2026-12-27 14:05:09 CET}. */
     public static String withZone(Instant moment) {
         return absolute(moment) + " " + ZONE.format(moment.atZone(ZoneId.systemDefault()));
     }
@@ -30,7 +30,7 @@ public final class TimeText {
         return then.startsWith(today) ? then.substring(11) : then;
     }
 
-    /** Like {@link #of}, but rounds up to whole seconds, so that a remaining time is never "0 s". */
+    /** Like {@link #of}, but first rounds up to whole seconds, so that a fraction of a second is not shown as "0 s". */
     public static String atMost(Duration time) {
         return of(time.plusMillis(999));
     }

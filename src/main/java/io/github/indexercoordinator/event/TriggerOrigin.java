@@ -4,14 +4,14 @@ import java.util.List;
 
 /**
  * The origin of a trigger, for the origins that change how its run is handled. Ledgers and events store the origin as a
- * reserved value of {@code source}. Every other value is free text and has no effect.
+ * reserved value of {@code source}. Every other value denotes {@link #ORDINARY}.
  */
 public enum TriggerOrigin {
     /** A caller, a schedule, a catch-up or a dependency. */
     ORDINARY(""),
     /** The retry of a failed run. */
     RETRY("retry"),
-    /** The watcher of Magento's changelogs. Its runs only update views, and have a separate history. */
+    /** A node has found new rows in Magento's changelogs. The run only updates views; see also {@link FrequentRuns}. */
     CHANGELOG("changelog"),
     /** Magento has marked the index as invalid. The run rebuilds only what is still invalid. */
     REINDEX_REQUIRED("reindex-required");
