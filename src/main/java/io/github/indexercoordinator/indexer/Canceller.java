@@ -14,9 +14,15 @@ import io.vertx.core.Future;
 import java.util.Map;
 import java.util.Optional;
 
-/** Cancels a job's work: its current run, its queued trigger, its planned retry and a missed run. Thread-safe. */
+/**
+ * Cancels a job's work: it stops the current run, drops the queued trigger and the planned retry, and dismisses a
+ * missed run so that it is no longer expected. Thread-safe.
+ */
 public record Canceller(LockOperations locks, Revoker revoker, Outages outages) {
-    /** The current run can end, and the next one start, between reading the lock and revoking it. */
+    /**
+     * The limit on attempts to revoke the current run. An attempt fails if that run ends, and the next one starts,
+     * between reading the lock and revoking it.
+     */
     private static final int MAX_ATTEMPTS = 3;
 
     /**

@@ -7,9 +7,15 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 
-/** Holds back new job runs for as long as a deployment waits for its locks. Single use, on the host's context. */
+/**
+ * Holds back new job runs for as long as a deployment waits for its locks. An instance serves one deployment, on the
+ * context of its {@link WorkHost}.
+ */
 final class DeploymentReservation {
-    /** Blocked jobs poll when the reservation would expire, so this also limits their delay after it has ended. */
+    /**
+     * Blocked jobs poll again when the reservation would expire, so this also limits how long they stay idle after the
+     * reservation is freed.
+     */
     private static final Duration MAX_TTL = Duration.ofSeconds(5);
 
     private final Reservation reservation;

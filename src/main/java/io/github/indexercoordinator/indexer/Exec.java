@@ -42,9 +42,11 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Runs the work of {@code exec} or of a socket client under locks. {@link ExecAcquisition} waits for them, and {@link
- * Execution} runs the work and releases them. Triggers that arrive meanwhile stay pending, because this is not a run of
- * the job's own command. Single use, on the host's context.
+ * Runs work under locks for the {@code exec} command or for a client of the local socket. {@link ExecAcquisition} waits
+ * for the locks, and {@link Execution} runs the work and releases them. Triggers that arrive meanwhile stay pending,
+ * because the work is not a run of the job's own command.
+ *
+ * <p>An instance serves one request, on the context of its {@link WorkHost}.
  */
 public final class Exec {
     private static final Logger LOG = LoggerFactory.getLogger(Exec.class);
@@ -65,8 +67,8 @@ public final class Exec {
      *
      * @param waitTimeout how long to wait for the locks
      * @param outageTimeout how long to keep waiting while the lock stores are down
-     * @param resumes whether to continue a run that an earlier process started. The token supplier must then return
-     *     that run's owner token first.
+     * @param resumes whether to continue a run that an earlier process started. The {@code tokens} supplier of the
+     *     {@link Exec} must then return that run's owner token first.
      * @param slot present for {@code exec --slot}
      */
     public record Order(
@@ -76,7 +78,7 @@ public final class Exec {
             RunInfo info,
             boolean resumes,
             Optional<Slot> slot) {
-        /** How long a call waits for the lock stores. A trigger waits equally long. */
+        /** How long one attempt of an {@code exec --slot} waits for the lock stores. A trigger waits equally long. */
         private static final Duration SLOT_STORE_TIMEOUT = Duration.ofSeconds(2);
 
         public Order(LockTarget target, Duration waitTimeout, Duration outageTimeout, RunInfo info, boolean resumes) {
@@ -111,7 +113,11 @@ public final class Exec {
 
     /** What runs under the locks. */
     public interface Workload {
-        /** Starts the work, or attaches to it if the order resumes a run. */
+        /**
+         * Starts the work, or attaches to it if the order resumes a run.
+         *
+         * @param first the work's deadlines until the lease is first renewed
+         */
         GuardedProcess start(LastRun run, GuardTerm first) throws CommandStartException;
 
         /** Reports the run's {@code lock-won} or {@code released} event, whether or not a lock store publishes it. */
@@ -140,8 +146,8 @@ public final class Exec {
         }
 
         /**
-         * Stores the output of completed work before its result is visible. The lease is renewed meanwhile. Never
-         * fails.
+         * Stores the output of completed work. Called before the result is stored, while the lease is still renewed.
+         * Never fails.
          */
         default Future<?> storeOutput(CoordinatorEvent.Released end) {
             return Future.succeededFuture();
@@ -168,13 +174,19 @@ public final class Exec {
         /** Another holder still had a lock when the wait ended. */
         record Held(Holder holder) implements Result {}
 
-        /** Too few lock stores can grant a lock. The reason is present if they are up but recovering. */
+        /**
+         * Too few lock stores were available to grant a lock. The reason is present if the stores respond, but earlier
+         * holders must first get time to restore their locks.
+         */
         record Unanswered(Optional<String> reason) implements Result {}
 
         /** An {@code exec --slot} did not start. The kind is the decision of {@link SlotCall#decide}. */
         record SlotRefused(Decision.Kind kind, Optional<Holder> holder) implements Result {}
 
-        /** The lock stores are back, but a late call {@linkplain SlotCall#awaitsOtherServers must wait}. */
+        /**
+         * An {@code exec --slot} has waited through a store outage. The stores are back, but other servers
+         * {@linkplain SlotCall#awaitsOtherServers must first get time} to restore their locks and results.
+         */
         record AwaitsOtherServers() implements Result {}
 
         /** The wait was cancelled. */
@@ -184,7 +196,8 @@ public final class Exec {
     /**
      * Creates a request that has not started; see {@link #run}.
      *
-     * @param memory what this process knows about the primary lock from earlier requests
+     * @param memory what this process knows from earlier requests about the ledger of the
+     *     {@linkplain LockTarget#primary first lock}
      */
     public Exec(
             Order order,
@@ -243,7 +256,10 @@ public final class Exec {
         return acquisition.isCancelled() ? granted.releaseUnused() : granted.runWork();
     }
 
-    /** Handles every failure: work that cannot start, an unconfirmed exit, and an exception in any step. */
+    /**
+     * Cleans up after any failure: work that cannot start, processes whose exit cannot be confirmed, or an exception in
+     * any step.
+     */
     private Future<Void> fail(Throwable cause) {
         Execution granted = execution;
         if (granted != null) {
@@ -262,8 +278,8 @@ public final class Exec {
     }
 
     /**
-     * Sends a signal, such as {@code INT}, to the work. During the wait for the locks, or for the work's leftover
-     * database statements, it ends that wait instead.
+     * Sends a signal, such as {@code INT}, to the work. If this request is waiting for the locks, or for the work's
+     * leftover database statements, the call ends that wait instead.
      */
     public void signal(String name) {
         if (execution == null) {
@@ -277,7 +293,7 @@ public final class Exec {
      * Stops waiting for the database statements of work that has exited. The result is stored, and the locks are left
      * to expire.
      *
-     * @return whether the work had reached that wait
+     * @return whether the wait for statements had begun; if not, the call has no effect
      */
     public boolean abandonStatements() {
         if (execution == null || !execution.work.hasStatementWait()) {

@@ -23,10 +23,15 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** The first half of an {@link Exec}: races for the locks until they are granted, or the wait ends or is cancelled. */
+/**
+ * The first half of an {@link Exec}: tries to take the locks until they are granted, the wait times out, or it is
+ * cancelled. Each try is a {@link Race}. Between tries, the request reserves the next turn through a
+ * {@link LockWaiter}, so that newer requests do not overtake it.
+ */
 final class ExecAcquisition {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
-    // The lock stays idle until the request that is next in line notices the release, so that request polls faster.
+    // A released lock stays unused until the request that is next in line notices, so that request polls at these
+    // shorter intervals.
     private static final Duration MIN_FAST_POLL = Duration.ofMillis(2);
     private static final Duration MAX_FAST_POLL = Duration.ofMillis(200);
 
@@ -108,9 +113,9 @@ final class ExecAcquisition {
         return cancelled;
     }
 
-    /** Frees the locks that an undecided race may have left in some stores. */
+    /** Frees the locks that a race may have left in some stores if it ended without a decision. */
     Future<Void> freePartialLocks() {
-        // After a failed resume, the work may keep running until its lease ends, so its locks must stay. Only a
+        // If a run could not be resumed, its work may continue until the lease ends, so its locks must stay. Only a
         // cancellation proves that the work has ended.
         return order.resumes() && !cancelled ? Future.succeededFuture() : race.close();
     }
@@ -162,7 +167,9 @@ final class ExecAcquisition {
             return refuse(new Result.SlotRefused(outcome.answer().kind(), blocker(outcome)));
         }
         if (waiter.yielding()) {
-            return retryIn(nextFastPoll()); // even past the deadline, because a free lock must not be reported as held
+            // The lock is free but reserved for an older request. Retry even past the deadline, because a free lock
+            // must not be reported as held.
+            return retryIn(nextFastPoll());
         }
         if (left.isZero()) {
             return giveUp(outcome.holder()
@@ -183,8 +190,8 @@ final class ExecAcquisition {
     }
 
     /**
-     * Returns the holder to report. The deployment lock is preferred: a deployment also holds the job's lock, but that
-     * lock does not show that its holder is a deployment.
+     * Returns the holder to report. The holder of the deployment lock is preferred, because the job's own lock, which a
+     * deployment also holds, does not show that its holder is a deployment.
      */
     private static Optional<Holder> blocker(RaceOutcome.Refused outcome) {
         return outcome.holders().stream()

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The messages that {@code exec} prints on standard error, whether a node or its own JVM holds the locks. */
+/**
+ * The messages that {@code exec} prints on standard error. They are the same whether a node or the command's own JVM
+ * holds the locks.
+ */
 public record ExecMessages(List<String> locks) {
     public static String needsSharedStore(String option) {
         return "exec " + option + " needs a shared lock store, but redis.topology is none; configure Redis or MySQL";

@@ -22,7 +22,10 @@ import java.util.stream.Collectors;
  * output may be as large as a database dump. Thread-safe.
  */
 public final class ExecOutput implements OutputLines.Receiver {
-    /** The result of a command that succeeded but whose output was lost. 74 is {@code EX_IOERR}. */
+    /**
+     * The result of a command that succeeded, but some of whose output could not be copied to this process's standard
+     * output. 74 is {@code EX_IOERR}.
+     */
     static final RunResult LOST = RunResult.of(74);
 
     private final OutputTail unmasked = new OutputTail(Limits.OUTPUT_BYTES);
@@ -47,7 +50,10 @@ public final class ExecOutput implements OutputLines.Receiver {
         return redactor.maskableLength(unfinished);
     }
 
-    /** Also masks the secrets in a job's env and mask files, which the command may read. Blocks for a limited time. */
+    /**
+     * Also masks the secrets in a job's {@code envFile} and {@code maskFile}, which the command may read. Blocks for a
+     * limited time.
+     */
     public void hideEnvFilesOf(IndexerSettings job) {
         Redactor known = redactor.withSecrets(MaskFile.read(job).secrets());
         redactor = known;

@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 
 /**
  * Delays this node's restart of a run that a stopping node has interrupted, so that the most recently started node gets
- * the run. During a rollout, the older nodes are stopped next, and would interrupt the run again. Used from the job's
- * context.
+ * the run. During a rolling restart, the older nodes are stopped next, and would interrupt the run again. Used from the
+ * job's context.
  */
 final class HandoffWait {
     /** The length of the wait. Together with the poll that ends it, the delay stays below two seconds. */
@@ -23,7 +23,7 @@ final class HandoffWait {
     private final Supplier<Future<Boolean>> youngerNodeMayRun;
     private final Runnable wake;
 
-    /** The fencing token of the interrupted run that the other fields describe. */
+    /** The fencing token of the interrupted run to which the current wait applies. */
     private long fence;
 
     private Duration endsAt = Duration.ZERO;
@@ -65,7 +65,10 @@ final class HandoffWait {
         }
     }
 
-    /** Returns how much longer this node waits. It also waits while the list of nodes is still being read. */
+    /**
+     * Returns how much longer this node waits. The wait ends early once it is known that no more recently started node
+     * can run the job.
+     */
     Duration left(Duration now) {
         if (yields.succeeded() && !yields.result()) {
             return Duration.ZERO;

@@ -14,8 +14,8 @@ public final class HeadStart {
     public static final Duration AFTER_FAILURE = Duration.ofSeconds(2);
 
     /**
-     * The wait for each run in progress. It must exceed the usual clock skew, so that a node with one run fewer goes
-     * first.
+     * The wait for each run that is in progress on the node. It must exceed the usual clock skew, so that a node with
+     * one run fewer goes first.
      */
     private static final Duration PER_RUN = Duration.ofMillis(500);
 
@@ -28,8 +28,8 @@ public final class HeadStart {
 
     /**
      * Returns the wait of a node that has this many other runs in progress. The wait is capped at one to two seconds,
-     * depending on the node, job and slot. With the same cap everywhere, the node whose clock is ahead would win every
-     * job once the nodes reach the cap.
+     * by a hash of the node, job and slot. If all nodes had the same cap, the node whose clock is ahead would again win
+     * every job once they are all busy.
      */
     static Duration whenBusy(int runs, String node, String job, String slotId) {
         long half = AFTER_FAILURE.toMillis() / 2;

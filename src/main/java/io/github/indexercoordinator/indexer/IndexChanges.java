@@ -11,15 +11,18 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The ids of the Magento indexes that a run has changed, by the kind of change.
+ * The ids of the Magento indexes that a run has changed, by the kind of change. An index's <em>dependent jobs</em> have
+ * {@code index:NAME} in {@code after}. After an incremental update, they start only once the outdated pages have been
+ * purged from the page cache.
  *
  * @param changed the indexes that the {@code released} event lists, including those with an incomplete rebuild or
  *     update
  * @param rebuilt the rebuilt indexes, whose dependent jobs are due now
- * @param updated the updated indexes, whose dependent jobs are due once a run of the same job has purged the page cache
- * @param purged the indexes whose outdated pages are gone from the page cache, including pages that earlier runs
- *     outdated
- * @param purgeHeld whether a search engine outage delays the purge; the job's own dependents then wait for a later run
+ * @param updated the updated indexes, whose dependent jobs are due once this or a later run of the job has purged their
+ *     pages
+ * @param purged the indexes whose outdated pages have been purged, including pages that earlier runs outdated
+ * @param purgeHeld whether a search engine outage delays the purge; jobs that have this job in {@code after} then wait
+ *     for a later run
  */
 public record IndexChanges(
         Set<String> changed, Set<String> rebuilt, Set<String> updated, Set<String> purged, boolean purgeHeld) {

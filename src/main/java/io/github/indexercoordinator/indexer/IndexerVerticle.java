@@ -66,7 +66,8 @@ public final class IndexerVerticle extends VerticleBase {
     }
 
     /**
-     * Reports to the jobs of this JVM that the node has connected to this store. They may have missed events before.
+     * Reports to the jobs of this JVM that the node has connected to this store. They may have missed events while it
+     * was disconnected.
      */
     public static void reconnected(EventBus eventBus, String store) {
         publishLocally(eventBus, RECONNECTED, store);
@@ -82,7 +83,10 @@ public final class IndexerVerticle extends VerticleBase {
         publishLocally(eventBus, EXPIRED, JsonObject.of("job", job, "owner", ownerToken));
     }
 
-    /** Makes all jobs of this JVM reread their ledgers, because an operator has changed some of them. */
+    /**
+     * Makes all jobs of this JVM reread their ledgers, because some have changed without an event, for example through
+     * an operator's command.
+     */
     public static void ledgersChanged(EventBus eventBus) {
         publishLocally(eventBus, CHANGED, "");
     }

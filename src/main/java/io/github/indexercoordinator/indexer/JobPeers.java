@@ -14,12 +14,13 @@ import java.util.function.Supplier;
 /**
  * What a job needs to know about the other jobs on its node and the other nodes of the fleet. Thread-safe.
  *
- * @param dependentsOf the enabled jobs that currently name a job, or {@code index:NAME}, in {@code after}
+ * @param dependentsOf given a job's name or {@code index:NAME}, returns the enabled jobs that have it in {@code after}
  * @param liveNodes reads the nodes that are up; fails if they are unknown
  * @param youngerNodeMayRun reads whether a node that started after this one could start a job now
  * @param recentNodes the nodes that were up at the last health check; does not read the stores
- * @param nodesWithAllStores the recent nodes that reported no lock store as down
- * @param requiredStore the name of the otherwise optional lock store, if any, in which a job's runs must hold a lease
+ * @param nodesWithAllStores those of {@code recentNodes} that reported no lock store as down
+ * @param requiredStore given a job's name, returns the lock store in which its runs must hold a lease even if that
+ *     store is optional for other jobs
  */
 public record JobPeers(
         RunPermits permits,

@@ -53,20 +53,21 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Runs one job on this node. The methods follow the path from trigger to release:
- *
+ * Runs one job on this node. Its central step is a <em>race</em> ({@link Race}), which reads the job's ledger and
+ * locks, decides whether a run should start, and if so competes with the other nodes for the locks. The methods follow
+ * the path from trigger to release:
  * <ol>
- *   <li>{@link #trigger} adds the trigger to the {@link PendingTriggers} and starts a {@link Race} for the locks.
+ *   <li>{@link #trigger} adds the trigger to the {@link PendingTriggers} and starts a race.
  *   <li>The race decides all pending triggers together, and each receives its reply.
- *   <li>If the race is granted, a {@link Run} executes the command and releases the locks.
- *   <li>The worker polls the lock stores with a race that has no triggers. That starts queued runs and takeovers.
- *       {@link PollPolicy} decides when.
+ *   <li>If the race wins the locks, a {@link Run} executes the command and releases them.
+ *   <li>The worker <em>polls</em> the lock stores with a race that has no triggers. That starts queued runs and
+ *       takeovers. {@link PollPolicy} decides when.
  * </ol>
  *
  * <p>Races also take place during a run, whether it is on this node or another. A trigger is then skipped, or with
  * {@code whenBusy: queue} stored in the job's ledger, from where any node can start it after the release.
  *
- * <p>Not thread-safe: use it from one context. It needs no Vert.x instance, so the simulation can run it.
+ * <p>Not thread-safe: use it from one context. It needs no Vert.x instance, so simulation tests can run it.
  */
 public final class JobWorker {
     private static final Logger LOG = LoggerFactory.getLogger(JobWorker.class);
@@ -77,11 +78,11 @@ public final class JobWorker {
      */
     private static final Duration CALL_REPLY_TIME = Duration.ofSeconds(4);
 
-    /** A worker has one race at a time. */
+    /** Whether a race is in progress. A worker runs one race at a time. */
     private enum RaceState {
         IDLE,
         RACING,
-        /** A trigger or a poll arrived too late for the race's last attempt, so another race follows. */
+        /** A trigger or a poll arrived after the race had read its input, so another race must follow. */
         RACING_WITH_BACKLOG
     }
 
@@ -111,11 +112,11 @@ public final class JobWorker {
     private Setup setup;
     private NodePhase phase = NodePhase.RUNNING;
     private RaceState raceState = RaceState.IDLE;
-    /** The run on this node, from its grant until its release. */
+    /** The run on this node, from when its locks are granted until they are released. */
     private @Nullable Run run;
     /** Reloaded settings that take effect with the next race. */
     private @Nullable IndexerSettings reloaded;
-    /** Set while the job is no longer in the configuration. */
+    /** Set while the job is removed from the configuration. Completes when this worker is idle; see {@link #retire}. */
     private @Nullable Promise<Void> retirement;
 
     /** @param context executes a task on the worker's context, from any thread */
@@ -191,7 +192,10 @@ public final class JobWorker {
         return resources.hostIsClosing().getAsBoolean() && !resources.hasSharedStore();
     }
 
-    /** Starts a race. If the race could start a run, it first waits for the job's turn in its group. */
+    /**
+     * Starts a race. If the race could start a run, it first waits for the job's turn: after a release, the jobs of a
+     * group that have not run for longer go first.
+     */
     private void raceInTurn() {
         boolean couldStartRun = !racing() && run == null && !draining();
         if (!couldStartRun || !polls.waitForTurn()) {
@@ -205,7 +209,7 @@ public final class JobWorker {
             return;
         }
         polls.polled();
-        // A poll is pointless during our own run, whose release schedules the next one.
+        // A poll is pointless while this node runs the job, because the end of that run schedules the next poll.
         boolean mayPoll = run == null && retirement == null && !draining();
         if (phase == NodePhase.STOPPING || (!mayPoll && triggers.isEmpty())) {
             return;
@@ -219,8 +223,8 @@ public final class JobWorker {
     }
 
     /**
-     * Handles every unexpected failure. The worker races again, and skips the triggers that stay undecided, as it does
-     * in a store outage.
+     * Handles an unexpected failure like a store outage: schedules another race, and skips the triggers that have
+     * waited too long for a decision.
      */
     private void onError(Throwable cause) {
         report(cause);
@@ -260,7 +264,8 @@ public final class JobWorker {
             startRun(granted);
         } else if (outcome instanceof RaceOutcome.Refused refused) {
             onRefused(refused);
-            // A race that gives up a run does not decide later triggers or pending runs, so they need another race.
+            // A race that decides not to repeat an interrupted run leaves later triggers and pending runs undecided, so
+            // they need another race.
             backlog |= refused.answer().kind() == Kind.GIVEN_UP && hasPendingWork();
         } else if (outcome instanceof RaceOutcome.Recovering recovering) {
             recovering
@@ -288,8 +293,8 @@ public final class JobWorker {
     private void onRefused(RaceOutcome.Refused refused) {
         Duration headStart = setup.rule().delay();
         if (!headStart.isZero()) {
-            // The pending run is stored, so it is not lost if this node dies. The race after the delay answers its
-            // trigger.
+            // This node gives the other nodes a head start. The run is stored as pending, so it is not lost if this
+            // node dies. The race after the head start replies to the trigger.
             polls.schedule(policy -> policy.afterHeadStart(headStart));
             return;
         }
@@ -316,8 +321,8 @@ public final class JobWorker {
     }
 
     /**
-     * Whether the lock is held by a job run that started before this worker was created. This node may then be the
-     * replacement for the run's node.
+     * Whether the lock is held by a job run that started before this worker was created. In a rolling restart, this
+     * node may then have to continue that run when its node stops.
      */
     private boolean isHeldByEarlierRun(RaceOutcome.Refused refused) {
         LastRun last = refused.answer().ledger().last();
@@ -342,7 +347,8 @@ public final class JobWorker {
         boolean byDeployment = name.equals(Deployment.LOCK) || name.equals(Reservation.FLEET);
         QueueReason other = byDeployment ? QueueReason.DEPLOYMENT : QueueReason.GROUP;
         QueueReason lock = name.equals(id) ? QueueReason.HELD : other;
-        // A draining node will not start the run when the lock is free, so it wakes the other nodes now.
+        // A draining node will not start the run when the lock is free. The reason DRAINING in its event makes the
+        // other nodes poll.
         return setup.rule().obstacle().orElse(draining() ? QueueReason.DRAINING : lock);
     }
 
@@ -426,7 +432,7 @@ public final class JobWorker {
         }
     }
 
-    // Events, which only affect when the job polls and how long it waits
+    // Events. They affect when the job polls or renews, but only the lock stores decide whether it runs.
 
     /**
      * Handles an event that any node has published about this job or its groups. The event may be malformed or forged.
@@ -440,8 +446,8 @@ public final class JobWorker {
             } else if (event instanceof LockWon && !triggers.isEmpty()) {
                 race(); // A run has started, so these triggers need not wait for their turn.
             } else if (event instanceof LockWon && (thisJob || hasPendingWork())) {
-                // A late event was buffered during an outage, so it does not show when the lock expires. An event must
-                // also never postpone the retry of an undecided race.
+                // An event marked "late" was buffered during an outage, so it does not show when the lock expires. If
+                // the last race ended without a decision, its retry must not be postponed either.
                 boolean undecided = !racing() && setup.race().mayHoldPartialLocks();
                 polls.schedule(
                         undecided || message.containsKey("late") ? PollPolicy::routine : PollPolicy::afterLockWon);
@@ -452,7 +458,9 @@ public final class JobWorker {
             } else if (event instanceof Released released
                     && thisJob
                     && released.run().kind() == RunKind.EXEC) {
-                onLedgerChanged(); // The exec has exited, so only a node can restore its record if a store loses it.
+                // The exec's process is exiting. Read its result now, so that this node can restore it if a store loses
+                // the ledger.
+                onLedgerChanged();
             }
         });
     }
@@ -508,7 +516,7 @@ public final class JobWorker {
         }
     }
 
-    // Permits for maxRuns, which PlacementRule acquires during a race
+    // Permits for maxRuns. PlacementRule acquires one during a race, and it is released here if no run starts.
 
     private void releaseUnusedPermit(RaceOutcome outcome) {
         boolean awaitsPermit = outcome instanceof RaceOutcome.Refused
@@ -527,7 +535,9 @@ public final class JobWorker {
 
     // Reload and shutdown
 
-    /** Uses these settings for later runs and cancels a retirement. Pending triggers are kept. */
+    /**
+     * Uses these settings for later runs, and cancels an earlier call of {@link #retire}. Pending triggers are kept.
+     */
     public void reconfigure(IndexerSettings next) {
         reloaded = next;
         retirement = null;
@@ -536,8 +546,8 @@ public final class JobWorker {
     }
 
     /**
-     * Skips the waiting slot of a job that this node may no longer run. Does nothing during a race, which may still
-     * decide the slot.
+     * Skips the slot that is waiting through a store outage, if this node may no longer run the job. Does nothing
+     * during a race, which may still decide the slot.
      */
     private void skipSlotAfterReload() {
         if (racing()) {
@@ -553,12 +563,12 @@ public final class JobWorker {
     }
 
     /**
-     * Applies reloaded settings. The old race first frees any locks that it may have left, because only it knows their
-     * owner token.
+     * Applies reloaded settings, which replaces the {@link Race} object. The old one first frees any locks that it may
+     * have left in the stores, because only it knows their owner token.
      */
     private Future<Void> applyReload() {
-        // The required store is compared separately, because a reload creates or reconfigures this worker before the
-        // node's configuration shows the new value.
+        // The required store is compared separately, because it is read from the node's configuration, which a reload
+        // replaces only after it has created or reconfigured this worker.
         if (reloaded == null && requiredStore().equals(setup.terms().requiredStore())) {
             return Future.succeededFuture();
         }
@@ -611,7 +621,10 @@ public final class JobWorker {
                 new StarvationGuard(Reservation.ofGroups(resources.stores(), job), timers));
     }
 
-    /** Stops polling for pending runs. Completes when all accepted triggers are decided and no run is in progress. */
+    /**
+     * Stops polling for pending runs, because the job was removed from the configuration. Completes when all accepted
+     * triggers are decided and no run is in progress.
+     */
     public Future<Void> retire() {
         Promise<Void> retired = Promise.promise();
         retirement = retired;

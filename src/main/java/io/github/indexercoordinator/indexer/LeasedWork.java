@@ -35,12 +35,15 @@ import org.slf4j.event.Level;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * Keeps work under a lease from the grant of its locks until their release, for job runs, {@code exec} and socket
- * locks. It renews the lease, passes each new deadline to the running process, and stops the process when the lease is
- * lost.
+ * Keeps work under a lease from the grant of its locks until their release, for job runs, {@code exec} and clients of
+ * the local socket. It renews the lease, passes each new deadline to the running process, and stops the process when
+ * the lease is lost.
  *
- * <p>The locks are released only after all processes have exited and their database statements have ended. If either
- * cannot be confirmed, the lease is left to expire. Not thread-safe: use it from the host's context.
+ * <p>The locks are released only after all processes have exited and their database statements have ended. A statement
+ * can outlive a process that was <em>cut off</em>, that is, stopped or killed before it could wait for the reply. If
+ * the end of either cannot be confirmed, the lease is left to expire.
+ *
+ * <p>Not thread-safe: use it from the context of its {@link WorkHost}.
  */
 final class LeasedWork implements Lease.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(LeasedWork.class);
@@ -76,13 +79,10 @@ final class LeasedWork implements Lease.Listener {
     private boolean mustExit;
     private boolean usesDatabaseSocket;
 
-    /**
-     * Whether the last process was cut off, that is, stopped or killed before it could wait for its database
-     * statements.
-     */
+    /** Whether the last process was cut off; see the class comment. */
     private boolean cutOff;
 
-    /** Starts a process that may run for the given term. */
+    /** Starts a process with the given deadlines, which each renewal of the lease extends. */
     @FunctionalInterface
     interface Starter {
         GuardedProcess start(GuardTerm first) throws CommandStartException;
@@ -115,7 +115,7 @@ final class LeasedWork implements Lease.Listener {
         lease.renewNow();
     }
 
-    /** Changes the ledger with the next heartbeat. */
+    /** Applies a change to the job's ledger with the next heartbeat. */
     void amend(UnaryOperator<Ledger> change) {
         lease.amend(change);
     }
@@ -190,7 +190,7 @@ final class LeasedWork implements Lease.Listener {
             markCutOff();
         }
         if (!ending.byItself() && !stopping && remaining().compareTo(lockTerms.stopTime()) <= 0) {
-            lost(Lease.Loss.EXPIRED); // this process was paused, so the guard noticed first
+            lost(Lease.Loss.EXPIRED); // This JVM was paused, so the guard noticed the expiry first.
         }
     }
 
@@ -215,7 +215,7 @@ final class LeasedWork implements Lease.Listener {
     /**
      * Kills the database statements of a process that was cut off, so that the run can start its next process. The
      * lease is renewed meanwhile. Returns whether the statements are confirmed to have ended; if not, {@link #finish}
-     * handles them. Never fails.
+     * tries again. Never fails.
      */
     Future<Boolean> endStatements() {
         if (!cutOff || connections.isEmpty()) {
@@ -322,7 +322,7 @@ final class LeasedWork implements Lease.Listener {
         return statementWait != null;
     }
 
-    /** Ends the current or a later wait for statements, because this process must exit. */
+    /** Ends the current or a later wait for statements, because this JVM must exit. */
     void abandonStatements() {
         mustExit = true;
         if (statementWait != null) {

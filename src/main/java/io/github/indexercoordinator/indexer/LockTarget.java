@@ -27,11 +27,13 @@ import java.util.stream.Stream;
  * The locks for the names that a user gave to {@code exec} or to the local socket, and the terms of their lease.
  *
  * @param locks jobs in configuration order, then groups, then named socket locks. The ledger of the first lock records
- *     the run. For a deployment, its own lock comes first, and jobs that are not configured come last.
- * @param lockKey the Redis key of the first {@linkplain #named named} lock
+ *     the run. For a deployment, the deployment lock comes first, and jobs that are not configured come last.
+ * @param lockKey the Redis key of the first of the {@link #named} locks
  * @param groupMembers the jobs of each group among the locks
- * @param successCodes the success codes of the first named job; they apply only to an {@code exec} of that job alone
- * @param dependents the jobs that run after the first named job; only an {@code exec --slot} triggers them
+ * @param successCodes the success codes of the job that the user named first; they apply only to an {@code exec} of
+ *     that job alone
+ * @param dependents the jobs that run after the job that the user named first; only an {@code exec --slot} triggers
+ *     them
  */
 public record LockTarget(
         List<String> locks,
@@ -148,7 +150,10 @@ public record LockTarget(
         return primary().equals(Deployment.LOCK) ? locks.subList(1, locks.size()) : locks;
     }
 
-    /** The ledgers in which the holder of one of these locks may be recorded. */
+    /**
+     * Returns the names of the ledgers that may record the holder of this lock: the lock's own and, for a group, those
+     * of its jobs.
+     */
     List<String> ledgersOf(String lock) {
         return Stream.concat(Stream.of(lock), groupMembers.getOrDefault(lock, List.of()).stream())
                 .toList();
@@ -160,7 +165,8 @@ public record LockTarget(
     }
 
     /**
-     * Like the other {@code command}, for a run that a node has granted, so that only its id and variables are known.
+     * Like {@link #command(LastRun, List)}, for a caller whose locks a node holds for it, so that it knows only the
+     * run's id and environment variables.
      */
     public GuardedCommand command(String runId, Map<String, String> variables, List<String> words) {
         return new GuardedCommand(

@@ -9,20 +9,22 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * Decides whether a node that cannot use a lock store holds back a run that it could otherwise start. A lease that is
- * held in only one of two stores is unknown to the other store, which would grant a second lease if the first store
- * failed. Used from the job's context.
+ * Decides whether a node that cannot use one of two lock stores holds back a run that it could otherwise start. A lease
+ * that is held in only one store is unknown to the other, which would grant a second lease if the first store failed.
+ *
+ * <p>The run is held back indefinitely if the job requires the missing store. Otherwise it is left for up to 30 seconds
+ * to a node that can use both stores, if there is one. Used from the job's context.
  */
 final class MissingStoreRule {
     /**
-     * The longest wait for a node that can use both stores. That node's heartbeat may be outdated, or the node may be
-     * unable to start the job.
+     * The longest wait for a node that can use both stores. The wait is limited, because that node's report may be
+     * outdated, or the node may be unable to start the job.
      */
     private static final Duration HEAD_START = Duration.ofSeconds(30);
 
     /**
-     * The most that the time between two polls adds to the wait. A waiting node polls more often than this, so a longer
-     * gap means that no node could start the run during that time.
+     * The most that the time between two polls counts toward the wait. A node that holds back a run polls more often
+     * than this, so a longer gap means that something else kept all nodes from starting the run.
      */
     private static final Duration MAX_COUNTED_GAP = Duration.ofSeconds(5);
 
@@ -33,8 +35,8 @@ final class MissingStoreRule {
     /**
      * The time for which this node has left the next run to other nodes.
      *
-     * @param afterFence the fencing token of the job's last run
-     * @param length for how long the run could have been started
+     * @param afterFence the fencing token of the job's last run; a newer run restarts the wait
+     * @param length for how long other nodes could have started the run
      * @param checkedAt when the length was last updated, by the boot clock
      */
     private record Wait(long afterFence, Duration length, Duration checkedAt) {}

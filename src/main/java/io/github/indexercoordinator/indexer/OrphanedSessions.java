@@ -10,8 +10,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Identifies and kills the database sessions of processes that have exited, and decides whether the sessions are
- * confirmed to have ended. The caller decides how long to keep trying. Use it from the host's context.
+ * Kills the database sessions of a run's exited processes, and decides whether the sessions are confirmed to have
+ * ended. A recorded TCP connection must first be <em>identified</em>, that is, matched to its session. The caller
+ * decides how long to keep trying. Use it from the context of its {@link WorkHost}.
  */
 final class OrphanedSessions {
     private static final String UNSCANNED = "its connections could not be read before it was stopped";
@@ -35,8 +36,7 @@ final class OrphanedSessions {
         this.host = host;
         this.connections = connections;
         database = host.database().orElseThrow();
-        // Copying in this order puts a connection that is being identified concurrently in at least one of the two
-        // sets.
+        // A connection may be identified concurrently. Copying in this order puts it in at least one of the two sets.
         unidentified = new HashSet<>(connections.unidentified());
         sessions = new HashSet<>(connections.sessions());
     }

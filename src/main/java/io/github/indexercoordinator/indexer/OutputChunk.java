@@ -23,7 +23,7 @@ public record OutputChunk(String node, String text, Optional<Long> next, Optiona
         return new OutputChunk(node, text, next, reasons.isEmpty() ? Optional.empty() : Optional.of(sentence));
     }
 
-    /** The JSON of the HTTP API and the relay. */
+    /** Returns this chunk as JSON, for the HTTP API and for replies to other nodes over Redis. */
     public JsonObject json() {
         JsonObject json = JsonObject.of("node", node, "text", text);
         next.ifPresent(offset -> json.put("next", offset));

@@ -88,8 +88,8 @@ public final class OutputTail {
     }
 
     /**
-     * Like {@link #text}, within the same limit. If this error line has been dropped, it is put first, so that readers
-     * of the tail find the same reason as readers of the whole output.
+     * Like {@link #text}, but puts the given error line first if it has been dropped, so that the tail shows the same
+     * cause of failure as the whole output. The result stays within the size limit.
      */
     public synchronized String textWithError(String errorLine) {
         String found = ErrorLine.of(text());

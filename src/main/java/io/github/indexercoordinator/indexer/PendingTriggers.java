@@ -28,21 +28,22 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * The triggers of one job that this node has received and not yet answered, oldest first. Each gets exactly one reply,
- * which is the JSON of a {@code lock-won}, {@code queued} or {@code skipped} event. A trigger that is answered with
- * {@code queued} leaves this list, because the job's ledger in the lock stores then holds it.
+ * The triggers of one job that this node has received and not yet decided, oldest first. A {@code Race} for the job's
+ * locks decides them, and its decisions are matched to the triggers by their position in this list.
  *
- * <p>A slot of the job's schedule, or a call of {@code trigger --slot}, can wait through a store outage. It is answered
- * with {@code waiting} instead, and stays in this list until it is decided, a newer slot replaces it, or its grace
- * period ends. Waiting slots share the list with the other triggers, because a race's answers are matched to the
- * triggers by position. Used from the job's context.
+ * <p>Each trigger gets exactly one reply, normally the JSON of a {@code lock-won}, {@code queued} or {@code skipped}
+ * event. A queued trigger leaves this list, because the job's ledger in the lock stores then holds it.
+ *
+ * <p>A slot of the job's schedule, or a call of {@code trigger --slot}, can wait through a store outage for its
+ * <em>grace period</em>. This <em>waiting slot</em> gets the reply {@code waiting} instead. It stays in the list until
+ * it is decided, a newer slot replaces it, or its grace period ends. Used from the job's context.
  */
 final class PendingTriggers {
-    /** How much later than the first node another one may receive a published message. */
+    /** The assumed maximum difference between the times at which two nodes receive the same pub/sub message. */
     private static final Duration BROADCAST_SPREAD = Duration.ofMillis(60);
     /**
-     * The extra time after a slot's grace period. That period often ends just when the next slot is due, and the next
-     * slot needs time to arrive and replace the waiting one.
+     * How long a slot is kept after its grace period. That period often ends just when the next slot is due, and the
+     * next slot needs time to arrive and replace the waiting one.
      */
     private static final Duration NEXT_SLOT_DELAY = Duration.ofSeconds(1);
 
@@ -52,7 +53,10 @@ final class PendingTriggers {
     private final TriggerReplies replies;
     private final List<Pending> pending = new ArrayList<>();
 
-    /** The earliest end of the grace period of any {@code trigger --slot} call, by the boot clock. */
+    /**
+     * No grace period of a {@code trigger --slot} call ends before this time of the boot clock; see
+     * {@link #keepCallsFor}.
+     */
     private Duration callsWaitUntil = Duration.ZERO;
 
     /**
@@ -103,8 +107,8 @@ final class PendingTriggers {
         };
         Pending added = new Pending(trigger, request, since, safeReply, /* isWaitingSlot= */ false);
         pending.add(added);
-        // A caller gives up when its grace period has ended, so its last attempt joins a race instead of being answered
-        // with "waiting" at once.
+        // While a slot is waiting, the stores are probably still down, so a new slot gets "waiting" at once. A caller's
+        // last attempt before its grace period ends joins a race instead, because the caller will not ask again.
         boolean isLastTry = trigger.isSlotCall() && graceLeft(added).compareTo(MIN_RETRY_DELAY) < 0;
         if (!isLastTry && pending.stream().anyMatch(Pending::isWaitingSlot)) {
             letSlotsWait();
@@ -118,8 +122,8 @@ final class PendingTriggers {
     }
 
     /**
-     * Replies to all slots with {@code waiting}, so that they no longer count toward the {@link TriggerRouter}'s limit
-     * of triggers in flight.
+     * Replies {@code waiting} to all slots that have no reply yet, so that they no longer count toward the
+     * {@link TriggerRouter}'s limit of triggers in flight.
      */
     private void letSlotsWait() {
         letSlotsWait(any -> true);
@@ -140,7 +144,10 @@ final class PendingTriggers {
         }
     }
 
-    /** Keeps only the newest waiting slot, and only within its grace period. Call it between the attempts of a race. */
+    /**
+     * Removes all waiting slots except the newest, and skips the newest too if its grace period has ended. Call it only
+     * between the attempts of a race, because it changes the positions in the list.
+     */
     void dropOutdatedSlots() {
         // The callers for different slots each repeat their requests, so the last slot to arrive may not be the newest.
         List<Pending> oldestFirst = pending.stream()
@@ -155,7 +162,7 @@ final class PendingTriggers {
 
     /**
      * Keeps the calls of {@code trigger --slot} waiting through this delay, even if their grace period would end
-     * earlier. Used when the lock stores respond but are still recovering.
+     * earlier. Used when the lock stores respond, but earlier holders must first get time to restore their locks.
      */
     void keepCallsFor(Duration delay) {
         callsWaitUntil = resources.clock().now().plus(delay).plus(TriggerRequest.STORE_WAIT);
@@ -180,8 +187,8 @@ final class PendingTriggers {
     }
 
     /**
-     * Returns by how much a trigger is backdated. A trigger without an id is backdated so that its copies from several
-     * nodes or crontabs cause only one run.
+     * Returns by how much a trigger's arrival time is backdated. A trigger without an id is backdated so that a run
+     * which one of its copies has just caused, from another node or crontab, also counts for this copy.
      */
     private static Duration mergeWindow(Trigger trigger, IndexerSettings job) {
         if (trigger.id().isPresent()) {
@@ -207,8 +214,8 @@ final class PendingTriggers {
     }
 
     /**
-     * Answers the triggers of a race that started a run. The newest granted trigger gives the run its trigger id and
-     * receives {@code lock-won}. The other granted triggers are skipped, because the run covers them.
+     * Replies to the triggers of a race that started a run. If several triggers asked for that run, the newest gives
+     * the run its trigger id and receives {@code lock-won}. All other triggers are skipped.
      */
     void answerGranted(Answer answer, CoordinatorEvent lockWon, Holder run) {
         List<Kind> kinds = answer.perTrigger();
@@ -226,8 +233,8 @@ final class PendingTriggers {
     }
 
     /**
-     * Answers the triggers of a race that started no run. Triggers that must wait are reported as queued, with the
-     * given reason, and the others as skipped.
+     * Replies to the triggers of a race that started no run. Triggers that wait for a later run are reported as queued,
+     * with the given reason, and the others as skipped.
      */
     void answerRefused(Answer answer, QueueReason reason, Optional<Holder> holder) {
         List<Kind> kinds = answer.perTrigger();

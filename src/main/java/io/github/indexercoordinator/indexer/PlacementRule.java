@@ -19,10 +19,12 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * Decides whether this node may start a run that {@link Decision} would grant. It considers the {@link NodeProfile},
- * {@code maxRuns}, draining, the {@link HeadStart}, the {@link HandoffWait} and the {@link MissingStoreRule}. A node
- * that may not start the run decides as if a group's lock were taken, which stores the trigger for the nodes that may.
- * Used from the job's context.
+ * Decides whether this node may start a run that {@link Decision} would grant. It considers whether the node may run
+ * the job ({@link NodeProfile}), {@code maxRuns}, a shutdown in progress, the {@link HeadStart}, the
+ * {@link HandoffWait} and the {@link MissingStoreRule}.
+ *
+ * <p>If this node may not start the run, the decision is repeated as if a group's lock were taken. That stores the
+ * trigger in the ledger, where another node or a later poll finds it. Used from the job's context.
  */
 final class PlacementRule implements Race.Rule {
     private final Decision.Terms terms;

@@ -6,8 +6,11 @@ import java.time.Duration;
 
 /**
  * Decides when a node next polls the lock stores for a pending run of one job. Queued runs and takeovers are started by
- * polls. Events only change the time of the next poll, so an event that is lost, late or forged cannot cause or prevent
- * a run. Has no side effects.
+ * polls. Events only change the time of the next poll, so an event that is lost, late or forged can delay a run, but
+ * cannot cause or prevent one. Has no side effects.
+ *
+ * <p>Jobs that share a group take <em>turns</em>: after a release, each waits briefly before it polls, and the job that
+ * has not run for longest waits least.
  *
  * @param recoveryTime how long a live holder may need to restore a lock that a store has lost
  * @param receivesEvents whether this node receives the events of other nodes, which requires Redis
@@ -19,7 +22,7 @@ record PollPolicy(Duration ttl, Duration recoveryTime, boolean receivesEvents) {
 
     /** The longest that a job waits after a release, so that other jobs of its group can start first. */
     private static final Duration MAX_TURN = Duration.ofMillis(500);
-    /** Events can postpone a poll by this many TTLs at most. */
+    /** The longest time between two polls, in TTLs, however often events postpone the next poll. */
     private static final int MAX_POSTPONED_TTLS = 3;
 
     static final int TURN_JITTER_MS = 10;
@@ -30,7 +33,7 @@ record PollPolicy(Duration ttl, Duration recoveryTime, boolean receivesEvents) {
      * A request for a poll.
      *
      * @param jitterMs the limit of an additional random delay, which keeps nodes from polling at the same time
-     * @param mayPostpone whether it also replaces a poll that is due earlier
+     * @param mayPostpone whether the request also replaces a poll that is due earlier
      */
     record Poll(Duration delay, int jitterMs, boolean mayPostpone) {
         static Poll in(Duration delay, int jitterMs) {
@@ -42,7 +45,10 @@ record PollPolicy(Duration ttl, Duration recoveryTime, boolean receivesEvents) {
         }
     }
 
-    /** Polls at once. The race itself decides whether holders must first get time to restore their locks. */
+    /**
+     * Polls at once after the node has connected to a store. The poll itself decides whether earlier holders must first
+     * get time to restore their locks.
+     */
     Poll afterConnecting() {
         return Poll.within(Duration.ZERO, ROUTINE_JITTER_MS);
     }
@@ -56,7 +62,8 @@ record PollPolicy(Duration ttl, Duration recoveryTime, boolean receivesEvents) {
     }
 
     /**
-     * Polls at once and without jitter, so that the interrupted run restarts before the jobs that wait for its groups.
+     * Polls at once after this node has freed the lock of a dead run of the job. There is no jitter, so that the run
+     * restarts before other jobs can take its groups.
      */
     Poll afterOwnLockExpired() {
         return Poll.in(Duration.ZERO, 0);
@@ -81,10 +88,10 @@ record PollPolicy(Duration ttl, Duration recoveryTime, boolean receivesEvents) {
     }
 
     /**
-     * How long this job waits after a run of its group has ended. The job whose last completed run is oldest waits
-     * least, so that none starves.
+     * Returns how long this job waits after a run of its group has ended. The job whose last completed run is oldest
+     * waits least, so that none starves.
      *
-     * @param settled the fencing token of this job's last completed run. Tokens are times, in µs.
+     * @param settled the fencing token of this job's last completed run, which is also about its start time in µs
      */
     static Duration turnAfter(Released released, long settled) {
         double theirRun = Math.max(1, released.held().toMillis() * 1000.0);
@@ -116,8 +123,9 @@ record PollPolicy(Duration ttl, Duration recoveryTime, boolean receivesEvents) {
     }
 
     /**
-     * Polls frequently while this node holds back a run for lack of a lock store. No event reports that the store is
-     * back, that the other nodes have lost it too, or that their head start has ended.
+     * Polls frequently while this node holds back a run because it cannot use a lock store. No event reports that the
+     * store is back, that the other nodes have lost it too, or that the time for which the run is left to them has
+     * ended.
      */
     Poll whileStoreIsMissing() {
         return Poll.within(INTERVAL_WHILE_STORE_IS_MISSING, LOCK_JITTER_MS);
@@ -135,7 +143,10 @@ record PollPolicy(Duration ttl, Duration recoveryTime, boolean receivesEvents) {
         return Poll.within(Duration.ZERO, LOCK_JITTER_MS);
     }
 
-    /** Polls when the next reservation is due, because a starving job reserves its groups only during a poll. */
+    /**
+     * Polls when the job's next reservation of its groups is due, because the {@link StarvationGuard} reserves them
+     * only during a poll.
+     */
     Poll atNextReservation(Duration startsIn) {
         return Poll.within(startsIn, LOCK_JITTER_MS);
     }

@@ -62,7 +62,10 @@ final class PollTimer {
         }
     }
 
-    /** Polls after this wait, during which {@link #waitForTurn} also holds back new triggers. */
+    /**
+     * Polls after this wait, which lets other jobs of the group go first. Until then, {@link #waitForTurn} also holds
+     * back new triggers.
+     */
     void takeTurnIn(Duration wait) {
         Duration delay = wait.plusMillis(random.nextInt(PollPolicy.TURN_JITTER_MS));
         turnAt = clock.now().plus(delay);

@@ -69,7 +69,10 @@ public record Revoker(LiveConfiguration live, LockOperations locks, EventJson js
         });
     }
 
-    /** The locks of this owner, starting with the one whose ledger records its run. A job's groups may be left out. */
+    /**
+     * Returns the locks that have this holder's owner token, starting with the one whose ledger records the run. For a
+     * run of a single job it returns only the given lock, and the caller adds the job's groups.
+     */
     private Future<List<Holder>> heldWith(Holder holder) {
         boolean oneJob = holder.run().filter(run -> run.kind().countsAsResult()).isPresent();
         if (oneJob || OwnerToken.node(holder.ownerToken()).isEmpty()) {

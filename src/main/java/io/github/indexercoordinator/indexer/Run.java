@@ -82,17 +82,20 @@ final class Run implements Lease.Listener {
     private final Promise<List<String>> cleanup = Promise.promise();
 
     /**
-     * The initial plan applies to a handler job, which ignores {@code successCodes}. A command job replaces it at the
-     * start.
+     * The initial value is a placeholder for a job with a Java handler, to which {@code successCodes} does not apply.
+     * For a job with a command, {@link #begin} replaces it.
      */
     private volatile RunPlan plan = RunPlan.of(List.of(), List.of(0));
 
-    /** Whether the command has announced its database session, and has not reported to its plan since. */
+    /**
+     * Whether the command has printed {@link RunPlan#CONNECTED}, but not yet a report that shows that its database
+     * statements have ended.
+     */
     private volatile boolean awaitsReport;
 
     /**
-     * Whether the run counts toward the attempt limit. It does after a failed guard or an {@code Error}, because a
-     * rerun would probably fail too.
+     * Whether the run counts toward the limit of three crashed attempts, after which it is not repeated. True after a
+     * failed guard or an {@code Error}, because another attempt would probably fail too.
      */
     private boolean countsAsCrash;
 
@@ -143,7 +146,8 @@ final class Run implements Lease.Listener {
     /**
      * Runs the commands. Completes when the locks are released or left to expire.
      *
-     * @param announce reports the start; if it throws, the run fails as after an error in any other step
+     * @param announce publishes the start of the run; if it throws, the run fails as after an exception in any other
+     *     step
      */
     Future<Void> execute(Runnable announce) {
         return Future.succeededFuture()
@@ -160,7 +164,7 @@ final class Run implements Lease.Listener {
                 });
     }
 
-    /** Stops the commands. The run stays pending. */
+    /** Stops the commands. The run stays pending, unless the job has {@code onInterrupt: fail}. */
     void interrupt() {
         stop(RunOutcome.INTERRUPTED);
         work.limitStopTime();
@@ -337,8 +341,8 @@ final class Run implements Lease.Listener {
     }
 
     /**
-     * Records that the run has saved its progress, and stops the run if a deployment is waiting. If no store responds,
-     * the run continues.
+     * Records in the ledger that the run has saved its progress, and stops the run if a deployment is waiting. The run
+     * continues if no store responds, or if a run of another job is waiting for it.
      */
     private Future<Void> progressSaved() {
         if (stopping()) {
@@ -366,7 +370,7 @@ final class Run implements Lease.Listener {
         worked = age();
         result = Optional.of(RunResult.of(ending.exitCode()));
         if (awaitsReport && ending.exitCode() <= RunResult.SIGNAL_EXIT_BASE) {
-            work.markCutOff(); // A wrapper script has hidden how the process ended.
+            work.markCutOff(); // The final report is missing, so a wrapper script may have hidden a kill.
         }
         if (ending.killedChildren()) {
             output.log(Level.WARN).log(ending.killedChildrenWarning());
@@ -383,7 +387,7 @@ final class Run implements Lease.Listener {
                     .compose(next -> afterStatements(next, ending.exitCode()))
                     .map(Optional::of);
         }
-        if (stopOutcome == null) { // no stop was requested and the lease is intact, so the guard was killed
+        if (stopOutcome == null) { // No stop was requested and the lease is intact, so the guard was killed.
             countsAsCrash = true;
             stopOutcome = RunOutcome.INTERRUPTED;
         }
@@ -402,7 +406,7 @@ final class Run implements Lease.Listener {
 
     /**
      * Returns the next step once the database statements of a killed command have ended, so that they cannot overlap
-     * it. If their end cannot be confirmed, the run fails instead.
+     * that step. If their end cannot be confirmed, the run fails instead.
      */
     private Future<RunPlan.Next> afterStatements(RunPlan.Next next, int exitCode) {
         if (next instanceof RunPlan.Next.Done) {
@@ -415,7 +419,8 @@ final class Run implements Lease.Listener {
     @Override
     public Runnable renewing(String store) {
         Promise<Void> answered = Promise.promise();
-        // The meter may belong to the embedding application, and an exception in it must not stop the renewals.
+        // The metrics registry may belong to the embedding application, and an exception in it must not stop the
+        // renewals.
         Future.succeededFuture(store)
                 .map(resources.heartbeats())
                 .compose(measurement -> answered.future().andThen(reply -> measurement.run()))
@@ -463,8 +468,8 @@ final class Run implements Lease.Listener {
     }
 
     /**
-     * Clears {@link #countsAsCrash} if the node is stopping. A guard that is stopped together with its node has not
-     * failed, so the handoff does not count toward the attempt limit.
+     * Clears {@link #countsAsCrash} if the node is stopping, because a guard that is stopped together with its node has
+     * not failed.
      */
     private Future<Void> excuseGuardIfNodeStops() {
         if (!countsAsCrash) {
@@ -474,7 +479,10 @@ final class Run implements Lease.Listener {
         return waitFor(waitLimit).andThen(waited -> countsAsCrash = !nodeIsStopping.getAsBoolean());
     }
 
-    /** Handles every failure: a command that cannot start, an unconfirmed exit, and an exception in any step. */
+    /**
+     * Cleans up after any failure: a command that cannot start, processes whose exit cannot be confirmed, or an
+     * exception in any step.
+     */
     private Future<Void> fail(Throwable cause) {
         timeout.cancel();
         if (cause instanceof UnprovenEndException) {
@@ -516,8 +524,8 @@ final class Run implements Lease.Listener {
     }
 
     /**
-     * Runs a step that only describes the run. An {@code Error} in the step is logged and yields an empty result, so
-     * that the run's result is still stored.
+     * Runs a step that only collects information about the run, such as its output. An {@code Error} in the step is
+     * logged and yields an empty result, so that the run's result is still stored.
      */
     private <T> Optional<T> unlessError(Supplier<Optional<T>> step) {
         try {
@@ -559,8 +567,8 @@ final class Run implements Lease.Listener {
     }
 
     /**
-     * Whether the plan may reset the state that a stopped command has left. After a crash, the reset is left to the
-     * next run, because resetting now could repeat the crash at once. Called on any thread.
+     * Whether the plan may reset the state that a stopped command has left. False if the command crashed by itself: the
+     * reset is then left to the next run, because resetting now could repeat the crash at once. Called on any thread.
      */
     private Future<Boolean> mayCleanUp() {
         return host.onContext(Future.succeededFuture())

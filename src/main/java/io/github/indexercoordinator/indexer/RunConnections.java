@@ -20,9 +20,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records a command's database connections, so that its statements can be killed after it has exited. The connections
- * are scanned before the node signals the command. They are also scanned at each renewal, because the guard may kill
- * the command while the node is frozen. Does nothing without a database. Used from the job's context.
+ * Records a command's database connections, so that its statements can be killed after it has exited. A <em>scan</em>
+ * lists the command's TCP connections, and <em>identification</em> finds their sessions in the database.
+ *
+ * <p>The connections are scanned before the node signals the command. They are also scanned at each renewal, because
+ * the guard may kill the command while the node is frozen. Does nothing without a database. Used from the job's
+ * context.
  */
 public final class RunConnections {
     private static final Logger LOG = LoggerFactory.getLogger(RunConnections.class);
@@ -35,7 +38,10 @@ public final class RunConnections {
     /** The identified sessions, in the order in which they were last seen. The list is replaced on each change. */
     private volatile List<Session> sessions = List.of();
 
-    /** The connections for which identification last completed. A scan that finds the same ones does not repeat it. */
+    /**
+     * The connections that were last looked up in the database. A scan that finds the same ones does not repeat the
+     * lookup.
+     */
     private volatile Set<TcpConnection> lastExamined = Set.of();
 
     private volatile boolean cutOff;
@@ -55,8 +61,10 @@ public final class RunConnections {
     }
 
     /**
+     * The result of a scan.
+     *
      * @param open the connections to the database
-     * @param complete whether all other connections are known to lead elsewhere
+     * @param complete whether all other connections are known not to lead to the database
      */
     private record Scan(Set<TcpConnection> open, boolean complete) {}
 
@@ -117,7 +125,7 @@ public final class RunConnections {
                         scanned.tryComplete(found.complete());
                     });
         } catch (RuntimeException | Error noThread) {
-            scanned.tryComplete(false); // stopping the command matters more
+            scanned.tryComplete(false); // The command must be stopped even without a scan.
         }
         return scanned.future()
                 .andThen(complete -> {
@@ -135,13 +143,13 @@ public final class RunConnections {
 
     /** Declares that a process was cut off, and that its job is configured to connect through a Unix socket. */
     void markCutOffOverSocket() {
-        // The job's own variables may have selected TCP instead.
+        // If a TCP connection was seen, the job's environment has selected TCP instead of the socket.
         if (database.isPresent() && unidentified.isEmpty() && sessions.isEmpty()) {
             hidden = true;
         }
     }
 
-    /** Whether a process may have left a session on a Unix socket. */
+    /** Whether a process may have left a session on a Unix socket, which the node cannot see. */
     boolean areHidden() {
         return hidden;
     }

@@ -106,7 +106,7 @@ public final class RunEvents implements LockTerms.EventFactory {
                 waited);
     }
 
-    /** @param since the first completed run with at least this fencing token answers the trigger */
+    /** @param since the trigger stays pending until a run with at least this fencing token has completed */
     CoordinatorEvent queued(Trigger trigger, QueueReason reason, long since, Optional<Holder> holder) {
         return new CoordinatorEvent.Queued(
                 indexer,

@@ -53,8 +53,9 @@ final class RunOutput implements OutputLines.Receiver, HandlerOutput {
     public void accept(String line) {
         int report = line.indexOf(RunPlan.CONTROL_PREFIX);
         if (report >= 0) {
-            // Text before a report is a wrapper's prefix or an unfinished line, and is kept as output. The frequent
-            // "running" reports follow a complete line, so the text before them is dropped.
+            // A report is a message from the command to its RunPlan. Text before it on the same line is a wrapper
+            // script's prefix or an unfinished line, and is kept as output. Text before the frequent "running" reports
+            // can only be a prefix, and is dropped.
             if (report > 0 && !line.contains(RunPlan.RUNNING)) {
                 accept(line.substring(0, report));
             }
@@ -146,8 +147,9 @@ final class RunOutput implements OutputLines.Receiver, HandlerOutput {
     }
 
     /**
-     * Returns the error line of the output, or else its last line. The text is blank if no output may leave this node.
-     * Empty if the command has printed only blank lines.
+     * Returns the line to show for {@code warnOnOutput}: the error line of the output, or else its last line. The line
+     * is an empty string if no output may leave this node. The result is absent if the command has printed only blank
+     * lines.
      */
     Optional<String> notableLine() {
         return lastLine.isEmpty()

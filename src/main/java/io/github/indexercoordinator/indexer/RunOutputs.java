@@ -153,7 +153,8 @@ public final class RunOutputs {
             }
         }
         if (ended.size() > Limits.OUTPUTS) {
-            // Runs of the changelog watcher are evicted first if they use more than a quarter of the space.
+            // Runs that Magento's changelogs triggered are frequent, so they are evicted first if they exceed a quarter
+            // of the limit.
             String oldest = (frequent.size() > Limits.OUTPUTS / 4 ? frequent : ended)
                     .iterator()
                     .next();
@@ -163,7 +164,7 @@ public final class RunOutputs {
         }
     }
 
-    /** Keeps the masked exception of a Java job for the log entry about the end of its run. */
+    /** Keeps the masked exception of a job's Java handler for the log entry about the end of its run. */
     synchronized void setFailure(String runId, Throwable failure) {
         Optional.ofNullable(outputs.get(runId)).ifPresent(output -> output.failure = Optional.of(failure));
     }

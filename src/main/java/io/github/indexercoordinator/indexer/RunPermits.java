@@ -43,8 +43,10 @@ public final class RunPermits {
     }
 
     /**
-     * Returns how long the job should wait, given the number of other jobs that have a permit. If the wait is zero, the
-     * job acquires a free permit in the same step, so that jobs which are due together count each other.
+     * Returns how long the job should wait before it starts a run. If the wait is zero, the job atomically acquires a
+     * permit if one is free, so that the next job that is due at the same time sees the higher count.
+     *
+     * @param delay computes the wait from the number of other jobs that have a permit
      */
     synchronized Duration acquireUnlessDelayed(String job, IntFunction<Duration> delay) {
         Duration wait = delay.apply(holders.size() - (holders.contains(job) ? 1 : 0));

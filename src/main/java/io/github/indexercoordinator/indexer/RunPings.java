@@ -1,7 +1,7 @@
 package io.github.indexercoordinator.indexer;
 
 /**
- * Calls a job's {@code ping} URL, if it has one, for a run whose events no job worker publishes, such as an
+ * Calls a job's {@code ping} URL, if it has one, for a run that no {@link JobWorker} executes, such as an
  * {@code exec --slot}. Thread-safe.
  */
 public interface RunPings {

@@ -9,13 +9,13 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * Chooses the commands of one run, which execute in sequence under its lease, each under the guard. Methods may be
- * called, and futures may complete, on any thread. The futures never fail.
+ * Chooses the commands of one run. They execute in sequence under the run's lease, each under the guard. A command can
+ * send <em>reports</em> to its plan by printing lines with the {@link #CONTROL_PREFIX}.
+ *
+ * <p>Methods may be called, and futures may complete, on any thread. The futures never fail.
  */
 public interface RunPlan {
-    /**
-     * The prefix of a report that a command prints for its plan. The rest of that line is not part of the run's output.
-     */
+    /** The prefix of a report. The line from this prefix on is not part of the run's output. */
     String CONTROL_PREFIX = "[indexer-coordinator-pass:";
 
     /**
@@ -57,10 +57,10 @@ public interface RunPlan {
 
     /**
      * Resets the state that the last command has left because it was stopped or killed, and returns the repaired
-     * Magento indexers. The run waits only briefly for this.
+     * Magento indexers. The run waits only briefly for the result.
      *
-     * @param mayWrite call it just before each write; true if the run was stopped, its processes and statements have
-     *     ended, and it still holds its lock
+     * @param mayWrite must be checked just before each write; true if the run was stopped, its processes and statements
+     *     have ended, and it still holds its lock
      */
     default Future<List<String>> cleanUp(Supplier<Future<Boolean>> mayWrite) {
         return Future.succeededFuture(List.of());
@@ -96,10 +96,11 @@ public interface RunPlan {
         }
 
         /**
-         * Repairs what a killed command has left, once its statements have ended, and returns the next step.
+         * Repairs the state that a killed command has left, once its database statements have ended.
          *
-         * @param action receives a function that masks the run's secrets in a text
-         * @param failure the run's result if those statements may still be running
+         * @param action performs the repair and returns the next step; its argument masks the run's secrets in a text
+         * @param failure the run's result if the statements may still be running, in which case the action is not
+         *     called
          */
         record Repair(Function<UnaryOperator<String>, Future<Next>> action, RunResult failure) implements Next {}
 

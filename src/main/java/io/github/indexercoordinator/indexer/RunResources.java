@@ -59,7 +59,7 @@ public record RunResources(
         RunTracker tracker,
         JobPeers peers,
         BooleanSupplier hostIsClosing) {
-    /** Which jobs this node may run. */
+    /** Returns this node's name and handlers, which determine the jobs that it may run. */
     NodeProfile profile() {
         return HandlerHost.profile(node, launcher);
     }

@@ -74,7 +74,9 @@ public record RunResult(
                 .orElse(error);
     }
 
-    /** Returns a failure even for exit code 0, which may come from a wrapper script. */
+    /**
+     * Returns a failure with this exit code, even if it is 0, because a wrapper script may have hidden the real code.
+     */
     static RunResult failed(int exitCode) {
         return of(exitCode, List.of());
     }
@@ -94,8 +96,8 @@ public record RunResult(
     }
 
     /**
-     * Masks the secrets in the error. The detail is not masked: it is a fixed text that nodes compare, so a password
-     * such as "magento" must not change it.
+     * Masks the secrets in the error. The detail is not masked: it is a fixed text that nodes compare, and masking
+     * would change it if a password were a word such as "magento".
      */
     RunResult masked(UnaryOperator<String> mask) {
         return new RunResult(exitCode, succeeded, detail, repaired, error.map(mask), deferred);

@@ -5,8 +5,10 @@ import io.github.indexercoordinator.lock.LastRun;
 /**
  * Describes a run that is about to start.
  *
+ * @param indexer the job's name
  * @param previousRun the job's previous run
- * @param onlyInvalid whether the run rebuilds the invalid Magento indexes of its group, instead of the job's own
+ * @param onlyInvalid whether the run rebuilds only the invalid Magento indexes of the job's group, instead of the
+ *     indexes that the job names
  */
 public record RunStart(String indexer, LastRun run, LastRun previousRun, boolean onlyInvalid) {
     /** Returns the run's id, such as {@code 0123456789abcdef}. */

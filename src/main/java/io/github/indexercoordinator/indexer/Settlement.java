@@ -17,7 +17,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * The ledger changes that follow from the end of a run. They are stored in the write that releases the lock, so that a
- * crash cannot store a result without its retry or its dependents.
+ * crash cannot store a result but lose the retry or the dependent runs that it causes.
  *
  * @param change applies the changes to a ledger; idempotent
  * @param retryIn the delay before the retry, if one follows
@@ -42,7 +42,11 @@ record Settlement(UnaryOperator<Ledger> change, Optional<Duration> retryIn, bool
         return new Settlement(ledger -> settle(ledger, run));
     }
 
-    /** @param now µs since 1970, by the stores' clock */
+    /**
+     * Completes a failed run, and plans a retry if the job has one left.
+     *
+     * @param now µs since 1970, by the stores' clock
+     */
     static Settlement ofFailure(LastRun run, List<Duration> delays, Ledger known, long now) {
         return Retry.plan(known, run, delays, now)
                 .map(retry -> new Settlement(

@@ -21,7 +21,7 @@ final class StarvationGuard {
     private final Reservation reservation;
     private final Timers timers;
 
-    /** When the job started to wait, by the stores' clock, as read at the last refusal. */
+    /** When the job started to wait, by the stores' clock, as read when it last found a group taken. */
     private Optional<Instant> waitingSince = Optional.empty();
 
     /** The timer that frees the current reservation on this node. */
@@ -54,18 +54,18 @@ final class StarvationGuard {
     }
 
     /**
-     * Writes the reservation. This is repeated at each refusal, because another job may have held the reservation
-     * before.
+     * Writes the reservation. This is repeated each time that the job finds a group taken, because an earlier write may
+     * have failed while another job held the reservation.
      */
     private void reserve(Duration left) {
         var unused = reservation.hold(left);
         if (expiry == null) {
-            // The reservation expires by itself, but its GET_LOCK in MySQL does not.
+            // The stored reservation expires by itself, but the GET_LOCK that accompanies it in MySQL must be released.
             expiry = timers.after(left, this::free);
         }
     }
 
-    /** Ends the reservation, which any node may have made. */
+    /** Ends the reservation, whichever node made it, because the job has acquired its locks. */
     void onGranted(Instant now) {
         if (!starvedFor(now).isNegative()) {
             free();

@@ -20,12 +20,12 @@ import org.slf4j.spi.LoggingEventBuilder;
 /**
  * Kills the database sessions of a run whose processes have exited, and waits until they are gone, the lease has ended
  * or an operator has freed the lock. The lease is renewed only while the database's last response shows a session in
- * table maintenance, which cannot be interrupted.
+ * table maintenance, because killing that session could damage the table.
  *
- * <p>Statements are left running if they cannot be identified or killed, if they may outlast the lease, or if this
- * process must exit. The wait then ends at once, so that the run's result is stored, and the locks are left to expire.
- * In every case, attempts to kill the remaining sessions continue in the background unless they are known to be futile.
- * Use it from the host's context.
+ * <p>Statements are left running if they cannot be identified or killed, if they may outlast the lease, or if this JVM
+ * must exit. The wait then ends at once, so that the run's result is stored, and the locks are left to expire. However
+ * the wait ends, attempts to kill the remaining sessions continue in the background unless they are known to be futile.
+ * Use it from the context of its {@link WorkHost}.
  */
 final class StatementWait {
     private static final Logger LOG = LoggerFactory.getLogger(StatementWait.class);
@@ -59,7 +59,8 @@ final class StatementWait {
     }
 
     /**
-     * Completes when {@link Lease#release} may be called. Makes one attempt even if the lease has ended. Never fails.
+     * Starts the wait, and completes when {@link Lease#release} may be called. Makes one attempt to kill the sessions
+     * even if the lease has ended. Never fails.
      */
     Future<Void> start() {
         poll();

@@ -22,7 +22,8 @@ final class TriggerReplies {
 
     /**
      * @param events supplies the event factory for the job's current settings
-     * @param coveredBy the holder whose run covered a trigger in an earlier attempt to decide it
+     * @param coveredBy given a trigger, returns the holder whose run made it unnecessary when a node first tried to
+     *     decide it
      */
     TriggerReplies(
             RunResources resources, Supplier<RunEvents> events, Function<TriggerRequest, Optional<Holder>> coveredBy) {
@@ -45,7 +46,7 @@ final class TriggerReplies {
 
     /**
      * Returns the reply for a skipped trigger. A trigger that arrived during a run is reported as {@code held}, not as
-     * {@code duplicate}, even if that run has ended during the race.
+     * {@code duplicate}, even if that run ended before the trigger was decided.
      */
     JsonObject skipped(Trigger trigger, TriggerRequest request, Kind decision, Optional<Holder> holder) {
         if (decision == Kind.SETTLED) {
@@ -70,7 +71,9 @@ final class TriggerReplies {
         return skip(trigger, SkipReason.UNAVAILABLE, Optional.empty(), Optional.of(waited));
     }
 
-    /** Skips a trigger without a race, for example because the job is disabled or the node is stopping. */
+    /**
+     * Skips a trigger without reading the lock stores, for example because the job is disabled or the node is stopping.
+     */
     void reject(Trigger trigger, SkipReason reason, Consumer<JsonObject> reply) {
         reply.accept(skip(trigger, reason, Optional.empty(), Optional.empty()));
     }
@@ -78,8 +81,8 @@ final class TriggerReplies {
     private JsonObject skip(Trigger trigger, SkipReason reason, Optional<Holder> holder, Optional<Duration> waited) {
         CoordinatorEvent skipped = events.get().skipped(trigger, reason, holder, waited);
         if (trigger.followUp().isPresent()) {
-            // A skipped follow-up is not published, because no run is lost: either another node's copy was accepted, or
-            // the follow-up is sent again.
+            // The skip of a retry, catch-up or dependent run is not published, because no run is lost: either the same
+            // trigger from another node was accepted, or the trigger is sent again.
             return resources.json().write(skipped);
         }
         return publish(skipped);

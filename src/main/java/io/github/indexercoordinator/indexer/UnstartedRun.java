@@ -11,12 +11,15 @@ import io.vertx.core.Future;
 import java.time.Duration;
 
 /**
- * Releases a grant for which no {@link Run} could be created. It avoids the helper classes of {@code Run}, because one
- * of them may have caused the failure.
+ * Releases the locks that were granted for a run if creating its {@link Run} has thrown. It avoids the helper classes
+ * of {@code Run}, because one of them may have caused the failure.
  */
 record UnstartedRun(Grant grant, LockTerms terms, RunEvents events) implements Lease.Listener {
 
-    /** Releases the locks and leaves the run pending for any node. The run counts toward the attempt limit. */
+    /**
+     * Releases the locks and leaves the run pending for any node. The run counts toward the limit of three crashed
+     * attempts.
+     */
     Future<?> release(LedgerMemory memory, RunResources resources, Timers timers) {
         LastRun ended = grant.run()
                 .execEnded(RunOutcome.INTERRUPTED, resources.wallClock().millis());

@@ -10,11 +10,15 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Triggers a job once for each success of a job, or change of an index, in its {@code after} list. */
+/**
+ * Triggers a job after the latest success of a job, or change of a Magento index, in its {@code after} list. The job
+ * that succeeded or changed the index is the <em>upstream</em> job, and the triggered one is its <em>dependent</em>.
+ */
 final class AfterRule {
     /**
-     * An older success triggers nothing. The limit exceeds the longest pause. It is shorter than the time for which
-     * Redis keeps the dependent's ledger, which records that the success has already caused a run.
+     * An older success triggers nothing. The limit exceeds the longest time for which a job can be paused. It must be
+     * shorter than the time for which Redis keeps the dependent's ledger, because only that ledger records that the
+     * success has already caused a run.
      */
     private static final Duration MAX_AGE = Duration.ofDays(14);
 

@@ -9,7 +9,8 @@ import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 
 /**
- * Records since when a job's schedule has been in force. Earlier slots are never caught up.
+ * The ledger field that records since when a job's schedule has been in force. Slots before that time are never caught
+ * up, so that changing the schedule or resuming the job does not start a run.
  *
  * @param schedule a hash of the expression and its time zone; empty if catch-up is off
  * @param pauseNumber the sequence number of the job's last pause or resume when the baseline was recorded
@@ -24,8 +25,8 @@ record CatchUpBaseline(String schedule, long pauseNumber, Instant since) {
     }
 
     /**
-     * Returns this baseline if it still applies. After a change of the schedule or a resume, returns a baseline that
-     * starts then.
+     * Returns this baseline if it still applies. If the schedule has changed, returns one that starts now. If the job
+     * was resumed, returns one that starts at the resume.
      */
     CatchUpBaseline updatedFor(Timetable current, Pause pause, Instant now) {
         String hash =
@@ -36,7 +37,7 @@ record CatchUpBaseline(String schedule, long pauseNumber, Instant since) {
         if (pause.untilMicros() != 0 || pause.number() <= pauseNumber) {
             return this;
         }
-        // Version 0.1 does not record when it resumed a job, so any earlier slot may have been paused.
+        // Version 0.1 does not record when it resumed a job, so any slot before now may have fallen into the pause.
         Instant resumed = pause.sinceMillis() == 0 ? now : Instant.ofEpochMilli(pause.sinceMillis());
         return new CatchUpBaseline(hash, pause.number(), resumed.isAfter(since) ? resumed : since);
     }

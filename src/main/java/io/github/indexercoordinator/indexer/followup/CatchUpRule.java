@@ -13,7 +13,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Triggers the newest slot of one job's schedule if no node handled it. Not thread-safe. */
+/**
+ * Implements {@code catchUp} for one job: triggers the newest slot of its schedule if no node handled that slot, for
+ * example because all were down. Not thread-safe.
+ */
 final class CatchUpRule {
     /**
      * How long a slot is left to the regular schedule before it is caught up. Both use the same trigger id, so
@@ -42,7 +45,7 @@ final class CatchUpRule {
                 .map(schedule -> new CatchUpRule(schedule, window));
     }
 
-    /** The baseline that the ledger should hold. */
+    /** Returns the baseline that the ledger should hold: the time before which no slot is caught up. */
     CatchUpBaseline baseline(Ledger ledger, Instant now) {
         return CatchUpBaseline.in(ledger).updatedFor(schedule, ledger.pause(), now);
     }

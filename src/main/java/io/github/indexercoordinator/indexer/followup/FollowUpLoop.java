@@ -38,12 +38,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Polls the ledgers of jobs that have follow-ups (retries, catch-ups or dependent runs), and sends the triggers that
- * are due. Events only make a check happen earlier, and a trigger that was not accepted is sent again. Used from one
- * context.
+ * Polls the ledgers of jobs that have <em>follow-ups</em> (retries, catch-ups or dependent runs), and sends the
+ * triggers that are due. Events only make a check happen earlier, and a trigger that was not accepted is sent again. A
+ * check also updates the job's {@link CatchUpBaseline} and {@link DisabledMark}. Used from one context.
  *
- * <p>All jobs that are due are read together. A check always refreshes the {@link LedgerCache}, because the age of a
- * cached entry would add to the delay of a follow-up.
+ * <p>All jobs that are due for a check are read together. A check always refreshes the {@link LedgerCache}, because the
+ * age of a cached entry would add to the delay of a follow-up.
  */
 public final class FollowUpLoop {
     private static final Logger LOG = LoggerFactory.getLogger(FollowUpLoop.class);
@@ -136,8 +136,8 @@ public final class FollowUpLoop {
 
     /** Checks the jobs for which a finished run may have made a follow-up due. */
     public void onReleased(Released run) {
-        // A scheduled run that changes no index can still complete the updates of earlier runs, so its list of changed
-        // indexes is not used here.
+        // A run that changes no index can still purge the page cache for the updates of earlier runs, which makes their
+        // dependent jobs due. The event's list of changed indexes is therefore not used here.
         boolean mayHaveIndexed = indexJobs.contains(run.indexerId())
                 && TriggerOrigin.of(run.run().source()) != TriggerOrigin.CHANGELOG;
         jobs.forEach((id, job) -> {
@@ -193,7 +193,10 @@ public final class FollowUpLoop {
         return job.indexes().isEmpty() ? Set.of() : indexJobs;
     }
 
-    /** Sends all triggers first. Baselines are then written one at a time, to bound the load on the stores. */
+    /**
+     * Checks these jobs. All triggers are sent first. The ledger fields are then written for one job at a time, to
+     * bound the load on the stores.
+     */
     private Future<?> checkAll(List<String> ids, Map<String, Entry> entries) {
         Instant now = wallClock.instant();
         List<LockStatus> statuses = new ArrayList<>();
@@ -224,8 +227,8 @@ public final class FollowUpLoop {
             return;
         }
         Optional<RetryRule.Planned> retry = RetryRule.next(status, node.name());
-        // A disabled job stays polled: a store can lose its DisabledMark, and a node with an outdated configuration can
-        // overwrite the mark.
+        // A job that is or was disabled stays polled, because a store can lose its DisabledMark, and a node with an
+        // outdated configuration can overwrite the mark.
         boolean marked = !job.policy().enabled()
                 || status.ledger().get(DisabledMark.FIELD).isPresent();
         if (job.polled() || retry.isPresent() || marked) {

@@ -25,7 +25,10 @@ import org.slf4j.LoggerFactory;
 public final class FollowUpVerticle extends VerticleBase {
     private static final Logger LOG = LoggerFactory.getLogger(FollowUpVerticle.class);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
-    /** Must be shorter than {@link HeadStart#AFTER_FAILURE}. */
+    /**
+     * Must be shorter than {@link HeadStart#AFTER_FAILURE}, so that other nodes find a retry before the node on which
+     * the job failed sends it.
+     */
     private static final Duration POLL_INTERVAL_WITHOUT_EVENTS = Duration.ofSeconds(1);
 
     private final NodeProfile node;

@@ -14,9 +14,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Finds the runs that other nodes have stored for this node, when no events announce them. It reads in one batch the
- * ledgers of all jobs that are restricted to some nodes, and wakes the workers that can start a run. Used from one
- * context.
+ * Finds the pending runs that other nodes have stored because they may not run the job themselves. It is needed without
+ * Redis, where no events announce these runs. It reads in one batch the ledgers of the jobs that this node may run but
+ * some nodes may not, and wakes the workers that can start a run. Used from one context.
  */
 public final class PendingRunWatch {
     /** Leaves time for the worker's own poll, so that a run starts within three seconds. */

@@ -9,7 +9,10 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
-/** Decides when this node sends a stored retry. */
+/**
+ * Decides when this node sends the trigger for a retry that is stored in the job's ledger. The node on which the job
+ * failed waits longer, so that another node gets the retry first.
+ */
 final class RetryRule {
     private RetryRule() {}
 
