@@ -11,11 +11,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Repeats a tick until it is cancelled, and continues after a tick that throws or fails. Ticks never overlap: the
- * interval starts when a tick has completed.
+ * Repeats an action, the <em>tick</em>, until it is cancelled, and continues after a tick that throws or fails. Ticks
+ * never overlap: the interval starts when a tick has completed.
  *
- * <p>A failure is logged as an error, once until a tick succeeds again. A tick therefore handles the failures that it
- * expects, such as an unreachable store.
+ * <p>The first of consecutive failures is logged as an error, and the others at debug level. A tick should therefore
+ * handle the failures that it expects, such as an unreachable store.
  *
  * <p>The first tick runs on the context that starts the timer, and each later one on the context where the previous
  * tick completed. Undeploying a verticle cancels only a timer that is waiting, so cancel a timer with asynchronous
@@ -73,7 +73,7 @@ public final class RepeatingTimer {
     /**
      * Runs the next tick in this call, unless one is in progress.
      *
-     * @return succeeds when that tick has completed, even if it has failed
+     * @return succeeds when the new tick has completed, even if it has failed, or at once if a tick was in progress
      */
     @CanIgnoreReturnValue
     public Future<Void> startNow() {
