@@ -15,8 +15,8 @@ public interface CallGrace {
     CallGrace NONE = (job, age) -> Optional.empty();
 
     /**
-     * Returns the slot, with its grace period, for a call that was made {@code age} ago. Empty if the call does not
-     * wait.
+     * Returns the time of a call that was made {@code age} ago, and how long after that time the call waits for the
+     * lock stores. Empty if the call does not wait.
      */
     Optional<ScheduledSlot> slotOf(String job, Duration age);
 

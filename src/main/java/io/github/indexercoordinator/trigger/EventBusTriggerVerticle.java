@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 public final class EventBusTriggerVerticle extends VerticleBase {
     public static final String ADDRESS = "indexer.trigger";
 
-    /** Unlike {@link #ADDRESS}, it is reachable from every member of a Vert.x cluster. */
+    /**
+     * The address that is reachable from every member of a Vert.x cluster. {@link #ADDRESS} is local to this node's
+     * {@code Vertx}.
+     */
     static final String FLEET_ADDRESS = "indexer.fleet.trigger";
 
     private static final String SOURCE = "eventbus";

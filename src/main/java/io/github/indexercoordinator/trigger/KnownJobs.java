@@ -15,7 +15,10 @@ import java.util.function.Supplier;
 public final class KnownJobs {
     /** A longer name gets no suggestion. */
     private static final int MAX_COMPARED_LENGTH = 64;
-    /** Released versions of the trigger command match this text in rejections. */
+    /**
+     * The start of the error for an unknown job. Do not change it: published versions of the {@code trigger} command
+     * search rejections for this text.
+     */
     static final String UNKNOWN = "unknown indexer \"";
 
     private final Supplier<Set<String>> ids;
@@ -45,7 +48,7 @@ public final class KnownJobs {
         return UNKNOWN + quotedWithHint(name).substring(1);
     }
 
-    /** An unknown name, with a suggestion if a job has a similar one. */
+    /** Returns an unknown name in quotes, followed by a suggestion if a job has a similar name. */
     public String quotedWithHint(String name) {
         return '"'
                 + PrintableText.excerpt(name)

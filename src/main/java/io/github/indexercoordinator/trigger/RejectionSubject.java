@@ -13,7 +13,10 @@ import java.util.regex.Pattern;
 public record RejectionSubject(Optional<String> triggerId, Optional<String> unknownJob) {
     private static final Pattern UNKNOWN_JOB = Pattern.compile("^" + KnownJobs.UNKNOWN + "([^\"]*)\"");
 
-    /** Older nodes reject a future slot without a trigger id, but quote it in the error. */
+    /**
+     * Finds the trigger id in the error for a slot that is in the future. Older nodes omit the {@code triggerId} field
+     * from that rejection.
+     */
     private static final Pattern QUOTED_SLOT = Pattern.compile(", ([^,]+),");
 
     public static RejectionSubject decode(TriggerRejected event) {

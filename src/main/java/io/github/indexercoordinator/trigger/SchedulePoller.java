@@ -15,9 +15,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Sends a trigger for each schedule slot that becomes due. Every node does so with the same trigger id, so each slot
- * causes one run on any node that is up. For a slot on a whole minute, the id is the one that {@code trigger --slot}
- * uses. Not thread-safe.
+ * Sends a trigger for each schedule slot that becomes due. Every node sends it with the same trigger id, so a slot
+ * causes one run in the fleet, whichever nodes are up. For a slot on a whole minute, the id is the one that
+ * {@code trigger --slot} uses. Not thread-safe.
  */
 public final class SchedulePoller {
     /** The source of a scheduled run. */
@@ -46,7 +46,10 @@ public final class SchedulePoller {
         watches.forEach((job, watch) -> watch.poll(now).ifPresent(observation -> act(job, observation)));
     }
 
-    /** A new or changed schedule is watched from the previous poll, so no slot falls between two configurations. */
+    /**
+     * Updates the watched schedules after a reload. A new or changed schedule is watched from the time of the previous
+     * poll, so that no slot is lost between two configurations.
+     */
     private void updateWatches() {
         Map<ScheduledJob, SlotWatch> current = new LinkedHashMap<>();
         for (IndexerSettings settings : live.jobs().values()) {

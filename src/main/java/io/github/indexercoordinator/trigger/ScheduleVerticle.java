@@ -32,7 +32,8 @@ public final class ScheduleVerticle extends VerticleBase {
     /**
      * Creates the source of triggers for the jobs that have a schedule.
      *
-     * @param outdated whether the slots of a job are skipped, because a newer node has changed or removed its schedule
+     * @param outdated given a job's name, whether this node must ignore its slots, because this node is shutting down
+     *     and its replacement has changed or removed the job's schedule
      */
     public ScheduleVerticle(
             LiveConfiguration live,

@@ -8,7 +8,8 @@ import java.time.Instant;
  * The time at which a job's schedule, or a crontab line with {@code trigger --slot}, has requested a run.
  *
  * @param grace how long after that time the trigger still waits for the lock stores
- * @param isCall whether the request comes from {@code trigger --slot}, which repeats it until it is decided
+ * @param isCall whether the request comes from the command {@code trigger --slot}, which resends it until a node has
+ *     decided
  */
 public record ScheduledSlot(Instant at, Duration grace, boolean isCall) {
     static ScheduledSlot fromJson(JsonObject json) {

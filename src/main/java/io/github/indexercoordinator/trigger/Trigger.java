@@ -10,9 +10,10 @@ import java.util.Optional;
  * A request for a run of one job. Immutable.
  *
  * @param job the name of a configured job
- * @param id 1 to 128 printable ASCII characters. Triggers with the same id cause one run, even if they arrive on
- *     different nodes.
- * @param source {@code redis}, {@code eventbus}, {@code http}, or a text that the sender chose
+ * @param id 1 to 128 printable ASCII characters. Triggers with the same id cause one run for as long as the id is
+ *     remembered, even if they arrive on different nodes.
+ * @param source the origin to show in events, such as {@code redis}, {@code http}, {@code schedule} or a text that the
+ *     sender chose
  * @param broadcast whether every node receives the same trigger
  * @param followUp present for a retry, a catch-up or a dependent run, which nodes derive from stored state
  * @param slot present if the trigger comes from the job's schedule or from {@code trigger --slot}, and can therefore
@@ -53,7 +54,7 @@ public record Trigger(
                 Optional.of(slot));
     }
 
-    /** Creates a trigger that this node sends itself. The origin determines how the run is handled. */
+    /** Creates a trigger that this node sends to itself. The origin determines how the run is handled. */
     public static Trigger from(TriggerOrigin origin, String job, String id) {
         return new Trigger(job, Optional.of(id), origin.source());
     }
@@ -92,7 +93,7 @@ public record Trigger(
         return broadcast ? json.put("broadcast", true) : json;
     }
 
-    /** Whether it is a call of {@code trigger --slot} that may wait for the lock stores. */
+    /** Whether this trigger is a call of {@code trigger --slot} that may wait for the lock stores. */
     public boolean isSlotCall() {
         return slot.filter(ScheduledSlot::isCall).isPresent();
     }

@@ -11,14 +11,17 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Interprets a node's reply to a trigger. All transports share its rule for which replies count as success. */
+/**
+ * Interprets a node's reply to a trigger, which is called its <em>decision</em>. The rule for which decisions count as
+ * success is the same however the trigger was sent.
+ */
 public final class TriggerDecisions {
     /** The field that says for how many more milliseconds a slot waits for a lock store. */
     public static final String REMAINING_WAIT_MS = "remainingWaitMs";
 
     private TriggerDecisions() {}
 
-    /** Whether the answer confirms that a run was started, queued or deliberately skipped. */
+    /** Whether the decision confirms that a run was started or queued, or that the trigger was deliberately skipped. */
     public static boolean confirms(JsonObject decision) {
         return EventReader.read(decision)
                 .filter(published -> confirms(published.event()))
@@ -49,7 +52,7 @@ public final class TriggerDecisions {
                 .put(REMAINING_WAIT_MS, remaining.toMillis());
     }
 
-    /** How much longer the trigger waits for a lock store; empty unless the answer is {@link #waiting}. */
+    /** Returns how much longer the trigger waits for a lock store; empty unless the reply is {@link #waiting}. */
     public static Optional<Duration> remainingWait(JsonObject answer) {
         return Optional.ofNullable(answer.getLong(REMAINING_WAIT_MS)).map(Duration::ofMillis);
     }

@@ -22,8 +22,9 @@ public record TriggerIntake(TriggerRouter router, RejectionPublisher rejections,
      * Submits a message's triggers and collects the replies. Never fails.
      *
      * @param source the source to report in rejections
-     * @return one event as JSON for each trigger, followed by one for each rejection. A trigger that got no decision
-     *     has {@code {indexer, error}} instead.
+     * @return the reply of {@link TriggerRouter#route} for each trigger, followed by a {@code trigger-rejected} event
+     *     for each rejection. A trigger that got no decision has {@code {indexer, error}} instead, or a
+     *     {@code trigger-rejected} event if the node is overloaded.
      */
     public Future<List<JsonObject>> submit(ParsedTriggers message, String source) {
         List<Future<JsonObject>> decisions = Stream.concat(

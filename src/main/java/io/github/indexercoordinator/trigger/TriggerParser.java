@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class TriggerParser {
-    /** The JSON field with which {@code reindex} asks for {@link TriggerOrigin#REINDEX_REQUIRED}. */
+    /**
+     * The JSON field with which the {@code reindex} command asks to rebuild only invalid Magento indexes; see
+     * {@link TriggerOrigin#REINDEX_REQUIRED}.
+     */
     public static final String ONLY_INVALID = "onlyInvalid";
 
     /**

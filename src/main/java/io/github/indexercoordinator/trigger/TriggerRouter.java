@@ -67,7 +67,7 @@ public final class TriggerRouter {
     /** The event bus address at which a job receives {@link Trigger#toJson} and replies with its decision. */
     public static String address(String job) {
         String address = "indexer." + job + ".trigger";
-        // A job named "fleet" must not receive the triggers of all jobs.
+        // The address of a job named "fleet" would otherwise be the cluster-wide address for the triggers of all jobs.
         return address.equals(EventBusTriggerVerticle.FLEET_ADDRESS) ? address + ".job" : address;
     }
 

@@ -48,14 +48,18 @@ public record TriggerSlot(Duration length) {
         return (slot.atZone(schedule.zone()).getSecond() == 0 ? MINUTES : SECONDS).format(slot);
     }
 
-    /** Whether a crontab line with this interval gets a different slot for every call, in any time zone. */
+    /**
+     * Whether a crontab line that runs at intervals of this slot length gets a different slot for every call, in any
+     * time zone. That is true for lengths of up to a minute, and for those that divide an hour.
+     */
     public boolean fitsEveryHour() {
         return length.compareTo(Duration.ofMinutes(1)) <= 0 || divides(Duration.ofHours(1));
     }
 
     /**
-     * Whether a cron call at this local time can share its slot with a neighboring call. Cron restarts its steps every
-     * hour, day or month, and a daylight saving change can move a call across a slot boundary.
+     * Whether a crontab line that runs at intervals of this slot length may get the same slot for its call at this
+     * local time and for a neighboring call. That can happen because cron restarts a step value at each hour, day or
+     * month, and because a daylight saving change can move a call across a slot boundary.
      */
     public boolean mayShareSlot(ZonedDateTime call) {
         if (fitsEveryHour()) {

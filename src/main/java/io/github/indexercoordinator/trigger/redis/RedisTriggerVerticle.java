@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Receives triggers from a pub/sub channel of one Redis server. It starts even if Redis is down, and subscribes when
- * Redis is reachable. Triggers that are published in between are lost to this node.
+ * Redis is reachable. This node misses the triggers that are published while it is not subscribed.
  */
 public final class RedisTriggerVerticle extends VerticleBase implements RedisSubscription.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(RedisTriggerVerticle.class);
