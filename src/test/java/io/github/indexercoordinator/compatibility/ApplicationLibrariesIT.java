@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Applications that lack one of the node's libraries, or choose an older one. */
+/** Tests embedded nodes in applications that lack one of the node's libraries or use a different version of it. */
 @Tag("slow")
 final class ApplicationLibrariesIT {
     private static final String CLASS_PATH = System.getProperty("java.class.path");

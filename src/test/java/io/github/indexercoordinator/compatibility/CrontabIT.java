@@ -31,8 +31,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Runs the README's crontab line in cron's environment, against three real nodes with Redis and MariaDB. Under every
- * fault, a call either runs the job or fails visibly. Each call has its own job, so that calls never share a slot.
+ * Runs the README's crontab line in cron's environment, against three real nodes with Redis and MariaDB. Under each
+ * injected fault, a call must either run the job or fail visibly. Each server and fault has its own job, so that their
+ * calls do not share a slot.
  */
 @Tag("slow")
 @ExtendWith(VertxExtension.class)
@@ -156,7 +157,7 @@ final class CrontabIT {
                 """.formatted(redisPort, mariadb.uri("crontab"), folder.resolve(server), folder, jobs);
     }
 
-    /** The installed file has jobs that the running nodes have not loaded. */
+    /** Installs the launcher and a configuration file, which also has jobs that the running nodes have not loaded. */
     private void install(String server) throws IOException {
         Path home = folder.resolve(server);
         List<String> cases = Stream.concat(CASES.stream(), Stream.of("new")).toList();

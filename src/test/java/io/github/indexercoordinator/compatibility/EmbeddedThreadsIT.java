@@ -199,7 +199,7 @@ final class EmbeddedThreadsIT {
         }
 
         private void stopDuringNotification() throws Exception {
-            // The program outlasts the time that a stopping notifier gives it.
+            // The program runs longer than a stopping notifier waits for deliveries.
             String program = "cd '" + folder + "'; touch started; sleep 7; touch delivered";
             EmbeddedNode node = start(node(EmbeddedNode.builder())
                     .set("notify.targets", List.of(Map.of("command", List.of("sh", "-c", program))))

@@ -48,7 +48,8 @@ final class JarNode implements AutoCloseable {
     void start(Path release) throws Exception {
         stop();
         jar = release;
-        // Vert.x logs an exception for a connection that arrives while its server is starting.
+        // Waits for the log line before polling, because Vert.x logs an exception for a connection that arrives while
+        // its server is starting.
         int earlierOutput = Files.exists(log) ? log().length() : 0;
         Process started = program("run")
                 .redirectErrorStream(true)
@@ -74,7 +75,7 @@ final class JarNode implements AutoCloseable {
         }
     }
 
-    /** A subcommand of the node's release with the node's configuration. */
+    /** Prepares a subcommand of the node's release with the node's configuration. */
     ProcessBuilder program(String... arguments) {
         ProcessBuilder builder = Programs.java("-jar", jar.toString(), "-c", file.toString());
         builder.command().addAll(List.of(arguments));

@@ -127,8 +127,8 @@ final class JavaApiIT {
     }
 
     /**
-     * Describes the incompatible changes, or returns an empty string. The methods of {@code node.Servers} are internal
-     * and may change. The other opaque types need only binary compatibility.
+     * Describes the incompatible changes, or returns an empty string. Types that the manual lists as opaque need only
+     * binary compatibility, except {@code node.Servers}, whose methods are internal and may change.
      */
     private static String incompatibilities(List<JApiClass> compared) throws IOException {
         List<String> opaque = opaqueTypes();

@@ -67,7 +67,9 @@ final class LateTelemetryIT {
         }
     }
 
-    /** Prints the name of each span. Replaces the SDK, which works only with the API of the same version. */
+    /**
+     * Prints the name of each span. Replaces the OpenTelemetry SDK, which works only with the API of the same version.
+     */
     private static final class PrintingTelemetry implements OpenTelemetry {
         @Override
         public TracerProvider getTracerProvider() {

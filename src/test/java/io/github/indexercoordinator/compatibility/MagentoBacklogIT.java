@@ -19,8 +19,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests that the current version and an earlier release can finish each other's backlog after a run is killed or
- * yields.
+ * Tests that the PHP scripts of the current version and of an earlier release can finish each other's changelog backlog
+ * after a run is killed, fails or stops between passes.
  */
 @Tag("slow")
 final class MagentoBacklogIT {
@@ -244,7 +244,7 @@ final class MagentoBacklogIT {
         assertThat(flags()).doesNotContain("unpurged_customer_grid", "search_outage_in_rebuild");
     }
 
-    /** A node of 0.6.0 yields by stopping PHP when PHP prints the line that reports a completed slice. */
+    /** A node of 0.6.0 makes way for other jobs by stopping PHP when PHP reports a completed slice. */
     @Test
     void currentVersionTakesOverAfterACompletedSlice() throws Exception {
         Process php = new ProcessBuilder(released(Release.V0_6))
@@ -262,7 +262,7 @@ final class MagentoBacklogIT {
         assertCompletesBacklog(current());
     }
 
-    /** The names of the stored records, without their common prefix. */
+    /** The names of the rows in Magento's {@code flag} table, without the coordinator's prefix. */
     private List<String> flags() throws Exception {
         return shop.database().query("SELECT REPLACE(flag_code, 'indexer_coordinator_', '') FROM m2_flag");
     }

@@ -13,7 +13,10 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 
-/** Records the unfinished work that a release's PHP scripts leave in Magento's {@code flag} table. */
+/**
+ * Runs a release's PHP scripts, and records as fixtures the unfinished work that they leave in Magento's {@code flag}
+ * table.
+ */
 record MagentoFlags(ClassLoader release, PhpShop shop) {
     private static final String PRICE = "catalog_product_price";
     private static final int KILLED = 137;

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The PHP of 0.9.0, which does not limit repairs, and the current PHP continue each other's repairs. */
+/**
+ * Tests that the PHP scripts of 0.9.0 and of the current version continue each other's repairs. A repair rebuilds an
+ * index again because a manual reindex overlapped its rebuild. 0.9.0 does not limit the number of repairs.
+ */
 @Tag("slow")
 final class MagentoRepairsIT {
     private static final String RULE = "catalogrule_rule";

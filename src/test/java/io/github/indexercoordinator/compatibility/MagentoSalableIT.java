@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The PHP of earlier releases takes turns with the current PHP. 1.0.0 does not notice that a product is salable again.
- * 1.1.0 does, but does not restore the product's catalog rules.
+ * Alternates the PHP scripts of earlier releases with the current ones. 1.0.0 does not notice that a product is salable
+ * again. 1.1.0 does, but does not restore the product's catalog rules.
  */
 @Tag("slow")
 final class MagentoSalableIT {

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Two nodes with {@code indexCron} are replaced one at a time, and keep their configuration. */
+/** Upgrades and rolls back two nodes with {@code indexCron}, one at a time and without changing their configuration. */
 @Tag("slow")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 final class MagentoUpgradeIT {
@@ -64,7 +64,10 @@ final class MagentoUpgradeIT {
               warm: { command: [sh, -c, 'echo warm >> var/trace'], after: ['index:catalog_product_price'] }
             """;
 
-    /** PHP inherits the file lock, so the lock also reveals a process that outlives its node. */
+    /**
+     * Detects overlapping runs of a job with a file lock. PHP inherits the lock, so it also reveals a process that
+     * outlives its node.
+     */
     private static final String WRAPPER = """
             exec 9>"var/running-$INDEXER_ID"
             flock --nonblock 9 || touch var/overlap
@@ -86,7 +89,7 @@ final class MagentoUpgradeIT {
     @BeforeEach
     void openShop(@TempDir Path root) throws Exception {
         shop = PhpShop.open("magento_upgrade", root);
-        shop.useTcp(); // Over a socket, each stopped run would keep its lock until it expires.
+        shop.useTcp(); // Over a Unix socket, a stopped run would keep its lock until it expires.
         shop.set("walker", "standard");
         shop.addStorefront();
         Files.writeString(root.resolve("wrapper"), WRAPPER);
@@ -358,7 +361,7 @@ final class MagentoUpgradeIT {
         assertThat(shop.trace()).contains("rebuild " + PRICE, "rebuild " + SEARCH, "purge all_" + GRID);
         assertThat(shop.cachedPages()).isEqualTo(current);
 
-        // A later upgrade finds the record of the outage, which the release has not closed.
+        // A later upgrade finds the record of the outage, which the earlier release has left open.
         startNodes(Release.CURRENT_JAR);
         changePrice(2, 36);
         runIndexCron(web1);
@@ -372,7 +375,7 @@ final class MagentoUpgradeIT {
         web2.start(jar);
     }
 
-    /** Does the work of a scheduled run. Any node that is up may take it. */
+    /** Triggers {@code index_cron} in place of its schedule, and waits for the run. Any node that is up may run it. */
     private static void runIndexCron(JarNode node) throws Exception {
         String id = UUID.randomUUID().toString();
         node.trigger(CRON, id);

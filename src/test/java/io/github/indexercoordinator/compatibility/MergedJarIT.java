@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The node's files and those of an application stay apart, even in one jar. */
+/** Tests that the node's resources do not collide with an application's, even if both are merged into one jar. */
 final class MergedJarIT {
     private static final Map<String, String> APPLICATION_FILES = Map.of(
             "sql/schema.sql", "DROP TABLE IF EXISTS orders",

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Nodes and commands of this release and the last one share the lock stores. */
+/** Tests nodes and commands of the current version and of earlier releases that share the lock stores. */
 @Tag("slow")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 @Execution(ExecutionMode.CONCURRENT)
@@ -212,7 +212,10 @@ final class MixedFleetIT {
         return call;
     }
 
-    /** One release runs a job. The other one's deployment waits for it, and then excludes the first release. */
+    /**
+     * Checks that the deployer's {@code exec --all} waits for a job on the runner, and then blocks the runner's jobs
+     * and deployments.
+     */
     private void checkRunThenDeployment(JarNode runner, JarNode deployer, String id) throws Exception {
         startLongRun(runner, "price", id);
         assertThat(deployer.trigger("price", id + "-again").getMap())
@@ -245,7 +248,10 @@ final class MixedFleetIT {
         run(pauser, "stock", id + "-resumed");
     }
 
-    /** Leaves {@code price} with an interrupted run, and {@code stock} paused. */
+    /**
+     * Causes each of {@link #LEDGER_FIELDS} to be stored. Leaves {@code price} with an interrupted run, and
+     * {@code stock} paused.
+     */
     private void writeLedgerFields(JarNode node) throws Exception {
         run(node, "export", "leaves-children");
 

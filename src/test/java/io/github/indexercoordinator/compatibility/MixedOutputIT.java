@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Output is read in both directions between this release and earlier ones. */
+/** Tests that the current version and earlier releases can read the output of each other's runs. */
 @Tag("slow")
 final class MixedOutputIT {
     private static final String JOBS = "defaults: { directory: / }\nindexers: { feed: { command: [seq, '3'] } }\n";

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * After a package upgrade without a restart, the new {@code status} command talks to a 0.2 node, whose report lacks its
- * own runs.
+ * After a package upgrade without a restart, the new {@code status} command queries a 0.2 node, whose status report
+ * lacks the node's own runs.
  */
 @Tag("slow")
 final class OldNodeStatusIT {

@@ -114,7 +114,7 @@ final class OpenApiIT {
                 // the reservation for 1 s.
                 assertThat(node.trigger("waiting", "held-back").getString("reason"))
                         .isEqualTo("deployment");
-                // A busy node returns its previous report.
+                // Polls, because a busy node returns its previous status report.
                 eventually(
                         "the status has the blocker",
                         () -> jobStatus(node, "waiting").getString("blockedBy") != null);

@@ -4,11 +4,17 @@ import static io.github.indexercoordinator.testing.Eventually.pollSlowly;
 
 import java.util.List;
 
-/** Leaves unfinished work of each job policy, and each kind of shared record, in the stores of a killed node. */
+/**
+ * Leaves unfinished work of each job policy (such as a retry or a catch-up), and the records that nodes share, in the
+ * stores of a killed node.
+ */
 final class PolicyScenario {
     static final String FIXTURES = "policies-";
 
-    /** A job that succeeds creates the file {@code ran-JOB}. Some fail or hang until the file {@code fixed} exists. */
+    /**
+     * A job that succeeds creates the file {@code ran-JOB}. Some jobs fail or hang unless the file {@code fixed}
+     * exists.
+     */
     static final String SETTINGS = """
             notify: { targets: [{ command: [tee, -a, notifications] }] }
             defaults: { directory: ., command: [touch, 'ran-{indexer}'] }

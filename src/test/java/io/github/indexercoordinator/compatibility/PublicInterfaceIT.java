@@ -14,7 +14,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Every JSON field, socket reply, metric and variable that was recorded from a release still exists. */
+/**
+ * Tests that the JSON fields, socket replies, metrics and environment variables that were recorded from earlier
+ * releases still exist.
+ */
 @Tag("slow")
 final class PublicInterfaceIT {
     private static Set<String> observed = Set.of();

@@ -100,7 +100,7 @@ public final class RecordFixtures {
         }
     }
 
-    /** A line that gives a field's type or its members already implies that the field exists. */
+    /** Drops each line that only names a field if another line gives that field's type or members. */
     private static List<String> withoutImplied(SortedSet<String> lines) {
         return lines.stream()
                 .filter(line -> lines.stream()

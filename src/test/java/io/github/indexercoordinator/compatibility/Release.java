@@ -41,7 +41,10 @@ enum Release {
         this.commit = commit;
     }
 
-    /** Whether the release has job policies, shared records, problems and Magento flags. */
+    /**
+     * Whether the release has job policies (such as retries), records that nodes share, problems, and rows in Magento's
+     * {@code flag} table.
+     */
     boolean hasPolicies() {
         return compareTo(V0_2) >= 0;
     }

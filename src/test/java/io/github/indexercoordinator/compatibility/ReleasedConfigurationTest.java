@@ -9,7 +9,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A configuration with every key of a release still loads, and raises no mismatch alarm in a mixed fleet. */
+/**
+ * Tests that a configuration with every key of an earlier release still loads and keeps its hash, so that a mixed fleet
+ * reports no configuration mismatch.
+ */
 final class ReleasedConfigurationTest {
     @ParameterizedTest
     @CsvSource({"FORMAT_1, 97a0a55b", "FORMAT_2, 2625b8fa", "V0_2, b273eae6", "V0_3, d373a4ec"})

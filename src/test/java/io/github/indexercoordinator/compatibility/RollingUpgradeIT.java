@@ -142,7 +142,10 @@ final class RollingUpgradeIT {
                 .doesNotHaveDuplicates();
     }
 
-    /** Each round triggers every node, and waits for all accepted triggers, so a later run cannot hide a lost one. */
+    /**
+     * Each round sends a trigger to every node and waits for the runs of all accepted triggers, so that a later run
+     * cannot hide a lost one.
+     */
     private Void triggerSteadily() throws Exception {
         while (!stopping) {
             List<String> accepted = new ArrayList<>();

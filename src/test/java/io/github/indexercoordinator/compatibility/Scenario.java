@@ -38,7 +38,7 @@ final class Scenario {
               interrupted: { command: [sh, -c, 'until test -e finish; do sleep 0.5; done'], group: catalog, whenBusy: skip }
             """;
 
-    /** Fields whose values programs compare. */
+    /** Fields whose values are recorded too, because client programs compare them. */
     private static final Set<String> ENUMS = Set.of("state", "status", "outcome", "reason", "whenBusy");
 
     private final SortedSet<String> observations = new TreeSet<>();
@@ -58,7 +58,7 @@ final class Scenario {
         return observations;
     }
 
-    /** Leaves each job in the state that it is named after, once the node is stopped. */
+    /** Drives the jobs so that, after the node has stopped, each is in the state that it is named after. */
     void play() throws Exception {
         eventually("all stores are up", () -> !node.get("/api/locks").encode().contains("\"answers\":false"));
         for (String id : List.of("first", "second")) {

@@ -98,7 +98,7 @@ final class SpringBootIT {
         awaitOutput("lazy", "rows: []");
         // A stop just after "report started" hands the run off without calling the handler.
         awaitOutput("lazy", "the handler is waiting");
-        // Unlike Process.destroy, this leaves the input open, on which the run waits.
+        // Unlike Process.destroy, this leaves stdin open. The run continues until stdin is closed.
         lazy.toHandle().destroy();
         awaitOutput("lazy", "report: waiting for the run");
         lazy.getOutputStream().close();

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Data that real nodes of earlier releases stored opens without loss. */
+/** Tests that the current version reads the data that real nodes of earlier releases stored, without loss. */
 @Tag("gate")
 final class StoredDataIT {
     private static final String PAUSE_KEY = "{indexer_lock:paused}:paused";

@@ -69,7 +69,10 @@ final class StoredOperationsIT {
                 .isBetween(Duration.ofHours(21), Duration.ofHours(22));
     }
 
-    /** Only the disk has complete output. Without Redis, it is also the only record of the older run. */
+    /**
+     * Checks the runs on disk. Only the disk has their complete output and, without Redis, any record of the older run
+     * of {@code feed}.
+     */
     private static void checkRuns(JarNode node) throws Exception {
         List<String> feeds = finishedRuns(node, "feed");
         assertThat(feeds).hasSize(2);

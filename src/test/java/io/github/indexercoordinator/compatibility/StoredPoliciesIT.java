@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A new node continues the work of an earlier release's node that was killed two hours ago. */
+/** A node of the current version continues the work of an earlier release's node that was killed two hours ago. */
 @Tag("slow")
 final class StoredPoliciesIT {
     @ParameterizedTest

@@ -94,7 +94,7 @@ public final class TestStores implements AutoCloseable {
         return yaml;
     }
 
-    /** Opens the connections that a command would open. */
+    /** Opens the store connections that a CLI command would open. */
     public Servers connect(String yaml) throws Exception {
         Servers servers = Servers.ofCommand(vertx, configuration(yaml), SystemBootClock.ofThisHost());
         connections.add(servers);
