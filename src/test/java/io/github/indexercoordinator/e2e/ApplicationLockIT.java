@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Nodes and commands while a manual reindex holds Magento's application lock. */
+/** Tests nodes and CLI commands while a manual reindex holds Magento's application lock. */
 @Tag("slow")
 final class ApplicationLockIT extends ReindexFixture {
     private final List<PhpRun> manual = new ArrayList<>();

@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Three nodes with default timeouts under a global read lock. {@code -Dbackup.seconds=300} holds it for longer. */
+/**
+ * Runs three nodes with default timeouts while a backup holds MySQL's global read lock. {@code -Dbackup.seconds=300}
+ * holds the lock for longer.
+ */
 @Tag("slow")
 final class BackupLockIT {
     private static final Duration LOCKED_FOR = Duration.ofSeconds(Long.getLong("backup.seconds", 8));

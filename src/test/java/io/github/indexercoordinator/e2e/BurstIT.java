@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A burst loses no trigger while the lock stores respond. */
+/** Tests that a node loses no trigger of a burst while the lock stores respond. */
 @Tag("slow")
 @Tag("quiet")
 final class BurstIT {

@@ -25,7 +25,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The stand-in shop's {@code env.php} changes while a node runs whose only lock store is the shop's database. */
+/**
+ * Changes a stand-in Magento shop's {@code env.php} under a running node whose only lock store is the shop's database.
+ */
 @Tag("gate")
 final class ChangedEnvPhpIT {
     private final Path folder;
@@ -84,7 +86,8 @@ final class ChangedEnvPhpIT {
     }
 
     private JsonObject awaitNotified(String status) throws Exception {
-        // Without a store, a node that has not yet been the notification sender waits 100 seconds before it sends.
+        // While the store is down, a node that has never been the fleet's notification sender waits 100 seconds before
+        // it sends.
         eventually(
                 "restart-required is " + status,
                 Duration.ofMinutes(3),

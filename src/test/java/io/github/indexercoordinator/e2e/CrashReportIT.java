@@ -21,7 +21,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 final class CrashReportIT extends InstalledFleetSite {
     private static final String CRASH = "opened node-crashed web1: web1 has restarted after a crash";
 
-    /** A crash marker as version 0.4.0 wrote it. */
+    /** A crash marker (the file that a node deletes when it stops cleanly) as version 0.4.0 wrote it. */
     private static final String OLD_MARKER = """
             {"pid":4194303,"started":"2025-01-05T10:00:00.120Z","jobs":["feed"]}""";
 

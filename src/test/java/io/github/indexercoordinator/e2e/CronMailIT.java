@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** The settings that replace cron's mail, on a real node. */
+/** Tests the settings that replace cron's mailing of a job's output, on a real node. */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 final class CronMailIT extends InstalledFleetSite {

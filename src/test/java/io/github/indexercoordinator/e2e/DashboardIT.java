@@ -511,7 +511,7 @@ final class DashboardIT {
         page.await(isHidden(CANCEL_PRICE));
     }
 
-    /** The responses are edited in the browser, so that this covers only the page. */
+    /** Edits the node's responses in the browser, so this test covers only the page. */
     @Test
     void removedJobIsMarkedAndCanOnlyBeCancelled() throws Exception {
         open();

@@ -23,7 +23,10 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Finding slow, paused and missing jobs among many. The tests share two nodes, and use separate jobs. */
+/**
+ * Tests how the dashboard shows slow, paused and missing jobs among many. The tests share two nodes, and use separate
+ * jobs.
+ */
 @Tag("gate")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class DashboardJobsIT {
@@ -276,7 +279,7 @@ final class DashboardJobsIT {
         page.awaitText(row("tax") + " .badge", "waiting");
         assertThat(names()).containsSubsequence(jobs);
 
-        // Advancing the browser's clock would not do: each load of the overview corrects it.
+        // Advancing the browser's clock would not work, because each load of the overview corrects the page's time.
         page.run("""
                 const realFetch = fetch;
                 globalThis.fetch = async (url, options) => {

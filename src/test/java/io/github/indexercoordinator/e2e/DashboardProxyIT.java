@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The shipped conf/nginx.conf under a path prefix, with a login and two nodes, in a browser. */
+/** Tests the dashboard in a browser, behind the shipped conf/nginx.conf with a path prefix, a login and two nodes. */
 @Tag("slow")
 final class DashboardProxyIT {
     /** Browsers resolve names under localhost to the loopback address themselves. */

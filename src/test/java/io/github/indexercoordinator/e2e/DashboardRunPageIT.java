@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How an operator with 30 jobs finds out what happened last night. The tests share a fleet, and use separate jobs. */
+/**
+ * Tests the dashboard's run pages and its view of last night, with 30 jobs. The tests share a fleet, and use separate
+ * jobs.
+ */
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class DashboardRunPageIT {
@@ -65,7 +68,7 @@ final class DashboardRunPageIT {
                                 "{ const day = new Date(); day.setDate(day.getDate() - 1); day.setHours(19, 0, 0, 0); day.toISOString() }")));
         writeRun("weekly", "old", evening.minus(Duration.ofDays(6)), 7);
         writeRun("backup", "backup1", evening, 0);
-        // Overview and timeline load only recent runs at first, so the failure is far from the newest.
+        // The overview and the timeline load only recent runs at first, so the failed run is one of the oldest.
         for (int number = 1; number <= 40; number++) {
             writeRun("orders", "orders" + number, evening.plusSeconds(120L * number), number == 2 ? 3 : 0);
         }
@@ -317,7 +320,7 @@ final class DashboardRunPageIT {
         return node.events().first("released", job).getString("runId");
     }
 
-    /** Opens the dashboard of web1. The query makes it a new document, which has no token. */
+    /** Opens the dashboard of web1. A unique query string forces a page load, which discards the token. */
     private void open(String fragment) throws Exception {
         String query = "?visit=" + ++visits;
         page.open(fleet.node("web1").url() + "/" + query + fragment);

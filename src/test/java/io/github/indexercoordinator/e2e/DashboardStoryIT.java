@@ -80,7 +80,7 @@ final class DashboardStoryIT {
     }
 
     private static void showCrashAndTakeover(BrowserPage page, Node web1, RealNode web2) throws Exception {
-        // The next announcement replaces this one, and web1 may take over stock too.
+        // Records all screen reader announcements, because each replaces the last, and web1 may take over stock too.
         page.run("""
                 window.announced = '';
                 const said = document.querySelector('#said');
@@ -98,8 +98,8 @@ final class DashboardStoryIT {
     private void showStoreOutage(BrowserPage page, Node web1) throws Exception {
         redis.kill();
         page.awaitText("[data-store=redis]", "redis: down");
-        // Until the killed node counts as gone, its last heartbeat still reports both stores as up, so web1 gives it a
-        // head start.
+        // Until the killed node counts as gone, its last heartbeat reports both stores as up, and web1 would delay its
+        // own runs in favor of that node.
         pollSlowly(
                 "web1 knows that no node has both stores",
                 () -> web1.http("GET", "/api/status").body().contains("redis is unavailable to"));

@@ -78,7 +78,7 @@ final class DocumentedRightsIT {
         node.command("customer").exit(143);
         node.events().first("released", "customer");
         node.request("customer", "t-6");
-        // The trigger stays pending: the node starts its run when the revoked lock's tombstone is gone.
+        // The trigger stays pending until the tombstone, the placeholder that replaces a revoked lock, is gone.
         eventually("its tombstone is gone", () -> node.events().count("lock-won", "customer") == 2);
         node.command("customer").exit(0);
     }

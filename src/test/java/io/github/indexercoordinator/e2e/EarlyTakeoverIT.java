@@ -41,7 +41,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Kills and restarts real nodes. The TTL is so long that only an early takeover can repeat a run. */
+/**
+ * Kills and restarts real nodes. In an early takeover, the restarted node frees the locks of its dead runs before they
+ * expire. The TTL is so long that no run can be repeated without one.
+ */
 @Tag("slow")
 @EnabledOnOs(OS.LINUX)
 final class EarlyTakeoverIT {
@@ -92,7 +95,7 @@ final class EarlyTakeoverIT {
         node.process().destroyForcibly().waitFor();
     }
 
-    /** Starts a job, and waits until the node's record of the run contains the given text. */
+    /** Starts a job, and waits until the node's record of the run on disk contains the given text. */
     private void run(NodeProcess node, String job, String recorded) throws Exception {
         int earlier = runs(job).size();
         HttpClient.newHttpClient()
@@ -168,7 +171,7 @@ final class EarlyTakeoverIT {
         assertThat(runs("unmarked")).hasSize(1);
     }
 
-    /** The log line that says whether the job's lock was freed. */
+    /** Waits for the log line that says whether the job's lock was freed, and returns it. */
     private static String awaitDecision(NodeProcess node, String job) throws Exception {
         List<String> lines = new ArrayList<>();
         try {

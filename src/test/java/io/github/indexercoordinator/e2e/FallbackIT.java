@@ -246,7 +246,7 @@ final class FallbackIT {
         redis.start();
         for (Node node : nodes) {
             node.events().first("store-up", null);
-            // That event comes from the write connection. The read connection has its own reconnect delay.
+            // The store-up event comes from the write connection. The read connection has its own reconnect delay.
             eventually(
                     node.name() + " reads from Redis",
                     () -> node.http("GET", "/api/status").body().contains("\"redis\":{\"held\":true"));

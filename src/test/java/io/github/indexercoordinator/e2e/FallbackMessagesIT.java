@@ -10,7 +10,7 @@ import java.nio.file.Files;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What an operator reads when two nodes start with both stores, and Redis then stops during a run. */
+/** Checks the logs and CLI output when two nodes start with both stores, and Redis then stops during a run. */
 @Tag("gate")
 final class FallbackMessagesIT {
     private static final String SETTINGS = """

@@ -28,7 +28,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Nodes that share one Redis. */
+/**
+ * {@link Node}s in the test's JVM that share one Redis. Each reaches it through its own proxy, which tests use to
+ * inject faults.
+ */
 public final class Fleet {
     static final String TRIGGERS = "indexer:trigger";
 
@@ -51,7 +54,10 @@ public final class Fleet {
         probe = new RedisProbe(vertx, redis.uri());
     }
 
-    /** A fleet whose nodes do not mistake a busy machine for an outage of Redis. It needs a TTL of 10 s or more. */
+    /**
+     * Creates a fleet with a long command timeout, so that its nodes do not mistake a busy machine for an outage of
+     * Redis. It needs a TTL of 10 s or more.
+     */
     static Fleet withLongTimeout(RedisProcess redis) {
         return new Fleet(redis, Duration.ofSeconds(5));
     }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node whose only lock store is a Galera cluster behind HAProxy. */
+/** Tests a node whose only lock store is a Galera cluster behind HAProxy. */
 @Tag("slow")
 final class GaleraIT {
     private final Vertx vertx = Vertx.vertx();

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Six common incidents appear consistently in the command line, JSON, metrics and the dashboard. One fleet uses Redis
- * without the CLIENT command, and the other MySQL alone. Both fleets go through each step together, because three
- * incidents take a minute to appear.
+ * without the CLIENT command, and the other MySQL alone. The fleets go through the steps together to save time, because
+ * three incidents take a minute to appear.
  */
 @Tag("slow")
 final class IncidentsIT {
@@ -126,7 +126,7 @@ final class IncidentsIT {
         fleet.setStoreDown(false);
         fleet.awaitResolved("store-down", fleet.store);
         assertThat(fleet.problems()).isEmpty();
-        // The browser logs the challenge that precedes each proof of the token.
+        // The browser logs the 401 challenge that precedes each authenticated request.
         assertThat(fleet.page.problems()).allMatch(message -> message.contains("status of 401"));
     }
 

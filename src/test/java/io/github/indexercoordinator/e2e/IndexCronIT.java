@@ -31,7 +31,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Nodes with {@code magento.indexCron}, on a shop whose database is on a Unix socket by default. */
+/**
+ * Tests nodes with {@code magento.indexCron}, which replaces Magento's index cron group with the job
+ * {@code index_cron}. The <em>watch</em> polls the changelogs and triggers that job. The shop's database is on a Unix
+ * socket unless a test switches to TCP.
+ */
 @Tag("slow")
 final class IndexCronIT {
     private static final String PRICE = "catalog_product_price";
@@ -63,7 +67,7 @@ final class IndexCronIT {
         redis.close();
     }
 
-    /** The schedule is rare, so that every run in a test has a known cause. */
+    /** Writes a configuration whose schedule almost never fires, so that every run in a test has a known cause. */
     private Path configure(String name, String more) throws IOException {
         return Files.writeString(
                 shop.root().resolve(name + ".yaml"), """
@@ -106,8 +110,8 @@ final class IndexCronIT {
     }
 
     /**
-     * Stores a report that lists no extension jobs. Without a report, a node starts PHP after three seconds to find out
-     * whether an extension's job is due.
+     * Stores a report from PHP that lists no cron jobs of Magento extensions. Without a report, a node starts PHP after
+     * three seconds to find out whether one is due.
      */
     private void reportNoExtensionJobs() throws Exception {
         shop.database().execute("INSERT INTO m2_flag VALUES ('indexer_coordinator_report', '{\"indexers\": []}')");
@@ -149,7 +153,10 @@ final class IndexCronIT {
         assertThat(Duration.between(firstChange, cronStarts().get(1))).isGreaterThan(Duration.ofMillis(7900));
     }
 
-    /** Either node can win a run, and its event bus carries only its own events. */
+    /**
+     * The start times of {@code index_cron} on all nodes. Either node can win a run, and its event bus carries only its
+     * own events.
+     */
     private List<Instant> cronStarts() {
         return nodes.stream()
                 .flatMap(node -> node.events().of("lock-won", CRON).stream())

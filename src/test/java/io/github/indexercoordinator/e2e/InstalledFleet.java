@@ -114,7 +114,7 @@ final class InstalledFleet {
         jobs.put(job, "  %s: { %s }\n".formatted(job, settings));
     }
 
-    /** Sets top-level keys, with effect from the next start or reload. */
+    /** Sets additional top-level configuration keys, with effect from the next start or reload. */
     void configure(String settings) {
         extraSettings = settings + "\n";
     }
@@ -178,7 +178,7 @@ final class InstalledFleet {
         environment.merge("PATH", folder.toString(), (path, own) -> own + ":" + path);
         environment.put("JAVA_HOME", System.getProperty("java.home"));
         environment.put("XDG_STATE_HOME", folder.toString());
-        environment.put("XDG_CACHE_HOME", "/dev/null"); // Each copy of the jar would get a class archive.
+        environment.put("XDG_CACHE_HOME", "/dev/null"); // Otherwise each copy of the jar gets a class archive.
         Call call = new Call(builder.start(), log);
         calls.add(call);
         return call;
@@ -251,7 +251,10 @@ final class InstalledFleet {
         Files.writeString(file(name + ".exit"), Integer.toString(exitCode));
     }
 
-    /** A job's name for each of its runs, and {@code NAME started} and {@code NAME ended} for each deployment. */
+    /**
+     * The journal's lines: a job's name for each of its runs, and {@code NAME started} and {@code NAME ended} for each
+     * deployment.
+     */
     List<String> journal() throws IOException {
         return Files.readAllLines(file("journal"));
     }
@@ -297,7 +300,7 @@ final class InstalledFleet {
                 count + " notifications " + prefix, () -> notifications(prefix).size() >= count);
     }
 
-    /** Prints what is needed to explain a failure. */
+    /** Prints the output of the nodes and commands, the journal and the notifications. */
     void printLogs() throws IOException {
         nodes.forEach(node -> System.out.println(node.printed()));
         for (Call call : calls) {

@@ -37,7 +37,10 @@ final class LoadBalancerIT {
     private static final String TOKEN = "token-of-the-fleet";
     private static final String LOOPBACK = "127.0.0.1";
 
-    /** A node requires the token for everything at this address, as in a container, but other hosts cannot reach it. */
+    /**
+     * Loopback in IPv4-mapped form. A node that listens here requires the token for every request, as in a container,
+     * but other hosts cannot reach it.
+     */
     private static final String PROTECTED = "::ffff:127.0.0.1";
 
     @TempDir

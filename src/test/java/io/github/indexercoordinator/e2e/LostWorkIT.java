@@ -85,8 +85,8 @@ final class LostWorkIT extends InstalledFleetSite {
         List<String> jobs = List.of("resumed", "paused", "untouched");
         jobs.forEach(job -> fleet.define(job, ""));
         fleet.start(Setup.REDIS, 1);
-        // Make several changes, so that a version that only counted changes would outrank the first change after the
-        // data loss.
+        // Makes several changes, so that the test would fail if a pause's version were a plain counter, which restarts
+        // after a data loss.
         fleet.operate("pause", "--all");
         fleet.operate("resume", "--all");
         fleet.operate("pause", "resumed", "untouched");

@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Nodes that reindex a shop: how they report the results of Magento's commands, and how they repair the {@code working}
- * status that a dead run leaves behind.
+ * Tests nodes that reindex a shop: how they report the results of Magento's commands, and how they repair the
+ * {@code working} status that a dead run leaves behind.
  */
 @Tag("slow")
 final class MagentoIT {

@@ -163,7 +163,8 @@ final class MonitoredFleet implements AutoCloseable {
         page.awaitText(selector(kind, subject), summaryPart);
         expectNotification("opened", kind, subject);
         awaitNotifications("opened");
-        // A different node may send the mail, and on that node an outage reaches the 30 s threshold a little later.
+        // Waits separately for the mail. A different node may send it, and that node's outage reaches the 30 s
+        // notification threshold a little later.
         long opened = expectedNotifications.stream()
                 .filter(message -> message.startsWith("opened"))
                 .count();
@@ -225,7 +226,7 @@ final class MonitoredFleet implements AutoCloseable {
     void assertNoOtherNotifications() throws Exception {
         assertThat(webhookMessages()).containsExactlyInAnyOrderElementsOf(expectedNotifications);
         assertThat(countInMails("Next step: ")).isEqualTo(expectedNotifications.size() / 2);
-        int removed = 2; // The forgotten node and the cancelled run have not recovered.
+        int removed = 2; // These two problems ended without a recovery: the forgotten node and the cancelled run.
         assertThat(countInMails("No longer applies")).isEqualTo(1);
         assertThat(countInMails("Cancelled by ")).isEqualTo(1);
         assertThat(countInMails("Resolved")).isEqualTo(expectedNotifications.size() / 2 - removed);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node whose stores get new servers under the same name, while the old servers stay up. */
+/** The host name of a node's lock stores starts to point to new servers, while the old servers stay up. */
 @Tag("slow")
 final class MovedStoreIT {
     @Test

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A planned switchover between two MySQL 8.4 servers behind one address. The user is exempt from read_only. */
+/**
+ * A planned switchover between two MySQL 8.4 servers behind one address. The nodes' MySQL user has a privilege that
+ * exempts it from {@code read_only}.
+ */
 @Tag("slow")
 @SuppressWarnings("NullAway.Init") // set before each test
 final class MysqlSwitchoverIT {

@@ -39,7 +39,8 @@ final class NewestJdkIT {
                     .section("Protect a job")
                     .codeBlocks("yaml")
                     .get(0);
-            // A scheduled run during the test would cover the slot of the exec call.
+            // Moves the schedule to a distant month, because a scheduled run during the test would make exec --slot
+            // skip its command.
             Month distant = Instant.now().atZone(ZoneOffset.UTC).getMonth().plus(6);
             assertThat(example).contains(SCHEDULE);
             Files.writeString(

@@ -189,7 +189,10 @@ final class Node {
                 () -> http("GET", "/health/ready").statusCode() == 200);
     }
 
-    /** Waits until the node knows that no other node has both stores either, so that it leaves no run to them. */
+    /**
+     * Waits until the node knows that no other node has both stores either. Until then, it would delay its runs in
+     * favor of such a node.
+     */
     void awaitOutageOfAllNodes() throws Exception {
         pollSlowly(
                 name() + " knows that no node has both stores",
@@ -222,7 +225,7 @@ final class Node {
                         .forEach(monitor -> answer(((FleetMonitor) monitor).stop()));
     }
 
-    /** Sends a trigger over the event bus. The result is its decision. */
+    /** Sends a trigger over the event bus, and returns the future decision. */
     Future<JsonObject> send(String job, String id) {
         return vertx.eventBus()
                 .<JsonObject>request(

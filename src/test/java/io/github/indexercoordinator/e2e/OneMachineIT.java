@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Without a shared store, the commands work through the local node. */
+/** Without a shared lock store, the CLI commands work through the local node. */
 @Tag("slow")
 final class OneMachineIT extends InstalledFleetSite {
     private static final String OPERATOR = "\\S+@web1";

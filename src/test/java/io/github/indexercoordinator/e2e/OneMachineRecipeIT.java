@@ -13,7 +13,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows the guide's first recipe as it is written. Only the port and the state directory differ. */
+/**
+ * Follows the first recipe of docs/getting-started.md as it is written. Only the port and the state directory differ.
+ */
 @Tag("gate")
 final class OneMachineRecipeIT {
     private static final String HEADING = "Run a job on one machine";

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
-/** A trigger for a running job causes one more run, whichever node received it, and even if that node dies. */
+/**
+ * With {@code whenBusy: queue}, a trigger for a running job causes one more run, whichever node received it, and even
+ * if that node dies.
+ */
 final class QueueIT {
     private static final int NODES = 3;
     private static final String SETTINGS = """
@@ -42,7 +45,10 @@ final class QueueIT {
         redis.close();
     }
 
-    /** Without an id, a node that receives the trigger after the run has started would queue a second run. */
+    /**
+     * The trigger has an id, because otherwise a node that receives it after the run has started would queue a second
+     * run.
+     */
     @Test
     void triggerThatEveryNodeReceivesIsRunOnce() throws Exception {
         fleet.trigger("price", "t-1");
@@ -99,7 +105,7 @@ final class QueueIT {
         assertEquals(2, channels.count("lock-won", "price"));
     }
 
-    /** Keep this among the quick tests, which must include a takeover. */
+    /** Do not tag this test as slow: the quick tests must include a takeover. */
     @Test
     @Tag(Leases.EXPIRY)
     void queuedTriggerSurvivesTheLossOfItsReceiverAndTheHolder() throws Exception {

@@ -181,7 +181,8 @@ final class RaceIT {
     void invalidTriggerIsRejectedByEveryNode(String payload) throws Exception {
         int before = rejections();
         fleet.trigger(payload);
-        // A node publishes one rejection per second for each cause, and an earlier case may have used up this second's.
+        // Repeats the trigger, because a node publishes at most one rejection per second for each cause, and an earlier
+        // case may have just caused one.
         eventually("it is rejected", () -> {
             fleet.trigger(payload);
             return rejections() >= before + NODES;

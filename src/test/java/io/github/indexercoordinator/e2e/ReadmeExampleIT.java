@@ -113,7 +113,10 @@ final class ReadmeExampleIT {
         }
     }
 
-    /** Fails if the README has changed, so that the test never uses a default port. */
+    /**
+     * Replaces a documented value, and fails if the text lacks it, so that the test cannot use a default port by
+     * accident.
+     */
     private static String replace(String text, String documented, String actual) {
         assertThat(text).contains(documented);
         return text.replace(documented, actual);

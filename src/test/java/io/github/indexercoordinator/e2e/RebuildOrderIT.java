@@ -17,7 +17,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The attribute index follows the category index, although it is not in the group {@code catalog}. */
+/**
+ * Tests that the attribute index is rebuilt after the category index, on which it depends, although it is not in the
+ * group {@code catalog}.
+ */
 @Tag("slow")
 final class RebuildOrderIT extends ReindexFixture {
     private static final String CATEGORIES = "catalog_product_category";
@@ -163,8 +166,8 @@ final class RebuildOrderIT extends ReindexFixture {
     }
 
     /**
-     * Waits for a poll of the shop. The poll that triggers an unrelated rebuild has also decided about the other
-     * indexes.
+     * Waits for a complete poll of the shop, by invalidating the unrelated grid index. The poll that triggers its
+     * rebuild has also decided about the other indexes.
      */
     private void awaitPollOfTheShop() throws Exception {
         shop.setStatus(GRID, "invalid");

@@ -66,7 +66,8 @@ final class RedlockIT {
         for (Node node : nodes) {
             node.awaitReady();
         }
-        // New servers have no vote for one TTL, and each node times that wait separately.
+        // A newly started Redis server does not count toward the majority for one TTL, and each node times that wait
+        // separately.
         pollSlowly("web1 can win", () -> {
             JsonObject decision =
                     nodes.get(0).request("stock", UUID.randomUUID().toString());
@@ -161,9 +162,8 @@ final class RedlockIT {
     }
 
     /**
-     * Counts a node's decisions on the trigger. The start of a queued run counts only if the node made no other
-     * decision. That happens when a different node queued the trigger first, because the nodes' waits for new servers
-     * end at different times.
+     * Counts a node's decisions on the trigger. Starting a queued run counts only if the node made no other decision,
+     * which happens when a different node queued the trigger before this one received it.
      */
     private static long decisions(Node node) {
         List<JsonObject> events = Stream.of("lock-won", "skipped", "queued")

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes and commands on a shop with the fake PHP application. */
+/** Base class for tests that run nodes and CLI commands on a {@link PhpShop}, a fake Magento application. */
 abstract class ReindexFixture {
     static final String RULE = "catalogrule_rule";
     static final String PRICE = "catalog_product_price";
@@ -39,7 +39,7 @@ abstract class ReindexFixture {
     @BeforeEach
     void open(@TempDir Path root) throws Exception {
         shop = PhpShop.open("reindex", root);
-        shop.useTcp(); // Over a socket, each cancelled run would keep its lock until it expires.
+        shop.useTcp(); // Over a Unix socket, a cancelled run would keep its lock until it expires.
         shop.addStorefront();
         redis.start();
         Files.writeString(root.resolve("node.yaml"), """
@@ -76,9 +76,9 @@ abstract class ReindexFixture {
     }
 
     /**
-     * Starts a node, and waits for its first check of the shop, which also runs the extensions' jobs. Otherwise that
-     * check could start a rebuild so soon that the {@code reindex} command mistakes it for an earlier run, and repeats
-     * it.
+     * Starts a node, and waits for its first poll of the shop, which also runs the cron jobs of Magento extensions.
+     * Otherwise that poll could start a rebuild so soon that the {@code reindex} command mistakes it for an earlier
+     * run, and repeats it.
      */
     void startSettledNode() throws Exception {
         startNode().events().first("released", "index_cron_extensions");
@@ -102,7 +102,7 @@ abstract class ReindexFixture {
                 ("-c node.yaml " + arguments).split(" "));
     }
 
-    /** Returns standard output and standard error. */
+    /** Runs a CLI command, checks its exit code, and returns its standard output and standard error. */
     @CanIgnoreReturnValue
     String run(int exitCode, String arguments) throws Exception {
         try (CoordinatorProcess command = start(arguments)) {

@@ -202,7 +202,10 @@ final class ReindexIT extends ReindexFixture {
         }
     }
 
-    /** Any job of the group can start the rebuild before the command does, and its trigger needs no id. */
+    /**
+     * Any job of the group can start the rebuild before the {@code reindex} command does, even from a trigger without
+     * an id.
+     */
     @ParameterizedTest
     @CsvSource({GRID + "," + GRID + ",next", PRICE + "," + SEARCH + ","})
     void cancelEndsTheCommandIfAnotherTriggerStartedTheRebuild(String index, String job, String id) throws Exception {

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node's jobs change while it works. */
+/** Tests configuration reloads on a running node. */
 @Tag("gate")
 final class ReloadIT {
     @TempDir
@@ -129,7 +129,7 @@ final class ReloadIT {
 
             assertThat(log.messages(Level.ERROR)).singleElement().asString().contains(file + " does not respond");
         }
-        Files.writeString(file, ""); // Frees the abandoned reader.
+        Files.writeString(file, ""); // Unblocks the thread that is still trying to read the pipe.
         assertThat(node.request("a", "1").getString("event")).isEqualTo("lock-won");
     }
 

@@ -15,7 +15,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The lock table is copied from production while one job runs and another is paused. */
+/**
+ * The lock table is copied from a production database to a staging database while one job runs and another is paused.
+ */
 @Tag("slow")
 final class RestoredDumpIT {
     private final Vertx vertx = Vertx.vertx();

@@ -62,7 +62,7 @@ final class RevokeIT {
         Command command = holder.command("price");
         eventually("the others have skipped it", () -> fleet.count("skipped", "price") == 2);
         fleet.cut(holder);
-        // The lease must outlast the request, however long that takes.
+        // Extends the lock, so that it cannot expire before the revocation on a slow machine.
         assertEquals("1", fleet.probe().command("pexpire", KEY, "60000"));
         revoke(other(holder));
         fleet.probe().command("pexpire", KEY, "3000");

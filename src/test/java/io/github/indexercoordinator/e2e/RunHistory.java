@@ -15,7 +15,7 @@ record RunHistory(List<Entry> entries) {
     /**
      * One event of a run.
      *
-     * @param place the entry's id in the stream, {@code <ms of the server>-<number>}
+     * @param place the entry's id in the stream, which consists of Redis's time in milliseconds and a sequence number
      */
     record Entry(Place place, JsonObject event) {
         String indexer() {

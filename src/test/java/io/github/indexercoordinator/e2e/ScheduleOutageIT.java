@@ -144,8 +144,8 @@ final class ScheduleOutageIT {
     }
 
     /**
-     * Waits until two consecutive triggers have been refused. Only a slot's trigger waits for the stores for longer
-     * than that.
+     * Waits until two consecutive triggers have been refused, to show that a slot's trigger waits for the stores longer
+     * than other triggers do.
      */
     private void awaitTwoRefusals(String job) {
         for (String id : List.of("first", "second")) {
@@ -174,7 +174,8 @@ final class ScheduleOutageIT {
 
         slotComesDuringOutage();
         awaitTwoRefusals("probe");
-        // The router gives up on a reply only after 25 s.
+        // Shorter than the 25 s after which a node stops waiting for a trigger's decision and would pass on the next
+        // slots anyway.
         eventually(
                 "every job has its slot",
                 Duration.ofSeconds(15),

@@ -29,7 +29,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** No form of the product passes a configured secret on. Each secret here contains "hunter". */
+/**
+ * Tests that nodes, embedded nodes and CLI commands mask configured secrets in their output, notifications and stored
+ * data. Each secret here contains "hunter".
+ */
 @Tag("slow")
 final class SecretsIT {
     private static final String MASKED = "true: shop is 3600 s behind *** mysql://app:***@db/x --password=***";

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("slow")
 final class SentinelIT {
-    // A lock that was released on the old primary after replication had stopped stays held on the new one until its TTL
-    // expires.
+    // The triggered jobs have a short TTL, because a lock that was released on the old primary after replication had
+    // stopped stays held on the new one until it expires.
     private static final String SETTINGS = """
             redis: { topology: sentinel, sentinelMaster: shop, uris: %s, commandTimeout: 500ms }
             lock: { ttl: 20s, heartbeat: 300ms, killGrace: 200ms, minInterval: 0s }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Faults of one server, and mistakes of its operator, that must not go unnoticed. */
+/** Tests that faults of a single server, and mistakes of its operator, are reported. */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 final class SickServerIT extends InstalledFleetSite {

@@ -53,7 +53,8 @@ final class SilenceRoutesIT {
         Instant before = Instant.now();
         JsonObject silence = new JsonObject(send("PUT", PRICE, TWO_HOURS, TOKEN).body());
 
-        // The node estimates the store's time with the boot clock, so it can be one step ahead.
+        // The node estimates the store's time with the boot clock, so the estimate can be ahead by that clock's
+        // resolution.
         Instant after = Instant.now().plus(BootClock.STEP);
         assertThat(silence.getInstant("silencedUntil"))
                 .isBetween(before.plus(Duration.ofMinutes(119)), after.plus(Duration.ofHours(2)));

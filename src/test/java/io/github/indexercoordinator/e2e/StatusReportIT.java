@@ -35,7 +35,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The command, the socket and HTTP give the same status, which includes running jobs that a reload has removed. */
+/**
+ * Tests that the {@code status} command, the local socket and HTTP give the same status, which includes running jobs
+ * that a reload has removed.
+ */
 @Tag("slow")
 final class StatusReportIT {
     private static final String TOKEN = "token-of-the-test";

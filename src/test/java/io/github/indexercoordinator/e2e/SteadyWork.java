@@ -19,15 +19,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * A workload that keeps triggering short runs on every node, and plays their commands. It checks that no two runs of a
- * job overlap, and that a run follows every accepted trigger.
+ * A workload that keeps triggering short runs on every node, and ends their scripted commands. It checks that no two
+ * runs of a job overlap, and that a run follows every accepted trigger.
  */
 final class SteadyWork implements Consumer<Command>, AutoCloseable {
     private static final int WORK_MS = 20;
     private static final int PAUSE_MS = 30;
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
-    /** Outlasts {@link #close}, because a node can start a queued run until it has stopped. */
+    /**
+     * Ends each run after a delay. {@link #close} does not shut it down, because a node can start a queued run until it
+     * has stopped.
+     */
     private static final Executor AFTER_WORK =
             CompletableFuture.delayedExecutor(WORK_MS, TimeUnit.MILLISECONDS, Runnable::run);
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** Tests may close their workload before they stop their nodes. */
+/** Checks that a test can close its {@link SteadyWork} before it stops its nodes. */
 final class SteadyWorkIT {
     @Test
     void aRunThatStartsAfterTheWorkloadWasClosedIsReleased() throws Exception {

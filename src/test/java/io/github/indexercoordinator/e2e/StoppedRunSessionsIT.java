@@ -36,7 +36,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Stops runs whose sessions must not be killed: they maintain a table, or a proxy hides whose they are. */
+/**
+ * Tests stopped runs whose MySQL sessions cannot simply be killed: a session maintains a table, a proxy hides which run
+ * owns it, or the node lacks the privilege or the connection.
+ */
 @Tag("slow")
 @EnabledOnOs(OS.LINUX)
 @SuppressWarnings("NullAway.Init") // each test starts its own server
@@ -83,7 +86,7 @@ final class StoppedRunSessionsIT {
         port = proxy.port();
     }
 
-    /** An open transaction makes {@link #OPTIMIZE} wait for as long as the test lasts. */
+    /** Starts MySQL with an open transaction that blocks {@link #OPTIMIZE} until the test ends. */
     private void startServerWithBlockedTable() throws Exception {
         startServer("MySQL");
         new MysqlProbe(vertx, server.uri("shop")).query("CREATE TABLE busy (n INT); BEGIN; SELECT * FROM busy");
@@ -94,7 +97,10 @@ final class StoppedRunSessionsIT {
         request("POST", "triggers/work");
     }
 
-    /** Only the job's first run sends the statement. It then exits like PHP after a fatal error. */
+    /**
+     * Starts a node with a job that sends the statement in its first run only, and then exits with 255, like PHP after
+     * a fatal error.
+     */
     private void startNodeWithJob(String statement, String ttl, String timeout) throws Exception {
         Files.writeString(folder.resolve("job"), """
                 mkdir first || exec mkdir second
@@ -265,8 +271,8 @@ final class StoppedRunSessionsIT {
     }
 
     /**
-     * The server keeps a session whose client has gone for as long as its statement runs. This simulates a network
-     * partition, in which it keeps every session.
+     * Simulates a network partition, in which MySQL keeps the sessions of lost clients, with an endless statement,
+     * which keeps its session alive after the client has exited.
      */
     @ParameterizedTest
     @CsvSource({"MariaDB, kept", "MariaDB, removed", "MySQL, kept"})

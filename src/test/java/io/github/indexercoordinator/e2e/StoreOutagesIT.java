@@ -35,7 +35,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Nodes with Redis and optional MySQL, while some or all of them cannot use one of the stores. */
+/**
+ * Tests nodes with Redis and optional MySQL, while some or all of them cannot use one of the stores. A node that lacks
+ * a store delays its runs for up to 30 s, which gives the nodes with both stores a <em>head start</em>.
+ */
 @SuppressWarnings("NullAway.Init") // set before each test
 @Tag("slow")
 final class StoreOutagesIT {
@@ -214,7 +217,8 @@ final class StoreOutagesIT {
             onMysql.request("price", "two");
             onMysql.events().first("lock-won", "price");
             if (afterBothRunsEnded) {
-                onMysql.events().await(25, "heartbeat", "price"); // More than the 5 s that are tolerated.
+                // Overlaps of up to 5 s are not reported, and these heartbeats take longer.
+                onMysql.events().await(25, "heartbeat", "price");
                 for (Node node : List.of(onRedis, onMysql)) {
                     node.command("price").exit(0);
                     node.events().first("released", "price");

@@ -14,7 +14,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The load that many nodes put on Redis when a lock's holder dies. */
+/**
+ * Measures the load that many watchers (nodes that wait to take over a run) put on Redis when the lock's holder dies.
+ */
 @Tag("slow")
 @Tag("quiet")
 final class TakeoverHerdIT {

@@ -14,7 +14,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** If a node dies or stops during a run, exactly one other node repeats the run. No other run is repeated. */
+/**
+ * If a node dies or stops during a run, one other node repeats the run, for up to three attempts. Runs whose end was
+ * stored are not repeated.
+ */
 @Tag("slow")
 final class TakeoverIT {
     private static final int MANY = 20;

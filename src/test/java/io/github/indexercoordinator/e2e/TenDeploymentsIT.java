@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Three real nodes go through ten deployments, each of which contains the daily slots of two jobs. */
+/** Three real nodes go through ten deployments. During each deployment, the daily slots of two jobs become due. */
 @Tag("slow")
 final class TenDeploymentsIT extends InstalledFleetSite {
     private static final String DEPLOYMENT_FAILED = "opened exec-failed deployment: ";
@@ -44,7 +44,7 @@ final class TenDeploymentsIT extends InstalledFleetSite {
 
     @Test
     void eachSlotRunsOnceAndAFailingJobStaysReported() throws Exception {
-        fleet.define("broken", ""); // The first job is the one that a deployment's events name.
+        fleet.define("broken", ""); // Defined first, because a deployment's events carry the name of the first job.
         for (int round = 0; round < ENDINGS.size(); round++) {
             fleet.define("backup" + round, "");
         }

@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Test;
 
 /** Runs the README's Magento example on three servers. Only the addresses and the PHP program differ. */
 @Tag("slow")
-@Tag("quiet") // The README's file keeps the default timeout of one second, which a starved command misses.
+// The README's file keeps the default timeout of one second, which a command exceeds on an overloaded host.
+@Tag("quiet")
 final class TenMinutesIT {
     private static final String PRICE = "catalog_product_price";
     private static final String NAMESPACE = "production:";

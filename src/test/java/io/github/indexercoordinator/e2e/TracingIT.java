@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The traces of a whole node. */
 final class TracingIT {
-    /** Replaces the OpenTelemetry agent, by setting GlobalOpenTelemetry. */
+    /** Sets {@code GlobalOpenTelemetry}, as the OpenTelemetry agent would. */
     @RegisterExtension
     private static final OpenTelemetryExtension TELEMETRY = OpenTelemetryExtension.create();
 

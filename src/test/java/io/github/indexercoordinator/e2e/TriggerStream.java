@@ -45,7 +45,7 @@ final class TriggerStream {
     /**
      * One trigger.
      *
-     * @param place where the history ended when it was sent
+     * @param place the position of the history's last entry when the trigger was sent
      */
     record SentTrigger(String indexer, String id, RunHistory.Place place) {}
 

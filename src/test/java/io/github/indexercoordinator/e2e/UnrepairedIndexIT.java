@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** How operators learn that a periodic foreign reindex may have left an index wrong. */
+/** Tests how operators learn that a periodic reindex by an external script may have left an index wrong. */
 @Tag("slow")
 final class UnrepairedIndexIT extends ReindexFixture {
     @Test
