@@ -52,7 +52,7 @@ final class ApplicationLibrariesIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"builder", "builder with Vertx", "file", "file with handlers"})
-    void vertx4IsRefusedWithoutAdviceToChangeIt(String way) throws Exception {
+    void vertx4IsRefusedWithoutAdviceToUpgradeVertx(String way) throws Exception {
         String classPath = library("io.vertx:vertx-core:4.5.22") + ":" + without("vertx-");
 
         assertThat(run(classPath, Start.class, way))
@@ -77,7 +77,7 @@ final class ApplicationLibrariesIT {
     }
 
     @Test
-    void oldestSlf4jRunsJobs() throws Exception {
+    void jobsRunWithTheOldestSupportedSlf4j() throws Exception {
         String classPath = library("org.slf4j:slf4j-api:2.0.0") + ":" + library("org.slf4j:slf4j-simple:2.0.0") + ":"
                 + without("slf4j-api-|logback-");
 
@@ -85,7 +85,7 @@ final class ApplicationLibrariesIT {
     }
 
     @Test
-    void micrometerWithoutTheNewRegistryIsRefused() throws Exception {
+    void prometheusRegistryOlderThan1Dot13IsRefused() throws Exception {
         String classPath = library("io.micrometer:micrometer-registry-prometheus:1.12.13") + ":"
                 + without("micrometer-registry-prometheus-");
 
@@ -106,7 +106,7 @@ final class ApplicationLibrariesIT {
     }
 
     @Test
-    void nettyJarThatTheNodeNeverLoadsCausesOneWarning() throws Exception {
+    void unusedNettyJarOfADifferentVersionCausesOneWarning() throws Exception {
         assertThat(runJobs(CLASS_PATH + ":" + library(UNUSED_NETTY_4_1)))
                 .containsOnlyOnce(MIXTURE)
                 .contains("netty-codec-mqtt 4.1.118.Final", "io.netty:netty-bom");

@@ -56,7 +56,7 @@ final class ApplicationShutdownIT {
     }
 
     @Test
-    void runThatMayNotBeRepeatedIsReportedAsAbandoned() throws Exception {
+    void runThatFailsWhileVertxClosesIsAbandonedWithOnInterruptFail() throws Exception {
         Promise<Void> work = Promise.promise();
         startRun(EmbeddedNode.builder(vertx).set("defaults.onInterrupt", "fail"), context -> work.future());
 
@@ -105,12 +105,12 @@ final class ApplicationShutdownIT {
     }
 
     @Test
-    void closingNodeLeavesTriggersToTheOthers() throws Exception {
+    void nodeInAnExitingJvmQueuesTriggersAndIsNotReady() throws Exception {
         assertThat(runApplication(redisUri(), "no-stop-hook")).contains("decision: queued draining", "ready: false");
     }
 
     @Test
-    void closingNodeWithoutALockStoreRefusesTriggers() throws Exception {
+    void nodeInAnExitingJvmSkipsTriggersWithoutALockStore() throws Exception {
         assertThat(runApplication(NO_STORE, "no-stop-hook")).contains("decision: skipped draining");
     }
 

@@ -96,7 +96,7 @@ final class ClusteredEventBusIT {
     }
 
     @Test
-    void internalMessagesStayOnTheirMember() throws Exception {
+    void internalEventBusMessagesDoNotReachOtherClusterMembers() throws Exception {
         EventBus own = join().eventBus();
         EventBus other = join().eventBus();
         List<String> received = new CopyOnWriteArrayList<>();

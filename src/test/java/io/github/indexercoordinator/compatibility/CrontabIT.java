@@ -61,7 +61,7 @@ final class CrontabIT {
 
     @ParameterizedTest(name = "nodes of the previous release: {0}")
     @ValueSource(booleans = {false, true})
-    void everyCallRunsTheJobOrFailsVisibly(boolean previousRelease, Vertx vertx) throws Exception {
+    void crontabTriggerRunsTheJobOrFailsVisibly(boolean previousRelease, Vertx vertx) throws Exception {
         Path jar = previousRelease ? Release.FORMAT_2.jar() : Release.CURRENT_JAR;
         redis.start();
         mariadb.start();

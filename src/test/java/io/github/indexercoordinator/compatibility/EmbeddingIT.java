@@ -54,7 +54,7 @@ final class EmbeddingIT {
     }
 
     @Test
-    void theFleetAddressCarriesEveryNodeAndTheLocalAddressOnlyThisNode() throws Exception {
+    void fleetEventAddressCarriesAllNodesAndLocalAddressOnlyTheOwnNode() throws Exception {
         List<String> local = finishedRuns("indexer.events");
         List<String> fleet = finishedRuns("indexer.fleet.events");
         EmbeddedNode node = answer(EmbeddedNode.start(application, configuration("app", Setup.REDIS)));
@@ -162,7 +162,7 @@ final class EmbeddingIT {
     }
 
     @Test
-    void anInvalidConfigurationFailsTheStart() throws Exception {
+    void invalidConfigurationFailsTheStartOfAnEmbeddedNode() throws Exception {
         Path file = Files.writeString(folder.resolve("invalid.yaml"), "lock: { ttl: soon }");
         assertThatThrownBy(() -> answer(EmbeddedNode.start(application, file)))
                 .isInstanceOf(ConfigurationException.class)

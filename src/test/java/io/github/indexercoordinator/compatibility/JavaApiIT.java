@@ -91,7 +91,7 @@ final class JavaApiIT {
 
     @ParameterizedTest
     @EnumSource(names = {"V0_3", "V0_4", "V0_5", "V0_6", "V0_7", "V0_8", "V0_9", "V1_0", "V1_1"})
-    void listedTypesAreCompatibleWithTheLastRelease(Release release) throws Exception {
+    void supportedTypesAreCompatibleWithEarlierReleases(Release release) throws Exception {
         List<JApiClass> compared = compare(release.jar(), Release.CURRENT_JAR);
 
         assertThat(compared).extracting(JApiClass::getFullyQualifiedName).containsAll(listedTypes());

@@ -100,7 +100,7 @@ final class MagentoBacklogIT {
         "V1_1, false, after-catalogsearch_fulltext",
         "V1_1, false, purge"
     })
-    void otherVersionTakesOverAfterAKill(Release release, boolean downgrade, String point) throws Exception {
+    void backlogOfAKilledPassIsFinishedAfterAnUpgradeOrRollback(Release release, boolean downgrade, String point) throws Exception {
         shop.set("fault-" + point, "kill");
         runPasses(downgrade ? current() : released(release), 1, KILLED);
 
@@ -112,7 +112,7 @@ final class MagentoBacklogIT {
         "V0_5, 1", "V0_6, 1", "V0_6, 2", "V0_7, 1", "V0_7, 2", "V0_8, 1", "V0_8, 2", "V0_9, 1", "V0_9, 2", "V1_0, 1",
         "V1_0, 2", "V1_1, 1", "V1_1, 2"
     })
-    void releaseTakesOverAfterACompletedPass(Release release, int passes) throws Exception {
+    void earlierReleaseFinishesTheBacklogAfterACompletedPass(Release release, int passes) throws Exception {
         runPasses(current(), passes, UNFINISHED);
 
         assertCompletesBacklog(released(release));
@@ -139,7 +139,7 @@ final class MagentoBacklogIT {
         "V1_1, catalogsearch_fulltext, 3",
         "V1_1, purge, 1"
     })
-    void releaseTakesOverARetryAPostponedViewOrAFailedPurge(Release release, String point, int passes)
+    void earlierReleaseFinishesTheBacklogAfterAFailedViewOrPurge(Release release, String point, int passes)
             throws Exception {
         shop.set("fault-" + point, "always-throw");
         PhpRun php = new PhpRun(current(), shop.root(), passes);
@@ -151,7 +151,7 @@ final class MagentoBacklogIT {
 
     @ParameterizedTest
     @EnumSource(names = {"V0_6", "V0_7", "V0_8", "V0_9", "V1_0", "V1_1"})
-    void releaseTakesOverAfterARecoveryPass(Release release) throws Exception {
+    void earlierReleaseFinishesTheBacklogAfterARecoveryPass(Release release) throws Exception {
         shop.set("fault-after-" + PRICE, "kill");
         runPasses(current(), 1, KILLED);
         runPasses(current(), 1, UNFINISHED);
@@ -161,7 +161,7 @@ final class MagentoBacklogIT {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 4})
-    void lastReleasePurgesTheTagsThatASearchOutageHasHeld(int passes) throws Exception {
+    void earlierReleasePurgesTheTagsHeldDuringASearchOutage(int passes) throws Exception {
         shop.set("search", "down");
         shop.setStatus("customer_grid", "invalid");
         new MagentoFlags(getClass().getClassLoader(), shop).run(0, "REINDEX_INVALID", "customer_grid");
@@ -174,7 +174,7 @@ final class MagentoBacklogIT {
     }
 
     @Test
-    void lastReleaseResumesAViewThatHasKilledPhp() throws Exception {
+    void earlierReleaseResumesAViewThatHasKilledPhp() throws Exception {
         shop.set("fault-" + PRICE, "always-memory");
         assertThat(PhpRun.survivingDeaths(current(), shop.root()).exitCode()).isOne();
         shop.set("fault-" + PRICE, "");
@@ -187,7 +187,7 @@ final class MagentoBacklogIT {
     }
 
     @Test
-    void failedRowsThatTheLastReleaseAcknowledgedAreRepairedAfterAnUpgrade() throws Exception {
+    void failedRowsThatAnEarlierReleaseAcknowledgedAreRepairedAfterAnUpgrade() throws Exception {
         shop.change("inventory", 502);
         shop.set("fault-inventory", "always-throw");
         runPasses(current(), Integer.MAX_VALUE, 0);
@@ -207,7 +207,7 @@ final class MagentoBacklogIT {
     }
 
     @Test
-    void lastReleaseFinishesTheCatchUpOfAPostponedSearchView() throws Exception {
+    void earlierReleaseFinishesTheCatchUpOfAPostponedSearchView() throws Exception {
         shop.set("fault-before-" + SEARCH, "always-throw");
         runPasses(current(), Integer.MAX_VALUE, 0);
         shop.set("fault-before-" + SEARCH, "");
@@ -246,7 +246,7 @@ final class MagentoBacklogIT {
 
     /** A node of 0.6.0 makes way for other jobs by stopping PHP when PHP reports a completed slice. */
     @Test
-    void currentVersionTakesOverAfterACompletedSlice() throws Exception {
+    void currentVersionFinishesTheBacklogAfterASliceOfAnEarlierRelease() throws Exception {
         Process php = new ProcessBuilder(released(Release.V0_6))
                 .directory(shop.root().toFile())
                 .redirectErrorStream(true)

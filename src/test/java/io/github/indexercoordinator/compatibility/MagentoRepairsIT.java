@@ -50,7 +50,7 @@ final class MagentoRepairsIT {
 
     @ParameterizedTest
     @CsvSource({"OLD, OLD, NEW", "OLD, NEW, OLD", "OLD, NEW, NEW", "NEW, OLD, OLD", "NEW, OLD, NEW", "NEW, NEW, OLD"})
-    void eitherVersionTakesEachStepOfARepair(Php records, Php invalidates, Php repairs) throws Exception {
+    void eitherVersionCanPerformEachStepOfAnIndexRepair(Php records, Php invalidates, Php repairs) throws Exception {
         shop.setStatus(STOCK, "working");
         shop.setStatus(PRICE, "invalid");
         rebuild(records, 0);
@@ -65,7 +65,7 @@ final class MagentoRepairsIT {
 
     @ParameterizedTest
     @CsvSource({"OLD, NEW", "NEW, OLD"})
-    void recordThatBothVersionsHaveWrittenIsRepairedOnce(Php first, Php second) throws Exception {
+    void indexThatBothVersionsRecordedAsOutdatedIsRepairedOnce(Php first, Php second) throws Exception {
         shop.setStatus(SEARCH, "working");
         for (Php php : List.of(first, second)) {
             shop.setStatus(PRICE, "invalid");
@@ -104,7 +104,7 @@ final class MagentoRepairsIT {
     }
 
     @Test
-    void upgradeEndsEndlessRepairs() throws Exception {
+    void upgradeStopsEndlessIndexRepairs() throws Exception {
         shop.reindexDuringEachRebuild(STOCK);
         shop.setStatus(SEARCH, "invalid");
         for (int minute = 0; minute < 3; minute++) {
@@ -135,7 +135,7 @@ final class MagentoRepairsIT {
     }
 
     @Test
-    void openCollisionSurvivesARollbackAndIsRepairedAfterAnUpgrade() throws Exception {
+    void sharedIndexCollisionSurvivesARollbackAndIsRepairedAfterAnUpgrade() throws Exception {
         shop.set("shared-rules", "on");
         shop.setStatus(SHARED_RULE_INDEXER, "working");
         shop.setStatus(RULE, "invalid");

@@ -34,7 +34,7 @@ final class MagentoSalableIT {
     }
 
     @Test
-    void upgradeRestoresAProductThatTheReleaseHasHidden() throws Exception {
+    void upgradeRestoresASalableProductThatAnEarlierReleaseLeftHidden() throws Exception {
         runRelease(Release.V1_0);
         reserveAndShip();
         runRelease(Release.V1_0);
@@ -48,7 +48,7 @@ final class MagentoSalableIT {
     }
 
     @Test
-    void recordOfUnsalableProductsSurvivesRunsOfTheRelease() throws Exception {
+    void recordOfUnsalableProductsSurvivesRunsOfAnEarlierRelease() throws Exception {
         runCurrent();
         reserveAndShip();
         runCurrent();
@@ -87,7 +87,7 @@ final class MagentoSalableIT {
     }
 
     @Test
-    void rollbackRestoresAProductThatTheCurrentVersionHasRecorded() throws Exception {
+    void earlierReleaseRestoresAProductThatTheCurrentVersionRecordedAsUnsalable() throws Exception {
         addRuleOnTheStock();
         runCurrent();
         reserveAndShip();
@@ -105,7 +105,7 @@ final class MagentoSalableIT {
     }
 
     @Test
-    void skippedRepairOfStockRulesFailsNoOldRunAndIsCompletedLater() throws Exception {
+    void skippedStockRuleRepairSurvivesARollbackAndIsCompletedAfterAnUpgrade() throws Exception {
         addRuleOnTheStock();
         runCurrent();
         shop.change(PRODUCT_RULES, PRODUCT);

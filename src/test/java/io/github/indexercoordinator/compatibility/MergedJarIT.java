@@ -31,7 +31,7 @@ final class MergedJarIT {
             "guard/guard.sh", "exit 1");
 
     @Test
-    void libraryHasOnlyItsOwnPackageAndMetadata() throws Exception {
+    void libraryJarHasOnlyItsOwnPackageAndMetadata() throws Exception {
         try (ZipFile library = new ZipFile("target/indexer-coordinator-" + Version.current() + ".jar")) {
             assertThat(library.stream().map(ZipEntry::getName))
                     .filteredOn(name -> !name.startsWith("io/github/indexercoordinator/"))
@@ -53,7 +53,7 @@ final class MergedJarIT {
 
     @Test
     @Tag("gate")
-    void nodeUsesNoFileOfTheApplication(@TempDir Path folder) throws Exception {
+    void nodeInAMergedJarUsesNoResourceOfTheApplication(@TempDir Path folder) throws Exception {
         Path merged = Files.copy(Release.CURRENT_JAR, folder.resolve("merged application.jar"));
         try (FileSystem entries = FileSystems.newFileSystem(merged)) {
             for (Map.Entry<String, String> file : APPLICATION_FILES.entrySet()) {

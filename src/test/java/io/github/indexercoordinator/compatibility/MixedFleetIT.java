@@ -81,7 +81,7 @@ final class MixedFleetIT {
 
     @ParameterizedTest
     @EnumSource(names = {"BOTH", "MYSQL"})
-    void bothReleasesExcludeEachOtherAndTheFleetCanRollBack(Setup setup) throws Exception {
+    void oldAndCurrentReleasesExcludeEachOtherAndTheFleetCanRollBack(Setup setup) throws Exception {
         Files.writeString(folder.resolve("work.sh"), WORK);
         Files.createFile(folder.resolve("journal"));
         JarNode old = startNode("web1", setup, Release.V0_3.jar());

@@ -14,7 +14,7 @@ final class MixedOutputIT {
     private static final String JOBS = "defaults: { directory: / }\nindexers: { feed: { command: [seq, '3'] } }\n";
 
     @Test
-    void releaseWithoutRunsOnDiskProvidesOutputThatIsMarkedPartial(@TempDir Path folder) throws Exception {
+    void outputFromAReleaseWithoutDiskHistoryIsMarkedPartial(@TempDir Path folder) throws Exception {
         try (TestStores stores = new TestStores();
                 JarNode old = new JarNode("old1", folder, stores.yaml(TestStores.Setup.REDIS) + JOBS);
                 JarNode current = new JarNode("web2", folder, stores.yaml(TestStores.Setup.REDIS) + JOBS)) {
@@ -33,7 +33,7 @@ final class MixedOutputIT {
     }
 
     @Test
-    void theLastReleaseSendsAndReceivesFullOutput(@TempDir Path folder) throws Exception {
+    void earlierReleaseAndCurrentVersionExchangeFullOutput(@TempDir Path folder) throws Exception {
         try (TestStores stores = new TestStores();
                 JarNode old = new JarNode("old1", folder, stores.yaml(TestStores.Setup.REDIS) + JOBS);
                 JarNode current = new JarNode("web2", folder, stores.yaml(TestStores.Setup.REDIS) + JOBS)) {

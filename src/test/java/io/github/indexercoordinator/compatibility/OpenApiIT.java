@@ -66,7 +66,7 @@ final class OpenApiIT {
     private JsonObject document = new JsonObject();
 
     @Test
-    void realResponsesMatchTheDocument(@TempDir Path folder) throws Exception {
+    void realResponsesMatchTheOpenApiDocument(@TempDir Path folder) throws Exception {
         try (TestStores stores = new TestStores();
                 JarNode node = new JarNode("web1", folder, stores.yaml(Setup.REDIS) + Scenario.JOBS)) {
             node.start(Release.CURRENT_JAR);
@@ -92,7 +92,7 @@ final class OpenApiIT {
     }
 
     @Test
-    void deploymentsAndCancellationsMatchTheDocument(@TempDir Path folder) throws Exception {
+    void deploymentsAndCancellationsMatchTheOpenApiDocument(@TempDir Path folder) throws Exception {
         String jobs = Scenario.JOBS + "  waiting: { command: ['true'] }\n";
         try (TestStores stores = new TestStores();
                 JarNode node = new JarNode("web1", folder, stores.yaml(Setup.REDIS) + jobs)) {
@@ -131,7 +131,7 @@ final class OpenApiIT {
     }
 
     @Test
-    void jobSettingsAndDurationsAgreeOnAllInterfaces(@TempDir Path folder) throws Exception {
+    void jobSettingsAndDurationsAgreeInCliApiAndMetrics(@TempDir Path folder) throws Exception {
         String jobs = """
                 jobs:
                   old: { command: ["true"], enabled: false, description: Old export, schedule: ["* * * * *", "0 6 * * *"] }

@@ -22,7 +22,7 @@ final class ReleasedConfigurationTest {
     }
 
     @Test
-    void runsOnDiskStayInTheDirectoryOfTheLastRelease() throws Exception {
+    void diskHistoryDirectoryIsTheSameAsInAnEarlierRelease() throws Exception {
         Configuration configuration = TestStores.configuration(Release.V0_3.read("coordinator.yaml"));
 
         assertThat(DiskHistory.directory(Path.of("state"), configuration)).hasToString("state/runs/web1-d94eba71");

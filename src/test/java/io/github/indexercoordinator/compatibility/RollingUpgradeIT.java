@@ -189,7 +189,7 @@ final class RollingUpgradeIT {
 
     @ParameterizedTest
     @EnumSource(names = {"REDIS", "MYSQL", "BOTH"})
-    void aNewNodeWaitsForAFormat1NodeAndFinishesItsWork(Setup setup) throws Exception {
+    void currentNodeWaitsForAFormat1NodeAndFinishesItsWork(Setup setup) throws Exception {
         JarNode old = addNode("web1", stores.yaml(setup) + Scenario.JOBS);
         old.start(Release.FORMAT_1.jar());
         new Scenario(old, folder).play();

@@ -61,7 +61,7 @@ final class SpringBootIT {
 
     @ParameterizedTest
     @ValueSource(strings = {BOOT_3, BOOT_4})
-    void twoProcessesRunEachSlotOnceAndSigtermLetsARunFinish(String boot) throws Exception {
+    void twoSpringApplicationsRunEachSlotOnceAndSigtermLetsARunFinish(String boot) throws Exception {
         copyExample(boot, boot.equals(BOOT_3) ? "4.2.22.Final" : ITS_OWN_NETTY);
         maven("-DfailIfNoTests");
         Map<String, Process> nodes = Map.of("app1", start("app1", Map.of()), "app2", start("app2", Map.of()));
@@ -126,7 +126,7 @@ final class SpringBootIT {
     }
 
     @Test
-    void healthIsDownUntilTheStoreAcceptsThePassword() throws Exception {
+    void springHealthIsDownUntilTheStoreAcceptsThePassword() throws Exception {
         copyExample(BOOT_3, "4.2.22.Final");
         addDependency("org.springframework.boot", "spring-boot-starter-web");
         maven("-Dmaven.test.skip");
@@ -143,7 +143,7 @@ final class SpringBootIT {
     }
 
     @Test
-    void testContextsFireNoScheduleAndShareNoLocks() throws Exception {
+    void springTestContextsFireNoScheduleAndShareNoLocks() throws Exception {
         copyExample(BOOT_3, "4.2.22.Final");
         Files.copy(
                 Path.of("src/test/resources/spring/CachedContextTest.java.txt"),
@@ -162,7 +162,7 @@ final class SpringBootIT {
     }
 
     @Test
-    void oldestNettyRunsJobsButNoHttp() throws Exception {
+    void oldestSupportedNettyRunsJobsButHttpIsRefused() throws Exception {
         build(BOOT_3, "4.2.0.Final");
 
         assertThat(failedStart("server", Map.of("COORDINATOR_HTTP_PORT", "" + Ports.free())))

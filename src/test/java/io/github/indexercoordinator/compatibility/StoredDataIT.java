@@ -82,7 +82,7 @@ final class StoredDataIT {
 
     @ParameterizedTest
     @EnumSource
-    void theDocumentedAclIsSufficient(Release release) throws Exception {
+    void documentedAclOfAnEarlierReleaseAllowsReadingItsData(Release release) throws Exception {
         StoredData.restore(release, stores, Setup.REDIS);
         assertThat(stores.redisServer().command(release.read("acl.txt").strip().split(" ", -1)))
                 .isEqualTo("OK");
@@ -136,7 +136,7 @@ final class StoredDataIT {
 
     @ParameterizedTest
     @EnumSource(names = {"REDIS", "MYSQL", "BOTH"})
-    void simultaneousAndRepeatedImportsChangeNothing(Setup setup) throws Exception {
+    void simultaneousAndRepeatedMigrationsGiveTheSameLedger(Setup setup) throws Exception {
         StoredData.restore(Release.FORMAT_1, stores, setup);
         List<LockOperations> nodes = List.of(connect(setup), connect(setup), connect(setup));
         answer(Future.all(nodes.stream().map(node -> node.status("queued")).toList()));
@@ -184,7 +184,7 @@ final class StoredDataIT {
     }
 
     @Test
-    void thePauseKeyCanBeSetAndDeletedByHand() throws Exception {
+    void redisPauseKeyCanBeSetAndDeletedManually() throws Exception {
         LockOperations jobs = connect(Setup.BOTH);
         answer(jobs.resume("paused"));
         stores.redis().command("SET", PAUSE_KEY, "why", "PX", 600_000);
@@ -202,7 +202,7 @@ final class StoredDataIT {
     }
 
     @Test
-    void aNewerFormatIsReportedAndNotOverwritten() throws Exception {
+    void ledgerOfANewerFormatIsReportedAndNotOverwritten() throws Exception {
         String newer = "{\"format\":3,\"fence\":\"a.1\"}";
         stores.redis().command("HSET", "{indexer_lock:price}:ledger", "ledger", newer);
         LockOperations jobs = connect(Setup.REDIS);
