@@ -43,7 +43,7 @@ final class ApplicationLockIT extends ReindexFixture {
 
     @ParameterizedTest
     @CsvSource({"db, ''", "db, shop's", "file, ''"})
-    void manualRebuildIsExplainedAndNoTextAdvisesAReset(String provider, String prefix) throws Exception {
+    void manualRebuildIsReportedWithoutAdviceToResetTheIndexer(String provider, String prefix) throws Exception {
         shop.set("lock-provider", provider);
         shop.set("lock-prefix", prefix);
         startSettledNode();
@@ -63,7 +63,7 @@ final class ApplicationLockIT extends ReindexFixture {
     }
 
     @Test
-    void acceptedReindexWaitsAndItsDeferredRunStartsNoFollower() throws Exception {
+    void reindexWaitsForTheApplicationLockAndItsDeferredRunStartsNoDependent() throws Exception {
         // This password is a substring of the run's detail, magento-locked, which must not be masked.
         reconfigure("indexers:", "defaults: { env: { DB_PASSWORD: magento-lock } }\nindexers:");
         reconfigure("[sh, nightly]", "['true'], after: [" + SEARCH + "]");
@@ -89,7 +89,7 @@ final class ApplicationLockIT extends ReindexFixture {
     }
 
     @Test
-    void deferredRunKeepsTheJobFailing() throws Exception {
+    void deferredRunDoesNotClearAnEarlierFailure() throws Exception {
         Node node = startNode();
         shop.set("fault-rebuild-" + SEARCH, "always");
         run(1, "reindex " + SEARCH);

@@ -39,7 +39,7 @@ final class BackupLockIT {
     @ParameterizedTest
     @ValueSource(strings = {"MariaDB", "MySQL 8.4"})
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
-    void sessionsStayBoundedWhileJobsRunOnRedis(String product) throws Exception {
+    void mysqlSessionsStayBoundedAndJobsRunOnRedisDuringABackupLock(String product) throws Exception {
         try (MariadbProcess server = product.equals("MariaDB") ? new MariadbProcess() : MariadbProcess.mysql84();
                 RedisProcess redis = new RedisProcess().start();
                 MysqlProbe backup = new MysqlProbe(vertx, server.start().uri("shop"))) {

@@ -31,7 +31,7 @@ final class BurstIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"redis", "mysql", "both"})
-    void tenThousandTriggersAreAllDecided(String stores) throws Exception {
+    void burstOfTenThousandTriggersIsFullyConfirmed(String stores) throws Exception {
         try (RedisProcess redis = new RedisProcess();
                 MariadbProcess mysql = new MariadbProcess()) {
             String settings = NO_REDIS;
@@ -47,7 +47,7 @@ final class BurstIT {
     }
 
     @Test
-    void triggersWaitForTheirTurnAtADistantMysql() throws Exception {
+    void burstOfTriggersIsConfirmedDespiteMysqlLatency() throws Exception {
         try (MariadbProcess mysql = new MariadbProcess().start();
                 FaultProxy proxy = new FaultProxy("127.0.0.1", mysql.port())) {
 

@@ -71,7 +71,7 @@ final class CacheWarmersIT {
     }
 
     @Test
-    void theConsumerGroupCatchesUpAndIsCreatedAgainAfterDataLoss() throws Exception {
+    void streamCacheWarmerCatchesUpAndRecreatesItsGroupAfterDataLoss() throws Exception {
         assumeInstalled("redis-cli", "jq");
         redis.command(
                 documented("ACL SETUSER warmer ").replace(">PASSWORD", ">pw").split(" ", -1));
@@ -99,7 +99,7 @@ final class CacheWarmersIT {
     }
 
     @Test
-    void theSseSubscriberCatchesUpAndWarmsAfterAGap() throws Exception {
+    void sseCacheWarmerCatchesUpAndWarmsAfterAGap() throws Exception {
         assumeInstalled("curl", "jq");
         String command = documented("from-sse.sh ").replace("127.0.0.1:8085", "127.0.0.1:" + node.httpPort());
         Path position = shop.resolve("last-event-id");

@@ -123,7 +123,7 @@ final class ChangedEnvPhpIT {
     }
 
     @Test
-    void newPasswordEndsTheOutageOfTheOnlyStore() throws Exception {
+    void newPasswordInEnvPhpEndsTheOutageOfTheOnlyStore() throws Exception {
         node.reloader().reload(loader);
         refuseOldLogin();
 
@@ -157,7 +157,7 @@ final class ChangedEnvPhpIT {
 
     @Test
     @Tag("slow")
-    void databaseMoveIsNotifiedWhileTheOnlyStoreIsDown() throws Exception {
+    void databaseMoveInEnvPhpIsNotifiedWhileTheOnlyStoreIsDown() throws Exception {
         refuseOldLogin();
 
         release("two", "moved", "second-word");

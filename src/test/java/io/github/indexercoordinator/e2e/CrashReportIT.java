@@ -32,7 +32,7 @@ final class CrashReportIT extends InstalledFleetSite {
     }
 
     @Test
-    void staleMarkerAfterACleanStopIsNoCrashButALaterKillIsReported() throws Exception {
+    void staleCrashMarkerAfterACleanStopIsIgnoredButALaterKillIsReported() throws Exception {
         fleet.start(Setup.REDIS, 1);
         fleet.run("feed", "finished");
         Path marker = marker();

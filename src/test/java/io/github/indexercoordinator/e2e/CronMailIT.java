@@ -15,7 +15,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 final class CronMailIT extends InstalledFleetSite {
     @Test
-    void outputOfASuccessIsReportedWithMaskedSecretsUntilARunIsSilent() throws Exception {
+    void warnOnOutputReportsMaskedOutputUntilARunPrintsNothing() throws Exception {
         Files.writeString(fleet.file(".env"), "db.password = hunter2\n");
         fleet.define(
                 "invoices",
@@ -41,7 +41,7 @@ final class CronMailIT extends InstalledFleetSite {
     }
 
     @Test
-    void outputStaysOutOfMessagesIfTheEventsCarryNone() throws Exception {
+    void notificationsOmitOutputIfOutputTailIsZero() throws Exception {
         fleet.configure("events: { outputTail: 0 }");
         fleet.define("noisy", "command: 'echo private', warnOnOutput: true");
         fleet.define("broken", "command: 'echo private; false'");
@@ -54,7 +54,7 @@ final class CronMailIT extends InstalledFleetSite {
     }
 
     @Test
-    void logNamesDoubtfulEnvFileLinesAndMissingFilesButNoValues() throws Exception {
+    void logNamesSuspiciousEnvFileLinesAndMissingFilesButNoValues() throws Exception {
         Files.writeString(fleet.file(".env"), "A=1\nDATABASE=hunter2${A}\n");
         Files.writeString(fleet.file(".env.local"), "A=2\n");
         fleet.define("feed", "envFile: .env, maskFile: missing.env");
@@ -98,7 +98,7 @@ final class CronMailIT extends InstalledFleetSite {
     }
 
     @Test
-    void triggerOfADisabledJobSaysThatNothingRuns() throws Exception {
+    void triggerOfADisabledJobReportsThatNoRunStarts() throws Exception {
         fleet.define("staged", "enabled: false");
         fleet.start(Setup.REDIS, 1);
 

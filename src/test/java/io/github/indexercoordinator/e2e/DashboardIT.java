@@ -183,7 +183,7 @@ final class DashboardIT {
     }
 
     @Test
-    void pageExplainsAHiddenReasonAPrefixedLineAndASingleRun() throws Exception {
+    void dashboardExplainsAHiddenReasonAndAPrefixedLineAndChartsASingleRun() throws Exception {
         node.request("price", "t-1");
         node.command("price").exit(1);
         open();
@@ -375,7 +375,7 @@ final class DashboardIT {
     }
 
     @Test
-    void rowOffersTriggerAndPauseOnAPhone() throws Exception {
+    void jobRowOffersTriggerAndPauseOnAPhone() throws Exception {
         page.size(390, 740);
         open();
         assertThat(page.value(isHidden(".key-fallback")))
@@ -390,7 +390,7 @@ final class DashboardIT {
     }
 
     @Test
-    void storedTriggerIsNotLabeledQueued() throws Exception {
+    void runStartedFromAStoredTriggerIsNotLabeledQueued() throws Exception {
         open();
         assertThat(page.value("import('./dashboard/words.js')"
                         + ".then((words) => words.whyStarted({ reason: 'queued', source: 'schedule' }))"))
@@ -398,7 +398,7 @@ final class DashboardIT {
     }
 
     @Test
-    void stoppedRunThatKeepsItsLockIsStoppingAndOffersNoCancel() throws Exception {
+    void stoppedRunThatKeepsItsLockIsShownAsStoppingWithoutCancel() throws Exception {
         open();
         assertThat(page.value("""
                 Promise.all([import('./dashboard/state.js'), import('./dashboard/cancel.js')]).then(([state, cancel]) => {
@@ -474,7 +474,7 @@ final class DashboardIT {
     }
 
     @Test
-    void cancelStopsTheRunAndDropsTheQueuedTriggerAfterConfirmation() throws Exception {
+    void dashboardCancelStopsTheRunAndDropsTheQueuedTriggerAfterConfirmation() throws Exception {
         Node queueing = startNodeWith("whenBusy: queue");
         assertThat(page.value(isHidden(CANCEL_PRICE))).isEqualTo(true);
         queueing.request("price", "t-1");
@@ -499,7 +499,7 @@ final class DashboardIT {
     }
 
     @Test
-    void cancelDropsAPendingRetry() throws Exception {
+    void dashboardCancelDropsAPendingRetry() throws Exception {
         Node retrying = startNodeWith("retries: [1h]");
         retrying.request("price", "t-1");
         retrying.command("price").exit(1);

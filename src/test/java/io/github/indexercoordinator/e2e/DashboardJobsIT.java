@@ -145,7 +145,7 @@ final class DashboardJobsIT {
     }
 
     @Test
-    void rowShowsDurationsOnADesktopAndAPhone() throws Exception {
+    void jobRowShowsRunDurationsOnADesktopAndAPhone() throws Exception {
         open(node);
         assertThat(page.text(row("slowed"))).contains("took 35 s");
         List<Integer> slowed = heights("slowed");
@@ -164,7 +164,7 @@ final class DashboardJobsIT {
     }
 
     @Test
-    void dialogShowsTheResultsOnAPhoneWithoutScrolling() throws Exception {
+    void jobDialogShowsRunResultsOnAPhoneWithoutScrollingSideways() throws Exception {
         open(node);
         page.size(390, 800);
         try {
@@ -179,7 +179,7 @@ final class DashboardJobsIT {
     }
 
     @Test
-    void dialogListsPastPausesAndIsNotReloadedByRoutineEvents() throws Exception {
+    void jobDialogListsPastPausesAndIsNotReloadedByRoutineEvents() throws Exception {
         open(node);
         countAndBypassCachedReports();
         page.click(row("gaps") + " .name");
@@ -198,7 +198,7 @@ final class DashboardJobsIT {
     }
 
     @Test
-    void openDialogExplainsANewGapAtOnceAndThenListsItsPeriod() throws Exception {
+    void openJobDialogExplainsANewPauseAtOnceAndThenCountsItsSkips() throws Exception {
         open(node);
         countAndBypassCachedReports();
         page.run("globalThis.frozenTime = Date.now(); Date.now = () => frozenTime; null");
@@ -239,7 +239,7 @@ final class DashboardJobsIT {
 
     @ParameterizedTest
     @CsvSource({"upload, calls of exec are not recorded", "archive, slots of a disabled job are not recorded"})
-    void dialogNamesTheGapsThatItCannotList(String job, String caveat) throws Exception {
+    void jobDialogNamesTheKindsOfSkipsThatAreNotRecorded(String job, String caveat) throws Exception {
         open(node);
         countAndBypassCachedReports();
         page.click(row(job) + " .name");
@@ -248,7 +248,7 @@ final class DashboardJobsIT {
     }
 
     @Test
-    void dialogSaysThatTheHistoryIsPartialWithoutRedis() throws Exception {
+    void jobDialogSaysThatTheHistoryIsPartialWithoutRedis() throws Exception {
         Node alone =
                 new Node(Fleet.configuration("solo", "redis: { topology: none }\n" + Fleet.settings("30s", "gaps")));
         alone.deploy();
@@ -266,7 +266,7 @@ final class DashboardJobsIT {
     }
 
     @Test
-    void rowMovesUpOnlyForALongRunOrWait() throws Exception {
+    void jobRowMovesUpAfterALongWaitButNotForAShortRunOrWait() throws Exception {
         run("report", 1);
         open(node);
         page.awaitText("#attention-list", "report failed");
@@ -294,7 +294,7 @@ final class DashboardJobsIT {
     }
 
     @Test
-    void countsAndTextFilterByState() throws Exception {
+    void countButtonsAndSearchTextFilterJobsByState() throws Exception {
         pause(node, "feed");
         open(node);
         page.awaitText("#counts", "1 paused");
@@ -318,7 +318,7 @@ final class DashboardJobsIT {
     }
 
     @Test
-    void actionsPassTheFocusToTheButtonThatReplacesTheirs() throws Exception {
+    void focusMovesToTheButtonThatReplacesTheActivatedOne() throws Exception {
         open(node);
         page.size(1366, 400);
         activate("[aria-label='Pause mail']");
@@ -338,7 +338,7 @@ final class DashboardJobsIT {
     }
 
     @Test
-    void focusedPartsUpdateAndKeepTheFocus() throws Exception {
+    void focusedLinksKeepTheFocusWhenTheDashboardUpdates() throws Exception {
         run("orders", 1);
         open(node);
         for (String link : List.of("[data-subject=orders] .problem-run", "#timeline-labels a[title^=orders]")) {
@@ -365,7 +365,7 @@ final class DashboardJobsIT {
     }
 
     @Test
-    void lastNightViewNamesDueJobsWithoutARunFirst() throws Exception {
+    void lastNightViewListsDueJobsWithoutARunBeforeJobsThatWereNotDue() throws Exception {
         open(node);
         page.click("#last-night");
         page.awaitText("#timeline-absent", "recorded run");

@@ -37,7 +37,7 @@ final class DashboardProxyIT {
     private final int port = Ports.free();
 
     @Test
-    void loginIsEnoughToReadAndActOnAnotherNode() throws Exception {
+    void proxyLoginAllowsReadingAndControllingAJobOnAnotherNode() throws Exception {
         Nginx.assumeInstalled();
         try (Chromium browser = Chromium.start();
                 RedisProcess redis = new RedisProcess()) {

@@ -141,7 +141,7 @@ final class DashboardRunPageIT {
     }
 
     @Test
-    void failureIsStatedOnceAndLeadsToItsRun() throws Exception {
+    void dashboardShowsAFailureOnceAndLinksToItsRun() throws Exception {
         String runId = finishedRun("invoices", 4, List.of("<img src=x onerror=alert(1)>", "connection refused"));
         open("");
         enterToken("#token-button");
@@ -165,7 +165,7 @@ final class DashboardRunPageIT {
     }
 
     @Test
-    void pageOfAFailureThatIsOverShowsItsErrorLine() throws Exception {
+    void runPageShowsTheErrorLineAfterTheJobHasRecovered() throws Exception {
         List<String> output = Stream.concat(
                         Stream.of("error: no such table"),
                         IntStream.range(0, 30).mapToObj(Integer::toString))
@@ -208,7 +208,7 @@ final class DashboardRunPageIT {
     }
 
     @Test
-    void pageFollowsARunUntilItEnds() throws Exception {
+    void runPageFollowsARunUntilItEnds() throws Exception {
         Node node = fleet.node("web1");
         node.request("live", "live-1");
         Command command = node.command("live");
@@ -236,7 +236,7 @@ final class DashboardRunPageIT {
     }
 
     @Test
-    void unknownOrDamagedLinkIsExplained() throws Exception {
+    void malformedRunLinkIsExplained() throws Exception {
         open("#/jobs/weekly/runs/%E0");
         page.awaitText("#run .error", "%E0");
         page.click("#run a[href='#/']");
@@ -275,7 +275,7 @@ final class DashboardRunPageIT {
 
     /** The responses are stubbed, because a real node cannot be made to fail at a chosen chunk. */
     @Test
-    void partialOutputAndAFailedDownloadSayWhy(@TempDir Path downloads) throws Exception {
+    void runPageExplainsPartialOutputAndAFailedDownload(@TempDir Path downloads) throws Exception {
         String runId = finishedRun("stubbed", 0, List.of("the end"));
         open("");
         page.downloadTo(downloads);

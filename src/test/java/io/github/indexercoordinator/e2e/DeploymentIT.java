@@ -59,7 +59,7 @@ final class DeploymentIT extends InstalledFleetSite {
     }
 
     @Test
-    void runsResumeWhenTheWaitTimesOut() throws Exception {
+    void runsResumeWhenADeploymentsWaitTimesOut() throws Exception {
         startWithLongImport(Setup.REDIS);
 
         Call deployment = fleet.command("exec --all --wait=8s -- sh deploy.sh deploy");
@@ -141,7 +141,7 @@ final class DeploymentIT extends InstalledFleetSite {
     }
 
     @Test
-    void thePauseAfterAFailureKeepsQueuedWorkAndAnOperatorsPause() throws Exception {
+    void pauseAfterAFailedDeploymentKeepsQueuedWorkAndAnOperatorsPause() throws Exception {
         fleet.define("feed", "");
         fleet.define("backup", "");
         fleet.define("import", "");

@@ -205,7 +205,7 @@ final class EarlyTakeoverIT {
     }
 
     @Test
-    void byDefaultTheLockOutlastsAnotherUsersConnection() throws Exception {
+    void noEarlyTakeoverByDefaultOfARunWithAnotherUsersConnection() throws Exception {
         assumeTrue(ThisUser.isRoot(), "needs root to switch users");
         // Like a node that is not root, this one cannot read another user's open files.
         nodeWrapper = List.of("setpriv", "--bounding-set=-sys_ptrace");
@@ -218,7 +218,7 @@ final class EarlyTakeoverIT {
     }
 
     @Test
-    void byDefaultTheLockOutlastsAWebRequest() throws Exception {
+    void noEarlyTakeoverByDefaultOfARunWithAWebRequest() throws Exception {
         String stores = redisAlone();
         // The node ignores connections to Redis's port, as it does for ports 80 and 443, which a test cannot use.
         try (ServerSocket web = listen("127.0.0.2", redis.port())) {
@@ -229,7 +229,7 @@ final class EarlyTakeoverIT {
     }
 
     @Test
-    void byDefaultTheLockOutlastsAConnectionMadeDuringAStall() throws Exception {
+    void noEarlyTakeoverByDefaultOfARunThatConnectedWhileItsNodeStalled() throws Exception {
         try (ServerSocket database = listen("127.0.0.1", 0)) {
             NodeProcess node = runUnmarked(redisAlone(), "until [ -e go ]; do sleep 0.1; done; " + connectTo(database));
             Signal.send("STOP", node.process().pid());
@@ -242,7 +242,7 @@ final class EarlyTakeoverIT {
     }
 
     @Test
-    void byDefaultTheLockOutlastsAChildThatLeftItsSessionAndEnvironment() throws Exception {
+    void noEarlyTakeoverByDefaultOfARunWithADetachedChild() throws Exception {
         NodeProcess node = runUnmarked(
                 redisAlone(),
                 "setsid -f env -i sh -c ': >hidden; while sleep 1; do :; done' " + folder + "; sleep 600");
@@ -267,7 +267,7 @@ final class EarlyTakeoverIT {
     }
 
     @Test
-    void indexCronOfTheGuideIsTakenOverEarly() throws Exception {
+    void documentedIndexCronIsTakenOverEarly() throws Exception {
         MariadbProcess server = MariadbProcess.shared();
         PhpShop shop = PhpShop.open(server, "early_takeover", folder.resolve("shop"));
         // Use TCP, because the node cannot identify database sessions on a Unix socket.
@@ -337,7 +337,7 @@ final class EarlyTakeoverIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"MariaDB alone", "MySQL and Redis"})
-    void deadRunsStatementIsKilledBeforeTheRepeat(String setup) throws Exception {
+    void earlyTakeoverKillsTheDeadRunsStatementBeforeRestartingTheRun(String setup) throws Exception {
         boolean alone = setup.endsWith("alone");
         try (MariadbProcess server = (alone ? new MariadbProcess() : MariadbProcess.mysql84()).start();
                 MysqlProbe mysql = new MysqlProbe(vertx, server.uri("shop"))) {

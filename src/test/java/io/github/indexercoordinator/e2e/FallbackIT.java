@@ -168,7 +168,7 @@ final class FallbackIT {
     }
 
     @Test
-    void nodeStopsWhileAWorkersEventIsStillOnItsWayToRedis() throws Exception {
+    void nodeStopsWhileAnEventIsStillBeingSentToRedis() throws Exception {
         Node node = nodes(1).get(0);
         node.request("price", "t-1");
         node.command("price").exit(0);

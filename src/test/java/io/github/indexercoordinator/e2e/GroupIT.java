@@ -62,7 +62,7 @@ final class GroupIT {
     }
 
     @Test
-    void triggerQueuedForAGroupSurvivesTheNodesThatKnewOfIt() throws Exception {
+    void triggerQueuedForAGroupSurvivesTheLossOfItsReceiverAndTheHolder() throws Exception {
         fleet.start(3, settings("3s"));
         Node holder = fleet.node("web1");
         Node receiver = fleet.node("web2");

@@ -54,7 +54,7 @@ final class HungMountIT extends InstalledFleetSite {
     }
 
     @Test
-    void aStartThatTimedOutNeverRunsAfterAnotherNodeTookTheJob() throws Exception {
+    void startThatTimedOutOnAHungMountDoesNotRunAfterTheMountRecovers() throws Exception {
         try (HungMount mount = new HungMount(fleet.file("share-of-web1"))) {
             Files.createDirectory(fleet.file("share-of-web2"));
             fleet.define(
@@ -76,7 +76,7 @@ final class HungMountIT extends InstalledFleetSite {
     }
 
     @Test
-    void localEnvFileThatTheJobDoesNotUseCannotFailIt() throws Exception {
+    void unusedEnvLocalFileOnAHungMountDoesNotFailTheJob() throws Exception {
         try (HungMount mount = new HungMount(fleet.file("share"))) {
             Files.writeString(fleet.file(".env"), "A=1\n");
             Files.createSymbolicLink(fleet.file(".env.local"), mount.directory().resolve("env"));

@@ -122,7 +122,7 @@ final class IndexCronIT {
     }
 
     @Test
-    void changeTriggersOneRunThatStaysOutOfTheSharedHistory() throws Exception {
+    void changelogEntryTriggersOneRunThatStaysOutOfTheSharedHistory() throws Exception {
         Node node = start("web1");
         start("web2");
         shop.change("grid_view", 7);
@@ -137,7 +137,7 @@ final class IndexCronIT {
     }
 
     @Test
-    void secondWatchRunOfTheFleetWaitsForTheSpacing() throws Exception {
+    void watchSpacingDelaysTheNextRunAcrossNodes() throws Exception {
         watch = "100ms, watchSpacing: 8s";
         start("web1");
         start("web2");
@@ -183,7 +183,7 @@ final class IndexCronIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"", ">>var/log", "| sed 's/^/12:00:00 /'", "| sed 's/.*/{\"line\": \"&\"}/'"})
-    void viewUpdateIsListedAndItsDependentRunsAfterTheNextScheduledRun(String redirection) throws Exception {
+    void updatedIndexIsReportedAndItsDependentRunsAfterTheNextScheduledRun(String redirection) throws Exception {
         useWrapper(redirection);
         Node node = start("web1", WARMER.formatted("customer_grid"));
         shop.change("grid_view", 7);
@@ -197,7 +197,7 @@ final class IndexCronIT {
     }
 
     @Test
-    void rebuildOfAnInvalidIndexIsListedAndFollowedAlthoughItsRunFails() throws Exception {
+    void rebuiltIndexIsReportedAndStartsItsDependentAlthoughTheRunFails() throws Exception {
         shop.setStatus(PRICE, "invalid");
         shop.setStatus("cataloginventory_stock", "invalid");
         shop.set("fault-rebuild-" + PRICE, "always-throw");
@@ -231,7 +231,7 @@ final class IndexCronIT {
     }
 
     @Test
-    void failureOfExtensionJobsResolvesAlthoughNoneIsEverDue() throws Exception {
+    void failureOfExtensionJobsIsResolvedAlthoughNoExtensionJobIsDue() throws Exception {
         reportNoExtensionJobs();
         Node node = start("web1");
         shop.set("fault-start", "throw");
@@ -244,7 +244,7 @@ final class IndexCronIT {
     }
 
     @Test
-    void failedRebuildResolvesOnceAnotherJobHasBuiltItsIndex() throws Exception {
+    void failedRebuildIsResolvedOnceItsIndexHasBecomeValid() throws Exception {
         shop.setStatus(PRICE, "invalid");
         shop.set("fault-rebuild-" + PRICE, "throw");
         Node node = start("web1");
@@ -282,7 +282,7 @@ final class IndexCronIT {
     }
 
     @Test
-    void killedViewWithADifferentNameIsRepaired() throws Exception {
+    void killedViewWhoseNameDiffersFromItsIndexerIsRepaired() throws Exception {
         shop.useTcp();
         shop.set("fault-grid_view", "kill");
         shop.change("grid_view", 7);
@@ -292,7 +292,7 @@ final class IndexCronIT {
     }
 
     @Test
-    void killedViewUpdateOverAUnixSocketFailsTheRunAndStaysWorking() throws Exception {
+    void killedViewUpdateWithMysqlOnAUnixSocketFailsAndLeavesTheViewWorking() throws Exception {
         shop.set("fault-grid_view", "kill");
         shop.change("grid_view", 7);
 
@@ -332,7 +332,7 @@ final class IndexCronIT {
     }
 
     @Test
-    void journalOfAnEarlierRunIsNoReasonToResetAView() throws Exception {
+    void stopDoesNotResetAViewThatOnlyAnEarlierRunRecorded() throws Exception {
         shop.useTcp();
         stopNode(startHeldUpdate());
         assertThat(shop.database().query("SELECT JSON_VALUE(flag_data, '$.view') FROM m2_flag"))
@@ -348,7 +348,7 @@ final class IndexCronIT {
     }
 
     @Test
-    void viewThatHasAdvancedSinceTheJournalEntryIsNotReset() throws Exception {
+    void stopDoesNotResetAViewThatHasAdvancedSinceTheRunRecordedIt() throws Exception {
         shop.useTcp();
         Node node = startHeldUpdate();
         shop.database().execute("UPDATE m2_mview_state SET version_id = 1 WHERE view_id = 'grid_view'");
@@ -359,7 +359,7 @@ final class IndexCronIT {
     }
 
     @Test
-    void stopOverAUnixSocketLeavesTheViewWorkingAndLogsTheRemedy() throws Exception {
+    void stopWithMysqlOnAUnixSocketLeavesTheViewWorkingAndLogsTheRemedy() throws Exception {
         assertStopLogsRemedy(startHeldUpdate(), "customer_grid");
 
         assertThat(workingViews()).containsExactly("grid_view");
@@ -409,7 +409,7 @@ final class IndexCronIT {
     }
 
     @Test
-    void doctorWarnsAboutTheSocketUntilItsRemedyIsApplied() throws Exception {
+    void doctorWarnsAboutMysqlOnAUnixSocketButNotOverTcp() throws Exception {
         assertThat(doctor()).contains("Unix socket", "can overlap").doesNotContain("has the privileges to kill");
 
         shop.useTcp();
@@ -443,7 +443,7 @@ final class IndexCronIT {
     }
 
     @Test
-    void missingShopDatabaseIsAlwaysReported() throws Exception {
+    void missingShopDatabaseIsReportedByResumeAndDoctor() throws Exception {
         Files.writeString(
                 shop.root().resolve("app/etc/env.php"),
                 "<?php return ['db' => ['connection' => ['default' => ['host' => '']]]];");
@@ -549,7 +549,7 @@ final class IndexCronIT {
     }
 
     @Test
-    void rejectedProductIsAProblemThatNamesIt() throws Exception {
+    void productRejectedByTheSearchEngineIsNamedInAProblem() throws Exception {
         shop.addStorefront();
         shop.set("search", "400 mapper_parsing_exception");
         shop.set("document-1", "missing");
@@ -564,7 +564,7 @@ final class IndexCronIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "2>&1 | cat >>var/log"})
-    void viewThatExhaustsMemoryIsNamedAndTheOtherViewsAreFollowed(String redirection) throws Exception {
+    void viewThatExhaustsMemoryIsNamedAndOtherViewsStartTheirDependents(String redirection) throws Exception {
         useWrapper(redirection);
         watch = "0s";
         shop.set("fault-" + PRICE, "always-memory");
@@ -587,7 +587,7 @@ final class IndexCronIT {
 
     /** When the database is on a Unix socket, a kill of PHP ends the run, and the run's lock must expire. */
     @Test
-    void phpKillsThatEndTheirRunsAlsoCountAgainstTheView() throws Exception {
+    void viewThatKillsPhpInConsecutiveRunsIsReportedAndOtherViewsProceed() throws Exception {
         watch = "0s";
         cronSettings = ", ttl: 15s, heartbeat: 2s, killGrace: 1s";
         shop.set("fault-" + PRICE, "always-kill");
@@ -605,7 +605,7 @@ final class IndexCronIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void followerWaitsForHeldPurgesAndALongOutageIsAProblem(boolean rebuilds) throws Exception {
+    void dependentJobsWaitForHeldPurgesAndALongSearchOutageIsAProblem(boolean rebuilds) throws Exception {
         watch = "0s";
         shop.addStorefront();
         shop.set("search", "down");
@@ -634,7 +634,7 @@ final class IndexCronIT {
     }
 
     @Test
-    void cronThatRunsTheIndexGroupAgainIsAProblem() throws Exception {
+    void magentoCronThatStillRunsTheIndexGroupIsAProblem() throws Exception {
         Node node = start("web1", "  catalogrule_rule: {}");
         shop.database().execute("""
                 INSERT INTO m2_cron_schedule (job_code, status, executed_at)

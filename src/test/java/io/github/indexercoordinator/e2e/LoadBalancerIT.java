@@ -98,7 +98,7 @@ final class LoadBalancerIT {
     }
 
     @Test
-    void everyNodeAcceptsEveryChallengeEvenAfterRedisHasStopped() throws Exception {
+    void everyNodeAcceptsTheTokenChallengesOfAllNodesWhileRedisIsDown() throws Exception {
         startFleet(PROTECTED);
         redis.kill();
 
@@ -114,7 +114,7 @@ final class LoadBalancerIT {
     }
 
     @Test
-    void requestKeepsItsBodyWhileAnUnknownKeyIsLookedUp() throws Exception {
+    void requestKeepsItsBodyWhileAnUnknownChallengeKeyIsLookedUp() throws Exception {
         startFleet(PROTECTED);
         assertThat(redis.command("del", "indexer:history:records:challenge-key"))
                 .contains("1");
@@ -142,7 +142,7 @@ final class LoadBalancerIT {
     }
 
     @Test
-    void failedLoadsOfTheOverviewAreShownAndRetried() throws Exception {
+    void dashboardShowsAndRetriesFailedLoadsOfTheOverview() throws Exception {
         startFleet(LOOPBACK);
         Path fault = fail("/api/overview", 401);
         BrowserPage page = openDashboard();
@@ -177,7 +177,7 @@ final class LoadBalancerIT {
     }
 
     @Test
-    void missingScriptIsShownAndRetried() throws Exception {
+    void dashboardShowsAndRetriesAFailedScriptLoad() throws Exception {
         startFleet(LOOPBACK);
         Path fault = fail("/dashboard/model.js", 502);
         BrowserPage page = openDashboard();
@@ -188,7 +188,7 @@ final class LoadBalancerIT {
     }
 
     @Test
-    void failedLoadsOfRunsAreShownAndRetried() throws Exception {
+    void dashboardShowsAndRetriesFailedLoadsOfRuns() throws Exception {
         startFleet(PROTECTED);
         String run = finishRun();
         BrowserPage page = openDashboard();

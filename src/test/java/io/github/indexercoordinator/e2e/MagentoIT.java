@@ -124,7 +124,7 @@ final class MagentoIT {
     }
 
     @Test
-    void reindexThatOnlyClaimsSuccessIsRepeated() throws Exception {
+    void reindexThatExitsWith0WithoutRebuildingIsRepeated() throws Exception {
         magento.misbehave(PRICE, "no-op");
         assertEnded("succeeded", "null", run(node(), "t-1"));
         assertEquals(1, shop.builds(PRICE));

@@ -76,7 +76,7 @@ final class MetricsIT {
     }
 
     @Test
-    void nodeExportsTheExpectedMetricsAndAllThatGrafanaAndAlertsUse() throws Exception {
+    void nodeExportsTheExpectedMetricsAndThoseThatGrafanaAndAlertsUse() throws Exception {
         causeRunSkipAndLostLock();
         String scrape = scrape();
         for (String line : EXPECTED_SAMPLES) {
@@ -92,7 +92,7 @@ final class MetricsIT {
     }
 
     @Test
-    void unknownJobsAndPathsCreateNoSeries() throws Exception {
+    void unknownJobsAndPathsCreateNoMetricSeries() throws Exception {
         assertEquals(404, node.status("POST", "/api/triggers/nobody"));
         assertEquals(404, node.status("GET", "/no-such-page-1"));
         probe.command(

@@ -27,7 +27,7 @@ final class NewestJdkIT {
     private static final String SCHEDULE = "*/10 * * * *";
 
     @Test
-    void theReadmesJobAndExecRunFromAnUnwritableDirectory() throws Exception {
+    void readmeJobAndExecRunOnTheNewestJdkFromAnUnwritableDirectory() throws Exception {
         assumeTrue(!JDK.isEmpty(), "NEWEST_JDK_HOME is not set");
         try (Site site = new Site("newest-jdk");
                 NotificationSink sink = new NotificationSink()) {

@@ -25,7 +25,7 @@ final class OneMachineIT extends InstalledFleetSite {
     }
 
     @Test
-    void pauseAndResumeHonorTheirOptions() throws Exception {
+    void pauseAndResumeHonorTheirOptionsWithoutASharedStore() throws Exception {
         assertThat(fleet.operate("pause", "feed", "--for=2h", "--reason=a & b")).isEqualTo("feed: paused for 2 h\n");
         assertThat(fleet.trigger("feed", "first").getString("reason")).isEqualTo("paused");
         assertThat(fleet.operate("pause", "--all", "--keep-longer", "--reason=deploy"))
@@ -40,7 +40,7 @@ final class OneMachineIT extends InstalledFleetSite {
     }
 
     @Test
-    void aRunIsShownAndCancelledWithoutWarningsAboutRedis() throws Exception {
+    void runIsShownAndCancelledWithoutRedisOrWarningsAboutIt() throws Exception {
         assertThat(fleet.problems()).isEmpty();
         assertThat(fleet.operate("status")).startsWith("No problems.");
         assertThat(fleet.operate("logs", "feed")).isEqualTo("No run of feed found.\n");
@@ -56,7 +56,7 @@ final class OneMachineIT extends InstalledFleetSite {
     }
 
     @Test
-    void aRestartKeepsRunsAndForgetsPauses() throws Exception {
+    void restartWithoutASharedStoreKeepsRunsAndForgetsPauses() throws Exception {
         fleet.operate("pause", "other");
         startLongRun();
         pollSlowly(
@@ -75,7 +75,7 @@ final class OneMachineIT extends InstalledFleetSite {
     }
 
     @Test
-    void cancelDoesNotWaitForAHeartbeat() throws Exception {
+    void cancelWithoutASharedStoreDoesNotWaitForAHeartbeat() throws Exception {
         Files.createFile(fleet.file("other.hold"));
         fleet.operate("trigger", "other");
         fleet.awaitJournal("other");
@@ -88,7 +88,7 @@ final class OneMachineIT extends InstalledFleetSite {
     /** With {@code -c}, the launcher starts a JVM instead of its socket client. */
     @ParameterizedTest
     @ValueSource(strings = {"exec", "-c web1.yaml exec"})
-    void execHoldsTheLockOnlyWhileTheNodeDoes(String exec) throws Exception {
+    void execWithoutASharedStoreHoldsItsLockOnlyWhileTheNodeRuns(String exec) throws Exception {
         Call first = startExec(exec, "first");
         assertThat(fleet.trigger("feed", "held").getString("reason")).isEqualTo("held");
         assertThat(fleet.command(exec + " feed -- echo ran").awaitExit(75))

@@ -116,7 +116,7 @@ final class OpcacheIT {
     }
 
     @Test
-    void changedCodeTakesEffectDespitePhpIniAndARestartEmptiesTheCache() throws Exception {
+    void changedPhpCodeTakesEffectDespitePhpIniAndARestartEmptiesTheOpcache() throws Exception {
         Files.writeString(shop.root().resolve("production.ini"), "opcache.validate_timestamps=0\n");
         start("php, -c, production.ini");
         Path cache = Path.of(indexOneChange().cache());
@@ -134,7 +134,7 @@ final class OpcacheIT {
     }
 
     @Test
-    void cachedCodeSeesInstalledAndRemovedExtensions() throws Exception {
+    void opcachedCodeSeesInstalledAndRemovedPhpExtensions() throws Exception {
         String required =
                 "enable_dl=0\nzend_extension=opcache\nextension=mysqlnd\nextension=pdo\nextension=pdo_mysql\n";
         Path ini = Files.writeString(shop.root().resolve("only.ini"), required);
@@ -152,7 +152,7 @@ final class OpcacheIT {
     }
 
     @Test
-    void newReleaseReplacesTheCache() throws Exception {
+    void newShopReleaseReplacesTheOpcache() throws Exception {
         start("php");
         Path old = Path.of(indexOneChange().cache());
         Path release = Files.createDirectory(folder.resolve("next"));
@@ -171,7 +171,7 @@ final class OpcacheIT {
     }
 
     @Test
-    void rebuildOfAnInvalidIndexUsesTheCache() throws Exception {
+    void rebuildOfAnInvalidIndexUsesTheOpcache() throws Exception {
         shop.database().execute("UPDATE m2_indexer_state SET status = 'invalid' WHERE indexer_id = 'customer_grid'");
         start("php");
 
@@ -199,7 +199,7 @@ final class OpcacheIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "2>/dev/null", "| cat"})
-    void phpOnThePathThatCannotSeeTheDirectoryGetsTheOptionsOnlyOnce(String redirection) throws Exception {
+    void phpThatCannotSeeTheOpcacheDirectoryGetsTheOptionsOnlyOnce(String redirection) throws Exception {
         Path php = Files.writeString(shop.root().resolve("php"), """
                 #!/bin/bash
                 echo "$1" >>var/calls
@@ -217,7 +217,7 @@ final class OpcacheIT {
     }
 
     @Test
-    void reloadTurnsTheCacheOffAndOn() throws Exception {
+    void reloadTurnsTheOpcacheOffAndOn() throws Exception {
         start("php");
         Path cache = Path.of(indexOneChange().cache());
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 @Tag("gate")
 final class ReadmeExampleIT {
     @Test
-    void cronTriggersOneRunASubscriberReactsAndMysqlReplacesRedis() throws Exception {
+    void readmeExampleRunsOnceNotifiesASubscriberAndFallsBackToMysql() throws Exception {
         UserShell.assumeRedisCli();
         MarkdownPage example = MarkdownPage.read(Path.of("README.md")).section("Try two nodes");
         String[] terminals = example.codeBlocks("bash").get(0).split("\n", 3);

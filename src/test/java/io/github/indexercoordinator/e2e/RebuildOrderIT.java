@@ -63,7 +63,7 @@ final class RebuildOrderIT extends ReindexFixture {
     }
 
     @Test
-    void noWaitLeavesTheDependentToTheNodes() throws Exception {
+    void reindexNoWaitLeavesADependentIndexToThePollingNodes() throws Exception {
         startPollingNode();
         shop.set("fault-rebuild-" + CATEGORIES, "pause");
 
@@ -82,7 +82,7 @@ final class RebuildOrderIT extends ReindexFixture {
     }
 
     @Test
-    void noWaitTriggersEveryJobIfTheNodesDoNotPoll() throws Exception {
+    void reindexNoWaitTriggersEveryJobIfTheNodesDoNotPoll() throws Exception {
         reconfigure("indexCron: true", "indexCron: false");
         reconfigure("  index_cron:", "  #index_cron:");
         Node node = startNode();
@@ -97,7 +97,7 @@ final class RebuildOrderIT extends ReindexFixture {
     }
 
     @Test
-    void noWaitTriggersAJobWhoseIndexHasNoStoredState() throws Exception {
+    void reindexNoWaitTriggersAJobWhoseIndexHasNoStoredState() throws Exception {
         startPollingNode();
         shop.database().execute("DELETE FROM m2_indexer_state WHERE indexer_id = '" + ATTRIBUTES + "'");
 
@@ -107,7 +107,7 @@ final class RebuildOrderIT extends ReindexFixture {
     }
 
     @Test
-    void noWaitLeavesTheDependentOfAQueuedRunToTheNodes() throws Exception {
+    void reindexNoWaitLeavesTheDependentOfAQueuedRunToThePollingNodes() throws Exception {
         startPollingNode();
         Files.writeString(shop.root().resolve("import"), "echo started; read line");
         try (CoordinatorProcess exec = start("exec -q --group=catalog --wait=1m -- sh import")) {

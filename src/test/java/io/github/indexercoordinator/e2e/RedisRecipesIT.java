@@ -60,7 +60,7 @@ final class RedisRecipesIT {
     }
 
     @Test
-    void lockScriptExcludesTheSameJobButNotItsGroup() throws Exception {
+    void documentedLockScriptExcludesTheSameJobButNotItsGroup() throws Exception {
         String script = recipe.codeBlocks("bash").get(0);
         try (EventFeed events = new EventFeed(new RespConnection(site.redis().port()), "production:", event -> {})) {
             Command holder = shell.start(script);
@@ -82,7 +82,7 @@ final class RedisRecipesIT {
     }
 
     @Test
-    void documentedCommandsReachTheFleet() throws Exception {
+    void documentedRedisCliCommandsReachTheFleet() throws Exception {
         List<String> events = commands("events.md");
         List<String> lock = commands("operations.md");
         assertThat(events).hasSize(3);

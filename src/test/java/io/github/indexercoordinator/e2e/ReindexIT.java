@@ -56,7 +56,7 @@ final class ReindexIT extends ReindexFixture {
     }
 
     @Test
-    void extensionIsRebuiltAfterTheCatalogButNotBecauseOfIt() throws Exception {
+    void extensionIndexIsRebuiltAfterTheCatalogButOnlyIfRequested() throws Exception {
         discoverExtension();
         startSettledNode();
 
@@ -70,7 +70,7 @@ final class ReindexIT extends ReindexFixture {
     }
 
     @Test
-    void pausedExtensionIsNotRebuiltByTheCatalog() throws Exception {
+    void pausedExtensionIndexIsNotRebuiltByACatalogReindex() throws Exception {
         discoverExtension();
         startSettledNode();
         run(0, "pause feed");
@@ -93,7 +93,7 @@ final class ReindexIT extends ReindexFixture {
     }
 
     @Test
-    void rebuildThatBeganBeforeTheCallDoesNotCount() throws Exception {
+    void reindexDoesNotCountARebuildThatBeganBeforeTheCall() throws Exception {
         shop.set("fault-rebuild-" + PRICE, "hold");
         shop.setStatus(PRICE, "invalid");
         startNode();
@@ -109,7 +109,7 @@ final class ReindexIT extends ReindexFixture {
     }
 
     @Test
-    void failedRebuildFailsTheCommand() throws Exception {
+    void failedRebuildFailsTheReindexCommand() throws Exception {
         startNode();
         shop.set("search", "429 cluster_block_exception");
 
@@ -118,7 +118,7 @@ final class ReindexIT extends ReindexFixture {
     }
 
     @Test
-    void retryStillChecksTheSearchWrites() throws Exception {
+    void reindexWithRetriesStillFailsIfTheSearchEngineRejectsWrites() throws Exception {
         reconfigure("catalog_product_price: {", "catalog_product_price: { retries: [1s, 1s],");
         startSettledNode();
         shop.set("search", "429 cluster_block_exception");
@@ -129,7 +129,7 @@ final class ReindexIT extends ReindexFixture {
     }
 
     @Test
-    void indexerThatMagentoHasTurnedOffIsLeftOut() throws Exception {
+    void reindexOmitsAnIndexerThatMagentoHasTurnedOff() throws Exception {
         shop.database()
                 .execute("INSERT INTO m2_flag VALUES ('indexer_coordinator_report', '{\"indexers\": [\"" + GRID
                         + "\"]}')");
@@ -139,7 +139,7 @@ final class ReindexIT extends ReindexFixture {
     }
 
     @Test
-    void reindexFromAJobThatTakesTheOnlyRunSlotIsRefused() throws Exception {
+    void reindexFromAJobThatExhaustsMaxRunsIsRefused() throws Exception {
         reconfigure("node: web1", "node: web1\nmaxRuns: 1");
         Path owner = shop.root().resolve("owner");
         Files.writeString(shop.root().resolve("nightly"), "echo $INDEXER_LOCK_OWNER > o; mv o owner; cat var/pipe");
@@ -163,7 +163,7 @@ final class ReindexIT extends ReindexFixture {
     }
 
     @Test
-    void cancelAndInterruptionExplainThatTheRebuildGoesOn() throws Exception {
+    void cancelledOrInterruptedReindexExplainsThatTheIndexesStayInvalid() throws Exception {
         startNode();
         try (CoordinatorProcess reindex = startHeldRebuild(SEARCH)) {
             run(0, "cancel " + SEARCH);
@@ -208,7 +208,7 @@ final class ReindexIT extends ReindexFixture {
      */
     @ParameterizedTest
     @CsvSource({GRID + "," + GRID + ",next", PRICE + "," + SEARCH + ","})
-    void cancelEndsTheCommandIfAnotherTriggerStartedTheRebuild(String index, String job, String id) throws Exception {
+    void cancelEndsReindexAlthoughAnotherTriggerStartedTheRebuild(String index, String job, String id) throws Exception {
         String held = "hold rebuild-" + index;
         shop.set("fault-rebuild-" + index, "hold");
         shop.setStatus(index, "invalid");
@@ -236,7 +236,7 @@ final class ReindexIT extends ReindexFixture {
     }
 
     @Test
-    void cancellingAnEarlierRunOfADependentDoesNotEndTheCommand() throws Exception {
+    void cancellingAnEarlierRunOfADependentIndexDoesNotEndReindex() throws Exception {
         reconfigure("{ group: catalog }", "{}");
         shop.set("fault-rebuild-" + SEARCH, "hold");
         shop.setStatus(SEARCH, "invalid");
@@ -293,7 +293,7 @@ final class ReindexIT extends ReindexFixture {
     }
 
     @Test
-    void waitEndsWhenAReloadDisablesTheQueuedJob() throws Exception {
+    void reindexStopsWaitingWhenAReloadDisablesTheQueuedJob() throws Exception {
         reconfigure("node: web1", "node: web1\nmaxRuns: 1");
         Files.writeString(shop.root().resolve("nightly"), "exec tail -f nightly");
         Node node = startNode();

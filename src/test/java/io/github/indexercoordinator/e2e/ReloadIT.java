@@ -53,7 +53,7 @@ final class ReloadIT {
     }
 
     @Test
-    void runningJobKeepsItsSettingsAndTheQueuedRunGetsTheNewOnes() throws Exception {
+    void reloadLeavesARunningJobAloneAndAppliesToTheQueuedRun() throws Exception {
         Node node = start("indexers: { a: { env: { V: old } }, removed: {} }");
         node.request("a", "1");
         ScriptedLauncher.Command first = node.command("a");
@@ -170,7 +170,7 @@ final class ReloadIT {
     }
 
     @Test
-    void removedJobFinishesItsRunAndCanReturn() throws Exception {
+    void jobRemovedByAReloadFinishesItsRunAndCanBeAddedAgain() throws Exception {
         Node node = start("indexers: { a: {} }");
         node.request("a", "1");
         ScriptedLauncher.Command run = node.command("a");

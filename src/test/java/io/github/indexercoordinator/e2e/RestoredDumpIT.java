@@ -48,7 +48,7 @@ final class RestoredDumpIT {
     }
 
     @Test
-    void copiedRunIsReportedAndNotStarted() throws Exception {
+    void runInACopiedLockTableIsReportedAndNotTakenOver() throws Exception {
         Node staging = start("staging");
         assertThat(staging.request("mail", "t-3").getString("event")).isEqualTo("lock-won");
         // A node first polls for pending runs after one heartbeat and one command timeout.
@@ -65,7 +65,7 @@ final class RestoredDumpIT {
     }
 
     @Test
-    void runWithoutADatabaseTagIsTakenOver() throws Exception {
+    void runWhoseLedgerNamesNoDatabaseIsTakenOver() throws Exception {
         mysql.query("UPDATE indexer_lock SET ledger = REPLACE(ledger, ',\"database\":\"production\"', '')");
         assertThat(start("staging").events().first("lock-won", "feed").getString("reason"))
                 .isEqualTo("takeover");

@@ -76,7 +76,7 @@ final class RolloutIT {
     }
 
     @Test
-    void drainingNodeStopsOnlyOutdatedSchedulesWhileItHasASuccessor() throws Exception {
+    void drainingNodeStopsFiringSchedulesThatItsSuccessorHasChangedOrRemoved() throws Exception {
         Node old = start(LONG_DRAIN + "jobs: { long: {}, kept: %1$s, moved: %1$s, removed: %1$s }".formatted(FREQUENT));
         old.working(RolloutIT::finishUnlessLong);
         run(old, "long");
@@ -100,7 +100,7 @@ final class RolloutIT {
 
     @ParameterizedTest
     @EnumSource(names = {"REDIS", "MYSQL"})
-    void newJobAndTheRemovedJobsLastRunAreBothNotified(Setup chosen) throws Exception {
+    void rolloutNotifiesFailuresOfBothAnAddedAndARemovedJob(Setup chosen) throws Exception {
         setup = chosen;
         Node old = start(LONG_DRAIN + targets("/shared", "/dropped") + "jobs: { long: { retries: [1m] }, early: {} }");
         ScriptedLauncher.Command removed = run(old, "long");
@@ -122,7 +122,7 @@ final class RolloutIT {
     }
 
     @Test
-    void addedJobIsNotifiedBeforeTheRolloutReachesTheSender() throws Exception {
+    void addedJobsFailureIsNotifiedBeforeTheSendingNodeIsReplaced() throws Exception {
         Node old = start(targets("/shared", "/dropped") + "jobs: { early: {}, late: {} }");
         run(old, "early").exit(1);
         awaitMessage("/shared", "opened failing early");
@@ -138,7 +138,7 @@ final class RolloutIT {
     }
 
     @Test
-    void removedJobIsNotifiedWhileTheDrainContinues() throws Exception {
+    void removedJobsFailureIsNotifiedWhileItsNodeStillDrains() throws Exception {
         Node old = start(LONG_DRAIN + targets("/shared") + "jobs: { long: {}, removed: {} }");
         run(old, "long");
         ScriptedLauncher.Command removed = run(old, "removed");

@@ -156,7 +156,7 @@ final class ScheduleOutageIT {
 
     @ParameterizedTest
     @EnumSource
-    void slotRunsOnceWhenTheStoresReturn(Stores stores) throws Exception {
+    void slotDuringAStoreOutageRunsOnceWhenTheStoresRecover(Stores stores) throws Exception {
         start(stores, List.of("nightly"));
 
         slotComesDuringOutage();

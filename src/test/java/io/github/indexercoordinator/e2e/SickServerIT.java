@@ -36,7 +36,7 @@ final class SickServerIT extends InstalledFleetSite {
     }
 
     @Test
-    void anExternalGetLockThatIsTakenDuringARunStopsIt() throws Exception {
+    void runStopsWhenAnExternalClientTakesItsMysqlGetLock() throws Exception {
         fleet.define("feed", "");
         fleet.start(Setup.BOTH, 1);
         fleet.startLongRun("feed", "stopped");
@@ -51,7 +51,7 @@ final class SickServerIT extends InstalledFleetSite {
     }
 
     @Test
-    void progressOutputShowsWhileItRunsAndDoesNotHideTheError() throws Exception {
+    void progressOutputIsShownDuringTheRunAndDoesNotHideTheError() throws Exception {
         Files.writeString(fleet.file("progress.sh"), """
                 printf 'Rebuilding with hunter2-'
                 until [ -e go ]; do sleep 0.1; done

@@ -69,7 +69,7 @@ final class StatusReportIT {
     }
 
     @Test
-    void commandSocketAndHttpAgreeWithAndWithoutStores() throws Exception {
+    void statusCommandSocketAndHttpAgreeWhileTheStoreIsUpOrDown() throws Exception {
         Node node = start("web1");
         node.request("price", "t-1");
         ScriptedLauncher.Command failing = node.command("price");

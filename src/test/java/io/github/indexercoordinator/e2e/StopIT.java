@@ -151,7 +151,7 @@ final class StopIT {
     }
 
     @Test
-    void drainingNodeLeavesFollowUpsToOtherNodes() throws Exception {
+    void drainingNodeLeavesDependentJobsToOtherNodes() throws Exception {
         String settings = waiting("30m").replace("stock: {}", "stock: {}, feed: { after: [stock] }");
         Node first = fleet.start("web1", settings);
         first.request("price", "t-1");

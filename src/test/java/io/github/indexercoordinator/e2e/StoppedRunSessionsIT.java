@@ -219,7 +219,7 @@ final class StoppedRunSessionsIT {
     }
 
     @Test
-    void restartedNodeSparesTableMaintenanceAndFreesNothing() throws Exception {
+    void restartedNodeSparesTableMaintenanceAndKeepsTheLock() throws Exception {
         startServer("MySQL");
         SlowTable table = new SlowTable(mysql, 99_000);
         run("OPTIMIZE TABLE big", "10m", "1h");
@@ -233,7 +233,7 @@ final class StoppedRunSessionsIT {
     }
 
     @Test
-    void behindAProxyAStoppedRunKeepsItsLockUntilTheExpiry() throws Exception {
+    void stoppedRunBehindAMysqlProxyKeepsItsLockUntilItExpires() throws Exception {
         startServerBehindProxy();
         run(SLEEP, "10s", "1h");
         eventually("the statement runs", () -> mysql.runs(SLEEP));
@@ -248,7 +248,7 @@ final class StoppedRunSessionsIT {
     }
 
     @Test
-    void behindAProxyARunThatEndsByItselfIsReleased() throws Exception {
+    void runThatEndsByItselfBehindAMysqlProxyIsReleased() throws Exception {
         startServerBehindProxy();
         run("DO SLEEP(2)", "10m", "1h");
         eventually("the statement runs", () -> mysql.runs("SLEEP"));
@@ -259,7 +259,7 @@ final class StoppedRunSessionsIT {
     }
 
     @Test
-    void behindAProxyARestartedNodeFreesNothing() throws Exception {
+    void restartedNodeBehindAMysqlProxyDoesNotTakeOverEarly() throws Exception {
         startServerBehindProxy();
         run(SLEEP, "10m", "1h");
         eventually("the statement runs", () -> mysql.runs(SLEEP));
@@ -328,7 +328,7 @@ final class StoppedRunSessionsIT {
 
     @ParameterizedTest
     @CsvSource({"USAGE", "PROCESS"})
-    void resultIsStoredAtOnceIfTheSessionCannotBeKilled(String privilege) throws Exception {
+    void runResultIsStoredAtOnceIfItsMysqlSessionCannotBeKilled(String privilege) throws Exception {
         startServer("MariaDB");
         mysql.query("CREATE USER poor@'127.0.0.1'; GRANT ALL ON shop.* TO poor@'127.0.0.1'");
         mysql.query("GRANT " + privilege + " ON *.* TO poor@'127.0.0.1'");
@@ -366,7 +366,7 @@ final class StoppedRunSessionsIT {
     }
 
     @Test
-    void execEndsItsWaitOnlyOnAFurtherSignal() throws Exception {
+    void execWaitsForTableMaintenanceUntilASecondSignal() throws Exception {
         startServerWithBlockedTable();
         startNodeWithJob(OPTIMIZE, "10m", "1h");
         try (CoordinatorProcess exec =
@@ -386,7 +386,7 @@ final class StoppedRunSessionsIT {
     }
 
     @Test
-    void exitingNodeStoresTheResultOfAWaitingSocketExec() throws Exception {
+    void exitingNodeStoresTheResultOfASocketExecThatAwaitsTableMaintenance() throws Exception {
         startServerWithBlockedTable();
         moreSettings = "door: { socket: %s }\n".formatted(folder.resolve("door.sock"));
         startNodeWithJob(OPTIMIZE, "10m", "1h");

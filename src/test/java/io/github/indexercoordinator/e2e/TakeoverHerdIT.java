@@ -47,7 +47,7 @@ final class TakeoverHerdIT {
     }
 
     @Test
-    void aTakeoverCostsTwoCommandsPerWatcherAtMost() throws Exception {
+    void takeoverCostsAtMostTwoLockOperationsPerWaitingNode() throws Exception {
         loadScriptsOnAllNodes();
         fleet.trigger("price", "t-1");
         JsonObject won = channels.await(2, "lock-won", "price").get(1);

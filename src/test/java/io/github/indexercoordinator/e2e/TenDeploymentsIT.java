@@ -43,7 +43,7 @@ final class TenDeploymentsIT extends InstalledFleetSite {
             Ending.SUCCEEDS);
 
     @Test
-    void eachSlotRunsOnceAndAFailingJobStaysReported() throws Exception {
+    void slotsDuringDeploymentsRunOnceAndAFailingJobStaysReported() throws Exception {
         fleet.define("broken", ""); // Defined first, because a deployment's events carry the name of the first job.
         for (int round = 0; round < ENDINGS.size(); round++) {
             fleet.define("backup" + round, "");

@@ -44,7 +44,7 @@ final class TracingIT {
     }
 
     @Test
-    void triggerRaceRunAndReleaseFormOneTrace() throws Exception {
+    void triggerLockAcquisitionRunAndReleaseFormOneTrace() throws Exception {
         node.request("price", "nightly-1");
         node.command("price").exit(3);
         eventually("the trace is whole", () -> TELEMETRY.getSpans().size() == 4);

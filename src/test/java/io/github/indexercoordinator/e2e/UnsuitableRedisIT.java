@@ -32,7 +32,7 @@ final class UnsuitableRedisIT {
     }
 
     @Test
-    void shardedServerIsDownUntilTheNamespaceIsAHashTag(@TempDir Path folder) throws Exception {
+    void shardedRedisCountsAsDownUnlessTheNamespaceIsAHashTag(@TempDir Path folder) throws Exception {
         redis = DisguisedRedis.sharded(folder);
 
         Node untagged = deploy("");
@@ -44,7 +44,7 @@ final class UnsuitableRedisIT {
     }
 
     @Test
-    void oldServerCausesOneWarningAndRunsJobs() throws Exception {
+    void nodeOnAnOldRedisWarnsOnceAndRunsJobs() throws Exception {
         redis = DisguisedRedis.version60();
         try (LogCapture log = new LogCapture("io.github.indexercoordinator")) {
             runJob(deploy(""));
