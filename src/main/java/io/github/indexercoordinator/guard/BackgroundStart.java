@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A command whose guard is still being started on another thread. A guard starts nothing before it has received a
- * deadline, and deadlines are sent only after {@link #admit}. A start that is stopped before that call therefore never
- * runs its command.
+ * deadline, and deadlines are sent only after {@link #admit}. If {@link #stop} is called before {@code admit}, the
+ * command therefore never runs.
  */
 final class BackgroundStart implements GuardedProcess {
     private final GuardedCommand command;

@@ -43,12 +43,12 @@ public interface CommandLauncher {
     default void checkHost(List<String> command) throws CommandStartException {}
 
     /**
-     * Describes how another process on this host starts the command under a guard. That guard reads from file
-     * descriptor 8 and writes to 9.
+     * Describes how another process on this host starts the command under a guard. That guard reads its control lines
+     * from file descriptor 8, and writes its status to descriptor 9.
      *
      * @param command the command to start
-     * @return {@code NAME=VALUE} variables, then the words that precede the command's own; empty if this is not
-     *     supported
+     * @return {@code NAME=VALUE} variables, then the part of the command line that precedes the command; empty if this
+     *     launcher does not support it
      */
     default List<String> recipe(GuardedCommand command) {
         return List.of();

@@ -1,6 +1,9 @@
 package io.github.indexercoordinator.guard;
 
-/** A command was not started, because its directory or the guard is missing, or its deadline had passed. */
+/**
+ * A command was not started, for example because its directory or a program that the guard needs is missing, or because
+ * its deadline had passed.
+ */
 public final class CommandStartException extends Exception {
     private static final long serialVersionUID = 1L;
 

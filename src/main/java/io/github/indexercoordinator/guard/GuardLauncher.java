@@ -103,8 +103,8 @@ public final class GuardLauncher implements CommandLauncher {
     }
 
     /**
-     * Runs a start when its turn comes. A slow start continues but gives up its turn, so that it does not delay other
-     * jobs.
+     * Queues a start until fewer than {@link #STARTS_AT_ONCE} others are in progress. A start that takes longer than
+     * {@link #LONGEST_TURN} continues but no longer counts toward that limit, so that it does not delay other jobs.
      */
     private void inTurn(BackgroundStart start, Step step) {
         turns.execute(() -> reportFailure(start, () -> {
@@ -193,7 +193,7 @@ public final class GuardLauncher implements CommandLauncher {
         environment.put(TEXT, script(command, mark(), ""));
         List<String> words = new ArrayList<>();
         environment.forEach((name, value) -> words.add(name + "=" + value));
-        // The client searches for the programs itself, because it may be in another container.
+        // The guard's programs are not resolved to absolute paths, because the client may be in a different container.
         words.addAll(arguments(command, Optional.empty(), "open"));
         return words;
     }
@@ -243,8 +243,8 @@ public final class GuardLauncher implements CommandLauncher {
     }
 
     /**
-     * Puts the command into the guard's script. In the guard's arguments, the command would look like a second instance
-     * to a job that searches the process list.
+     * Puts the command into the guard's script. If it were in the guard's arguments, a job that searches the process
+     * list for itself would mistake the guard for a second instance.
      *
      * @return the extended script; empty if the command must be passed as arguments
      */
@@ -296,8 +296,8 @@ public final class GuardLauncher implements CommandLauncher {
         if (command.streams() == Streams.CAPTURED) {
             environment.keySet().removeIf(NodeVariables::isPrivate);
         }
-        // The guard sets the run id for the command. With that variable, the guard itself would count as a process of
-        // the run.
+        // The guard itself sets the run id for the command. If the guard had that variable, it would count as a process
+        // of the run.
         command.environment().forEach((name, value) -> {
             if (!name.equals(RUN_ID)) {
                 environment.put(name, value);

@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A running command, whose guard kills it before its lease expires even if this JVM fails. Methods may be called from
- * any thread, do not block, and have no effect after the command has ended.
+ * A running command, whose guard kills it before its lease expires even if this JVM fails. Methods do not block, and
+ * have no effect after the command has ended. They may be called from any thread, unless the implementation states
+ * otherwise.
  */
 public interface GuardedProcess {
     /**
@@ -17,7 +18,10 @@ public interface GuardedProcess {
      */
     void extend(GuardTerm term);
 
-    /** Sends TERM now, and KILL after {@code killGrace} or at the last term's {@code killBy}, whichever is earlier. */
+    /**
+     * Sends TERM now. KILL follows after {@code killGrace}, or shortly before the latest {@link GuardTerm#killBy} if
+     * that is earlier.
+     */
     void stop();
 
     /**
@@ -43,7 +47,10 @@ public interface GuardedProcess {
         return Promise.<Void>promise().future();
     }
 
-    /** Lets the guard kill those child processes now. Without this call, it does so after two seconds. */
+    /**
+     * After {@link #aboutToKillChildren}, lets the guard kill the child processes now. Without this call, the guard
+     * waits two seconds.
+     */
     default void killChildren() {}
 
     /**

@@ -69,7 +69,7 @@ final class GuardedRun implements GuardedProcess {
     private volatile boolean stopped;
     private volatile boolean signalled;
     private volatile @Nullable OutputCopy copy;
-    /** The result that the guard has reported before its search for remaining processes. */
+    /** The command's result, which the guard reports before it searches for remaining processes. */
     private volatile @Nullable Ending reportedExit;
 
     private volatile boolean killedByNode;
@@ -201,7 +201,7 @@ final class GuardedRun implements GuardedProcess {
             firstStatus.complete("started");
         } else if (words[0].equals("refused")) {
             concluding.set(true);
-            ended.tryFail(refusal()); // awaitStart may have just timed out, and then does not report it.
+            ended.tryFail(refusal()); // awaitStart also reports a refusal, but it may have just timed out.
             firstStatus.complete("refused");
         } else if (words[0].equals("lingering")) {
             aboutToKillChildren.tryComplete();
@@ -236,7 +236,7 @@ final class GuardedRun implements GuardedProcess {
 
     /**
      * Waits until the output has been copied, because the next run may depend on it. The wait ends early if the run is
-     * interrupted or the copy becomes idle.
+     * stopped or signalled, or if the copy makes no progress.
      */
     private void awaitCopy(OutputCopy copying, Ending ending) {
         if (ending.exitCode() == 0) {
@@ -268,8 +268,8 @@ final class GuardedRun implements GuardedProcess {
     }
 
     /**
-     * Returns the result that the guard has reported, unless the node has killed processes or still has to. The work of
-     * such a child process may be incomplete.
+     * The result that the guard has reported. Empty if the node has killed processes of the run or still has to,
+     * because their work may be incomplete.
      */
     private Optional<Ending> resultIfComplete() {
         if (reportedExit == null || killedByNode || !processes.areGone()) {
@@ -345,7 +345,7 @@ final class GuardedRun implements GuardedProcess {
             throw refusal();
         }
         if (status.isEmpty() && limit.equals(START_LIMIT) && ended.future().succeeded()) {
-            // The shell reads its working directory when it starts.
+            // The message names the mount, because a shell accesses its working directory when it starts.
             throw new CommandStartException("the guard did not start within " + limit.toSeconds() + " s; check the load"
                     + command.directory()
                             .map(directory -> ", and the mount of " + directory)
@@ -412,7 +412,10 @@ final class GuardedRun implements GuardedProcess {
         timers.forEach(timer -> timer.complete(false));
     }
 
-    /** A busy node can need seconds to read what is left in the pipe, so this waits for as long as lines arrive. */
+    /**
+     * Waits for the end of the output while lines keep arriving, up to {@link #MAX_OUTPUT_WAITS} times. A busy node can
+     * need seconds to read what is left in the pipe.
+     */
     private void awaitOutput() {
         for (int waits = 0; waits < MAX_OUTPUT_WAITS; waits++) {
             lineDelivered.set(false);

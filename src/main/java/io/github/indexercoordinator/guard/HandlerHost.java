@@ -8,10 +8,10 @@ public interface HandlerHost extends CommandLauncher {
     /** The jobs that have a handler. The set never changes. */
     Set<String> jobs();
 
-    /** The {@link #jobs}, except for those whose handler is still running although its run was abandoned. */
+    /** The {@link #jobs}, except for those whose handler did not stop in time and is still running. */
     Set<String> availableJobs();
 
-    /** Whether the job's handler has been called and has not completed, even if its run was abandoned. */
+    /** Whether the job's handler has been called and has not completed, even if the node has stopped waiting for it. */
     boolean isRunning(String job);
 
     /** The jobs for which a node with this launcher reports an available handler to the fleet. */

@@ -2,7 +2,7 @@ package io.github.indexercoordinator.guard;
 
 /** A running Java handler. It cannot be killed, so {@link #stop} only asks it to stop, and sets no time limit. */
 public interface HandlerProcess extends GuardedProcess {
-    /** Fails {@link #ended}, unless the handler completes within {@code killGrace}. */
+    /** Stops waiting for the handler after {@code killGrace}: if it has not completed by then, {@link #ended} fails. */
     void abandonAfterGrace();
 
     /**

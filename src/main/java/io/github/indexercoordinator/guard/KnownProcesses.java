@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Caches the start time of each process, so that a sample need not open the files of processes that are older than a
- * run.
+ * Caches the start time of each process, so that {@link RunSampler} need not open the files of processes that are older
+ * than a run.
  */
 final class KnownProcesses {
     private final Path proc;
@@ -61,7 +61,8 @@ final class KnownProcesses {
         byPid.remove(pid);
         Path directory = proc.resolve(Long.toString(pid));
         try {
-            // Read first, so that a new process's directory is never paired with the start of its predecessor.
+            // Read the attributes before the start time. If the id is reused in between, the new process's directory is
+            // then never paired with the old process's start time.
             BasicFileAttributes attributes = Files.readAttributes(directory, BasicFileAttributes.class);
             table.startOf(pid).ifPresent(start -> {
                 Known known = new Known(
@@ -76,7 +77,8 @@ final class KnownProcesses {
 
     /**
      * The processes that may belong to a run: those that are not older than the run, and those in one of the given
-     * sessions. An older process cannot have inherited the run's mark, and cannot join an existing session later.
+     * sessions. An older process cannot have inherited the run's environment, and cannot join an existing session
+     * later.
      */
     List<Long> candidates(long runStartTicks, Set<Long> sessions) {
         long[] sorted = sessions.stream().mapToLong(Long::longValue).sorted().toArray();

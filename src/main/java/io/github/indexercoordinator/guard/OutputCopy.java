@@ -22,8 +22,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * Passes a command's output and errors on to those of this process, byte for byte, and also delivers them as lines.
- * Each stream has its own thread, so a slow reader delays only the command.
+ * Copies a command's standard output and standard error to those of this process, byte for byte, and also delivers them
+ * as lines. Each stream has its own thread, so a slow reader delays only the command.
  */
 final class OutputCopy {
 
@@ -42,8 +42,8 @@ final class OutputCopy {
     private final OutputLines.Receiver lines;
 
     /**
-     * The last lines of standard error. They are delivered after all other lines, so that long standard output cannot
-     * displace them. The true order between two pipes is unknown anyway.
+     * The last lines of standard error. They are delivered after all other lines, so that a receiver that keeps only
+     * the end of the output still has them. The true order between two pipes is unknown anyway.
      */
     private final Deque<String> lastErrors = new ArrayDeque<>();
 
@@ -53,7 +53,10 @@ final class OutputCopy {
         this.lines = lines;
     }
 
-    /** Whether both streams go to the same place, as under cron. They must then share one pipe to keep their order. */
+    /**
+     * Whether this process's standard output and standard error go to the same place, as under cron. The command's two
+     * streams must then share one pipe to keep their order.
+     */
     static boolean hasOneDestination() {
         return destination(OUTPUT)
                 .filter(name -> destination(ERRORS).equals(Optional.of(name)))
@@ -69,7 +72,7 @@ final class OutputCopy {
         }
     }
 
-    /** Completes when both streams have ended. */
+    /** Starts the copy. The future completes when both streams have ended. */
     CompletableFuture<Void> start(Executor threads) {
         return CompletableFuture.allOf(
                 CompletableFuture.runAsync(() -> drain(output, lines), threads),
@@ -92,13 +95,13 @@ final class OutputCopy {
         new OutputLines(maskable).drain(stream);
     }
 
-    /** Adds a line to the command's errors, where the command itself would have reported the failure. */
+    /** Adds a line to the command's standard error, where the command itself would have reported a failed write. */
     private void addError(String line) {
         holdBack(line);
         try {
             errors.write(UTF_8.encode(line + "\n"));
         } catch (IOException alsoUnwritable) {
-            // The line is still among the captured ones.
+            // The line is still delivered to the receiver.
         }
     }
 
@@ -170,7 +173,8 @@ final class OutputCopy {
         private void write(ByteBuffer bytes) throws IOException {
             while (bytes.hasRemaining()) {
                 if (target.write(bytes) == 0) {
-                    LockSupport.parkNanos(FULL_PIPE_DELAY.toNanos()); // The caller's pipe is non-blocking.
+                    // This process's stream is a non-blocking pipe, and is full.
+                    LockSupport.parkNanos(FULL_PIPE_DELAY.toNanos());
                 }
             }
         }

@@ -20,8 +20,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * A snapshot of this host's processes. Each file in {@code /proc} is read at most once, so many runs can share one
- * search. Not thread-safe.
+ * A view of this host's processes. Each file of a process is read on first use and then cached, so many runs can share
+ * one search. Not thread-safe.
  */
 public final class ProcessTable {
     private static final int STATE = 0;
@@ -69,9 +69,9 @@ public final class ProcessTable {
     }
 
     /**
-     * The live processes of a run: those with its mark, in its cgroup, or in one of its sessions.
+     * The live processes of a run: those that have its mark, are in its cgroup, or are in one of its sessions.
      *
-     * @param mark the environment variable that the run's processes have, as {@code INDEXER_…=VALUE}
+     * @param mark the environment variable that identifies the run's processes, as {@code INDEXER_…=VALUE}
      * @param sessions the run's known sessions, to which this method adds those that it finds
      */
     Set<Long> membersOf(String mark, Optional<Path> cgroup, Set<Long> sessions) throws IOException {

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A command whose guard was started by a client process on this host. The client forwards the node's control lines to
- * the guard, echoes them, and returns the guard's status lines. The client also announces each signal, and delivers it
- * after the node's confirmation or a short wait. Used from one context.
+ * the guard and echoes them to the node. It also forwards the guard's status lines. When the client receives a signal,
+ * it notifies the node, and passes the signal on after the node's confirmation or a short wait. Used from one context.
  */
 public final class RelayedGuard implements GuardedProcess {
     private static final Pattern UNTIL = Pattern.compile("until \\d+ (\\d{1,15})");
@@ -48,8 +48,9 @@ public final class RelayedGuard implements GuardedProcess {
     /**
      * Sends the first deadlines.
      *
-     * @param owner the run's owner token, by which its processes are found; a restarted node does not know their mark
-     * @param announcedSignals receives each signal that the client announces, and must call {@link #signal} once the
+     * @param owner the run's owner token, by which its processes are found. A restarted node does not know the random
+     *     variable by which the guard finds them.
+     * @param announcedSignals receives each signal that the client reports, and must call {@link #signal} once the
      *     command may receive it
      */
     public void attach(String owner, GuardTerm first, Consumer<String> announcedSignals) {

@@ -10,10 +10,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Identifies the processes of a run, also for a later node process on the same host. It contains no secret.
+ * Identifies the processes of a run, so that even a restarted node on the same host can find them. It contains no
+ * secret.
  *
  * @param startTicks {@linkplain ProcessTable#startOf when} the run's guard started, or 0 if that is unknown. Only
- *     samples use it, so it is not stored.
+ *     {@link RunSampler} needs it, so it is not stored.
  */
 public record RunProcessIds(String runId, Optional<Path> cgroup, Set<Long> sessions, long startTicks) {
     public RunProcessIds(String runId, Optional<Path> cgroup, Set<Long> sessions) {
@@ -36,8 +37,8 @@ public record RunProcessIds(String runId, Optional<Path> cgroup, Set<Long> sessi
     }
 
     /**
-     * The run's live processes, for a sample. Skips a process that is older than the run, even if it has set the run's
-     * mark.
+     * The run's live processes, for {@link RunSampler}. A process that is older than the run is skipped even if it has
+     * the run's id in its environment.
      */
     Set<Long> sampled(ProcessTable table, KnownProcesses known) throws IOException {
         return table.membersOf(mark(), cgroup, new HashSet<>(sessions), soFar -> known.candidates(startTicks, soFar));

@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds and kills the processes of one run: those that have its mark in their environment, are in its cgroup, or are in
- * one of its sessions. The guard uses the same criteria, and this class is the fallback for a guard that has died or
- * hangs. Its methods block, so call them only on a dedicated thread.
+ * Finds and kills the processes of one run: those that have its <em>mark</em> (an environment variable with a unique
+ * value), are in its cgroup, or are in one of its sessions. The guard uses the same criteria, and this class kills the
+ * processes if the guard has died or hangs. Its methods block, so call them only on a dedicated thread.
  */
 final class RunProcesses {
     private static final Duration MIN_KILL_TIME = Duration.ofSeconds(2);

@@ -17,15 +17,15 @@ import java.util.stream.Collectors;
  */
 public final class RunSampler {
     /**
-     * Forces a read of the TCP table at this interval, because a known socket can change, as when a program connects it
-     * twice.
+     * The TCP table is read at least once in this many samples, because a cached socket can change, as when a program
+     * connects it twice.
      */
     static final int SAMPLES_PER_TCP_READ = 30;
 
     private final Path proc;
     private final TcpTable tcpTable;
     private final KnownProcesses processes;
-    /** The runs' {@linkplain TcpTable#settled settled} TCP sockets, by inode. */
+    /** The runs' TCP sockets by inode, as {@link TcpTable#settled} last returned them. */
     private final Map<String, Optional<TcpConnection>> knownTcp = new HashMap<>();
 
     private int samplesSinceTcpRead;
@@ -39,8 +39,8 @@ public final class RunSampler {
     /**
      * Reads the sockets of many runs with one search of {@code /proc}.
      *
-     * @param mustBeCurrent whether the TCP table must confirm a result. Otherwise the result can include a connection
-     *     that its peer has closed, and whose local port another program may now use.
+     * @param mustBeCurrent whether a run's cached result must be confirmed by reading the TCP table. A cached result
+     *     can include a connection that its peer has closed, and whose local port another program may now use.
      */
     public Map<RunProcessIds, RunSockets> sample(
             Collection<RunProcessIds> runs, BiPredicate<RunProcessIds, RunSockets> mustBeCurrent) throws IOException {

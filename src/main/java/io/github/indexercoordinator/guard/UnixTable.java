@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 /**
  * This host's Unix sockets at one moment.
  *
- * @param inodes those of the wanted inodes that are Unix sockets
+ * @param inodes those of the inodes passed to {@link #read} that are Unix sockets
  * @param connected the inodes of the connected stream sockets
  * @param files the socket files that have a client
  */
@@ -22,7 +22,10 @@ record UnixTable(Set<String> inodes, Set<String> connected, Set<String> files) {
     private static final int INODE = 6;
     private static final Pattern CONNECTED_STREAM = Pattern.compile("(?:\\S+ +){4}0001 03 +(\\d+) ?(.*)");
 
-    /** Returns {@link #EMPTY}, which saves most of the parsing, if none of the wanted inodes is a Unix socket. */
+    /**
+     * Reads the table. If none of the wanted inodes is a Unix socket, skips most of the parsing and returns
+     * {@link #EMPTY}.
+     */
     static UnixTable read(Path proc, Set<String> wanted) throws IOException {
         if (wanted.isEmpty()) {
             return EMPTY;
