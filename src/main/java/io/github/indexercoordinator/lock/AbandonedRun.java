@@ -7,15 +7,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The job's newest run that was interrupted and not repeated because of {@code onInterrupt: fail} or
+ * The job's newest run that was interrupted and not repeated, because it had {@code onInterrupt: fail} or was an
  * {@code exec --slot}. The record outlasts later runs, because they do not complete its work.
  *
  * @param at when the run was abandoned
- * @param startedAtMillis when the run started, since 1970. For a run that was found after a split, this is the start of
- *     the job's second-newest run at that time.
+ * @param startedAtMillis when the run started, since 1970. If the run was only discovered after a split, this is
+ *     instead the start of the job's second-newest run at the time of the discovery.
  * @param nextWasQueued whether the following run had already been requested when this one was abandoned
  * @param byExec whether the run was an {@code exec --slot}
- * @param unknown whether the run's result may be in a lock store that was unreachable
+ * @param unknown whether the run may have completed after all, with its result in a lock store that was unreachable
  */
 public record AbandonedRun(
         String node,
@@ -61,20 +61,23 @@ public record AbandonedRun(
     }
 
     /**
-     * Whether the interruption is still unresolved, because no later run has made up for it. A run that was already
-     * queued does not count, because it was requested before the interruption was known.
+     * Whether the interruption still needs attention, because no later run has resolved it. A run that was already
+     * queued does not resolve it, because that run was requested before the interruption was known.
      */
     public boolean isOpenIn(Ledger ledger) {
         return AtMostOnce.lastFailureWasAbandoned(ledger)
                 || (nextWasQueued && startBeforeLast(ledger) <= startedAtMillis);
     }
 
-    /** Records an abandoned run at a time in milliseconds since 1970, unless an operator has revoked it. */
+    /**
+     * Records that a run was abandoned at this time, in milliseconds since 1970. Does nothing if an operator has
+     * revoked the run.
+     */
     static Ledger record(Ledger ledger, LastRun run, long at) {
         if (ledger.settledFence() > run.fence()) {
             return ledger;
         }
-        // A release that is retried after a write conflict may find a queued trigger, but keeps the recorded time.
+        // This is called again if a release is retried after a write conflict. Keep the time of the first call.
         Optional<AbandonedRun> recorded = of(ledger, run.fence());
         AbandonedRun abandoned = new AbandonedRun(
                 run.info().node(),
@@ -88,8 +91,8 @@ public record AbandonedRun(
     }
 
     /**
-     * Records a run that later runs have replaced in the ledger without knowing of it. The record stays open until one
-     * more run starts.
+     * Records a run that later runs have replaced in the ledger without knowing of it, as after a split. The record
+     * {@linkplain #isOpenIn stays open} until one more run starts.
      */
     static Ledger recordReplaced(Ledger ledger, long fence, TrackedRun run, long atMillis) {
         AbandonedRun abandoned = new AbandonedRun(
@@ -103,7 +106,7 @@ public record AbandonedRun(
         return ledger.withNewest(FIELD, fence, Optional.of(abandoned));
     }
 
-    /** Whether the record described a run with a larger fencing token than this, and has been withdrawn. */
+    /** Whether the record described a run with a larger fencing token than {@code fence}, and has been withdrawn. */
     static boolean isWithdrawnAfter(Ledger ledger, long fence) {
         return ledger.get(FIELD)
                 .filter(run -> run.fence() > fence && run.value().isEmpty())
@@ -142,8 +145,8 @@ public record AbandonedRun(
     }
 
     /**
-     * Withdraws the record if any store has the run's result. The copies are checked too, because the merge may have
-     * dropped that result.
+     * Withdraws the record if any store has the run's result. Each store's copy is checked too, because the merged
+     * ledger keeps only the newest run and may have dropped that result.
      */
     static Ledger withdrawIfCompleted(Ledger merged, List<Ledger> copies) {
         long fence = recordedFence(merged);

@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The rules of {@code onInterrupt: fail}. The write that grants a run also marks it, so every node treats the run the
- * same way whatever its own configuration says. A marked run that loses its lock without completing is
- * <em>abandoned</em>: it is settled as a failure instead of being repeated.
+ * The rules of {@code onInterrupt: fail}. The write that grants such a run also stores a <em>mark</em> for it in the
+ * ledger, so every node treats the run the same way whatever its own configuration says. A marked run that loses its
+ * lock without completing is <em>abandoned</em>: it is recorded as a failure instead of being repeated.
  */
 public final class AtMostOnce {
     /** The owner token of the marked run; empty once the mark is withdrawn. */
@@ -24,7 +24,7 @@ public final class AtMostOnce {
         return ledger.last().info().failures().error().abandoned();
     }
 
-    /** Marks the run that this ledger grants. */
+    /** Marks the ledger's last run, which has just been granted. */
     static Ledger mark(Ledger granted) {
         return granted.with(MARK, granted.fence(), granted.last().ownerToken());
     }
@@ -46,8 +46,8 @@ public final class AtMostOnce {
     }
 
     /**
-     * Removes the marks for one decision, so that the decision does not abandon a run that may still be alive. Merging
-     * the result with a marked copy restores them.
+     * Removes this class's mark and that of {@link SlotRun} for one decision, so that the decision does not abandon a
+     * run that may still be alive. Merging the result with a marked copy restores both.
      */
     static Ledger hideMark(Ledger ledger) {
         Map<String, LedgerField.Stored> fields = new HashMap<>(ledger.fields());
@@ -63,7 +63,10 @@ public final class AtMostOnce {
                 fields);
     }
 
-    /** Settles an interrupted run as a failure at this time, in milliseconds since 1970. Idempotent. */
+    /**
+     * Records an interrupted run as a failure at this time, in milliseconds since 1970, so that it is not repeated.
+     * Idempotent.
+     */
     public static Ledger abandon(Ledger ledger, LastRun ended, long atMillis) {
         RunInfo info = ended.info().abandoned(RunError.ABANDONED, atMillis, ended.id());
         LastRun failed = new LastRun(ended.fence(), ended.ownerToken(), 0, info);
@@ -71,7 +74,7 @@ public final class AtMostOnce {
     }
 
     /**
-     * Abandons a marked run whose lock has expired. Returns empty if there is no such run.
+     * Abandons a marked run or an {@code exec --slot} whose lock has expired. Returns empty if there is no such run.
      *
      * @param token the caller's owner token. A run with this token has not started yet, and is not abandoned.
      */
@@ -91,7 +94,8 @@ public final class AtMostOnce {
      * jobs can take it before any node has noticed the expiry.
      */
     private static boolean hasLostLock(Ledger ledger, Tagged<String> mark, LockObservation locks) {
-        // Version 0.3 keeps the mark of a retracted grant, because the lock's holder may be running its trigger.
+        // Version 0.3 leaves the mark in place when it undoes a grant. The lock's holder may then be running the same
+        // trigger, so such a mark counts as lost only when the lock is free.
         boolean inProgress = Decision.isRunning(ledger, mark.value());
         return inProgress ? !locks.heldByLastRun() : !locks.jobTaken();
     }

@@ -18,10 +18,12 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One step of a {@link Race}: merges what the lock stores have returned, applies the rule, and writes the
+ * One step of a {@link Race}: merges what the lock stores have returned, applies the {@link Race.Rule}, and writes the
  * decision. With several stores, a grant first takes the locks in a {@link LockRound} and then applies the rule again.
- * An empty result means that the stores must be read again, usually because another node wrote first. Single use, on
- * the job's context.
+ * An empty result means that the stores must be read again, usually because another node wrote first.
+ *
+ * <p>A <em>poll</em> is an attempt without triggers, which can only start a pending run. Single use, on the job's
+ * context.
  */
 final class Attempt {
     private static final int MIN_RETRY_MS = 500;
@@ -29,7 +31,8 @@ final class Attempt {
     /** Where the stores' state comes from. */
     enum Basis {
         /**
-         * A prediction from the store's last reply. It is used only for a grant, whose conditional write verifies it.
+         * No read: the state is assumed from the store's last reply. It is used only for a grant, whose conditional
+         * write fails if the assumption was wrong.
          */
         PREDICTION,
         /** A read. If another process has taken the locks and is about to record its run, the stores are read again. */
@@ -84,7 +87,7 @@ final class Attempt {
             return unavailable();
         }
         Reading reading = merge(views, copies);
-        // Unlike a run, a pause is valid even if this attempt stores nothing.
+        // Remember the pause now. Unlike a run, a pause is valid even if this attempt stores nothing.
         race.memory().learnPause(reading.ledger().pause());
         if (!triggers.isEmpty() && actsAsPoll()) {
             race.memory().reconnects().pastSlotRequested(readAt);
@@ -132,9 +135,9 @@ final class Attempt {
     }
 
     /**
-     * Whether this attempt must wait after a reconnect, as a poll does. Late slots and catch-ups must, because they
-     * reach the stores as soon as those are up again, before other nodes have restored anything. A catch-up at a node's
-     * start follows no outage, and does not wait.
+     * Whether this attempt must wait after a reconnect. That is the case if it has no triggers, or only
+     * {@linkplain LateSlot late slots} and catch-ups of missed slots. These arrive as soon as the stores are up again,
+     * before other nodes have restored anything. A catch-up at a node's start follows no outage, and does not wait.
      */
     private boolean actsAsPoll() {
         boolean delaysCatchUp = !race.memory().reconnects().isStarting(readAt);
@@ -143,8 +146,8 @@ final class Attempt {
     }
 
     /**
-     * The delay before the next read, if other nodes may be about to store something on which a late slot's decision
-     * depends. Empty if the decision can be made now.
+     * The delay before the next read, if other nodes may be about to store a result or a trigger id that affects the
+     * decision on a late slot. Empty if the decision can be made now.
      */
     private Optional<Duration> waitBeforeDeciding(LastRun last, List<LockStore> writable) {
         if (triggers.stream().noneMatch(trigger -> trigger.isLateSlot(readAt)) || !actsAsPoll()) {
@@ -152,8 +155,9 @@ final class Attempt {
         }
         Reconnects reconnects = race.memory().reconnects();
         boolean resultIsMissing = last.fence() > 0 && last.info().endedAtMillis() == 0;
-        // Another server may have made its call much earlier in the slot. Only the restored trigger id would then show
-        // that a lost run covers this call, and queuing the call now would overwrite that id.
+        // Another server may have called trigger --slot much earlier in the slot, and the stores may have lost the
+        // resulting run. Only the restored trigger id would show that the slot has had its run, and queuing this call
+        // now would overwrite that id.
         boolean idMayBeMissing =
                 !reconnects.isStarting(readAt) && triggers.stream().anyMatch(TriggerRequest::isCall);
         if (!resultIsMissing && !idMayBeMissing) {
@@ -183,8 +187,8 @@ final class Attempt {
 
     /**
      * Takes the locks in all stores, and then decides again. The fencing token is thus chosen after the locks are
-     * taken, so it covers every trigger for which another node found them free. If the attempt ends undecided, the
-     * locks are freed, unless a store may have recorded the run.
+     * taken, so the run also serves every trigger that another node accepted while they were still free. If the attempt
+     * ends undecided, the locks are freed, unless a store may have recorded the run.
      */
     private Future<Optional<RaceOutcome>> lockAndRunAgain(Map<LockStore, View> views, Reading reading) {
         return locking.send(views, reading)
@@ -200,8 +204,8 @@ final class Attempt {
     }
 
     /**
-     * The delay before the next read, if a lock that looks free may be in use. Several reasons to wait run
-     * concurrently, so their delays never add up.
+     * The delay before the next read, if a lock that looks free may be in use. If there are several reasons to wait,
+     * the shortest delay is returned, and the next attempt checks all of them again.
      */
     private Optional<Duration> waitForHolders(Answer answer, Reading reading, List<LockStore> writable) {
         List<Duration> waits = new ArrayList<>();
@@ -232,8 +236,8 @@ final class Attempt {
     }
 
     /**
-     * Applies the rule. If an external program holds the job's lock, the triggers count as covered and are not stored,
-     * unless the job waits for external locks.
+     * Applies the rule. If an external program holds the job's lock, the triggers are skipped and not stored, unless
+     * the job waits for external locks.
      */
     private Answer decide(Reading reading, LockObservation locks) {
         if (race.terms().waitsForExternalLocks() || !reading.obstacles().heldExternally()) {
@@ -274,8 +278,9 @@ final class Attempt {
 
     /**
      * Whether the answer would be wrong if the stores had lost a live holder's lock. Besides a grant, this applies to
-     * giving up a run and to queuing it for another node. Both restore the ledger without that lock, so the next race
-     * would grant the lock at once.
+     * giving up a run and to any other answer that is stored while the job's lock looks free, unless it only queues a
+     * run behind a group's lock. Such a write restores the ledger without the lost lock, so the next race would grant
+     * the lock at once.
      */
     private static boolean reliesOnFreeLock(Answer answer, LockObservation locks) {
         boolean leftToOthers = answer.mustBeStored() && !locks.jobTaken() && (!locks.groupTaken() || answer.idle());
@@ -351,8 +356,8 @@ final class Attempt {
     }
 
     /**
-     * Retracts an unconfirmed grant that differs from the run that is now due. An owner token identifies only one run,
-     * so the race continues with a new token.
+     * Undoes an {@link UnconfirmedGrant} that differs from the run that is now due. An owner token identifies only one
+     * run, so the race continues with a new token.
      */
     private Future<Optional<RaceOutcome>> retract(Reading reading) {
         Answer noRun = new Answer(Kind.WAITS, AtMostOnce.withdraw(reading.ledger(), claim.token()), false, List.of());
@@ -361,8 +366,9 @@ final class Attempt {
     }
 
     /**
-     * Ends a poll that must wait for holders, but first restores which trigger ids have had their run. Otherwise,
-     * another node's late slot could repeat one of those runs when the wait ends.
+     * Ends a poll that must wait for holders to restore their locks. If the stores have lost which trigger ids have had
+     * their run, writes those ids back first. Otherwise, another node's late slot could repeat one of those runs when
+     * the wait ends.
      */
     private Future<Optional<RaceOutcome>> pollDuringRecovery(Answer answer, Reading reading, Duration wait) {
         RaceOutcome outcome = new RaceOutcome.Recovering(wait, Optional.empty());
@@ -381,7 +387,9 @@ final class Attempt {
                 .compose(result -> result == WriteRound.Result.CONFLICT ? retry() : done(outcome));
     }
 
-    /** Decides as if a group's lock were taken, which queues the triggers until the wait is over. */
+    /**
+     * Queues the triggers while holders have time to restore their locks, by deciding as if a group's lock were taken.
+     */
     private Future<Optional<RaceOutcome>> queueDuringRecovery(Reading reading, LockObservation locks, Duration wait) {
         Answer answer =
                 race.rule().decide(AtMostOnce.hideMark(reading.ledger()), triggers, locks.blocked(), claim.token());
@@ -399,8 +407,8 @@ final class Attempt {
 
     private Future<Optional<RaceOutcome>> unavailable() {
         Duration recoveryTime = race.recovery().restoreTime();
-        // A poll retries slowly, except just after a reconnect: other nodes then wait only one recovery time for the
-        // state that this poll restores.
+        // A poll normally retries slowly. Just after a reconnect it retries quickly, because other nodes wait only for
+        // recoveryTime for the state that this poll restores.
         boolean hasJustReconnected =
                 race.memory().reconnects().recoveryLeft(recoveryTime, readAt).isPresent();
         if (actsAsPoll() && !hasJustReconnected) {

@@ -9,7 +9,10 @@ import io.vertx.core.json.JsonObject;
  * its retries have ended.
  */
 public final class AwaitedByRun {
-    /** The value is unused. The tag is the time at which the mark was set, which is comparable with fencing tokens. */
+    /**
+     * The value is unused. The field is stored with the time at which the mark was set, in µs, which is comparable with
+     * fencing tokens.
+     */
     private static final LedgerField<Boolean> FIELD =
             new LedgerField<>("awaited", set -> new JsonObject(), json -> true);
 

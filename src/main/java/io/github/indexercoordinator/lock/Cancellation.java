@@ -8,10 +8,12 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * An operator's newest {@code cancel} that dropped pending work. The record is tagged with the highest fencing token
- * that it settled, so that a trigger's sender can distinguish a cancellation from a completed run.
+ * The latest {@code cancel} that dropped pending work, stored so that a trigger's sender can distinguish a cancellation
+ * from a completed run. Each trigger waits for a run with a minimum fencing token. The cancel dropped those whose
+ * minimum is above {@code aboveFence} and at most this field's {@link LedgerField.Tagged#fence}.
  *
- * @param aboveFence the triggers that wanted a higher fencing token than this, up to the tag, were dropped
+ * @param aboveFence the ledger's {@code settledFence} before the cancel
+ * @param by the operator's name
  */
 public record Cancellation(long aboveFence, String by) {
     private static final LedgerField<Cancellation> FIELD = new LedgerField<>(
@@ -28,8 +30,8 @@ public record Cancellation(long aboveFence, String by) {
             new LedgerField<>("cancelRequested", Function.identity(), Function.identity());
 
     /**
-     * When an operator last ran {@code cancel}, even if there was nothing to cancel. A slot that waits on a
-     * disconnected server is in no store, so that server needs this time to drop the slot.
+     * When an operator last ran {@code cancel}, even if there was nothing to cancel. A server that cannot reach the
+     * stores keeps a due slot only in memory, and needs this time to drop the slot after it reconnects.
      */
     public static Instant lastRequest(Ledger ledger) {
         Instant requested = ledger.get(REQUEST)
@@ -43,9 +45,13 @@ public record Cancellation(long aboveFence, String by) {
         return ledger.get(TIME).map(LedgerField.Tagged::value).orElse(Instant.EPOCH);
     }
 
-    /** Settles the current run, the queued trigger, the planned retry and a missed run, at a time in µs. */
+    /**
+     * Drops the queued trigger, the planned retry and any missed run, and prevents a restart of the run in progress.
+     *
+     * @param clock the store's time, in µs since 1970
+     */
     static Ledger dropPending(Ledger ledger, String by, long clock) {
-        // A retry is outstanding only while its failed run is the newest settled one.
+        // A retry is planned only while settledFence equals its failed run's fencing token, so adding 1 drops it.
         long upTo = Math.max(
                 ledger.wantedFence(),
                 ledger.settledFence() + (Retry.outstanding(ledger).isPresent() ? 1 : 0));
@@ -60,12 +66,12 @@ public record Cancellation(long aboveFence, String by) {
                 : ledger.with(REQUEST, clock, JsonObject.of());
     }
 
-    /** The runs that were due until this time in µs are no longer expected. */
+    /** Records that the runs that were due until this time, in µs since 1970, are no longer expected. */
     static Ledger dismissMissedRuns(Ledger ledger, long clock) {
         return ledger.withNewest(TIME, clock, Instant.ofEpochMilli(clock / 1000));
     }
 
-    /** The operator who cancelled the trigger that wanted this fencing token. */
+    /** The operator who cancelled the triggers that waited for a run with at least this fencing token. */
     static Optional<String> by(Ledger ledger, long want) {
         return ledger.get(FIELD)
                 .filter(cancelled -> cancelled.value().aboveFence < want && want <= cancelled.fence())

@@ -8,7 +8,7 @@ import java.util.Optional;
 /**
  * A job's newest failed {@code exec --capture}.
  *
- * @param errorLine the masked line of its output that best explains the failure; may be empty
+ * @param errorLine the line of its output that best explains the failure, with secrets masked; may be empty
  */
 public record CapturedFailure(String runId, String errorLine) {
     private static final int MAX_LINE_LENGTH = 200;
@@ -22,7 +22,7 @@ public record CapturedFailure(String runId, String errorLine) {
         return ledger.get(FIELD).map(LedgerField.Tagged::value).filter(failure -> runId.equals(failure.runId));
     }
 
-    /** Records a failed run with its masked output. Idempotent. */
+    /** Records a failed run. Secrets in the output must already be masked. Idempotent. */
     public static Ledger record(Ledger ledger, LastRun run, String output) {
         return ledger.with(
                 FIELD,

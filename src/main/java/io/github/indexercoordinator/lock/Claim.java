@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The owner token with which a {@link Race} requests its next run, and the grant that may already be stored under that
- * token.
+ * token. A <em>grant</em> is the write that takes the locks and records a run.
  *
  * <p>If the reply to a grant is lost, the node cannot know whether the store has set the locks and published
  * {@code lock-won}. Unless enough other stores have confirmed the grant, the race ends undecided and keeps the token.
@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>It grants the same run. The write is repeated and the run starts. Redis publishes one {@code lock-won} for each
  *       token.
- *   <li>It grants no run, or a different one. The {@link UnconfirmedGrant} is then retracted, which frees the locks and
- *       publishes {@code released}. The next run gets a new token.
+ *   <li>It grants no run, or a different one. The {@link UnconfirmedGrant} is then <em>retracted</em>: a write frees
+ *       the locks and publishes {@code released}. The next run gets a new token.
  * </ul>
  *
- * <p>If the node dies first, a stored grant is a pending run whose lock expires, so another node takes it over. Used
- * from the job's context.
+ * <p>If the node dies first, the locks of a stored grant expire, and its run is handled like any other whose node has
+ * died. Used from the job's context.
  */
 final class Claim {
     private final LockTerms terms;
@@ -68,7 +68,10 @@ final class Claim {
         unconfirmed.sentTo(store, write);
     }
 
-    /** Whether this token may already be published for a different run. */
+    /**
+     * Whether this token's unconfirmed grant describes a different run, or is already being retracted. The token must
+     * then not be used for this run.
+     */
     boolean contradicts(LastRun run) {
         return unconfirmed != null && !unconfirmed.describes(run);
     }

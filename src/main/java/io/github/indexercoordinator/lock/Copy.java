@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * A ledger as one store holds it. Stores compare the text, and nodes compare its meaning.
+ * A ledger as one store holds it. A store compares only the text, whereas a node compares the parsed ledger.
  *
  * @param ledger everything that could be read from the text
  * @param fault why the text could not be read in full

@@ -14,9 +14,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delays a job's grants after a lock store has lost data. A lock that looks free may then belong to a run that is still
- * alive, and whose next heartbeat restores it. The loss is evident if the stores lack the last run that this process
- * knows. Used from the job's context.
+ * Delays a job's new runs after a lock store has lost data. A lock that looks free may then belong to a run that is
+ * still alive, and whose next heartbeat restores it. A loss is detected when the stores lack the last run that this
+ * process knows. Used from the job's context.
  */
 final class DataLossRecovery {
     private static final Duration DEFAULT_RESTART_POLL = Duration.ofMillis(500);
@@ -96,7 +96,7 @@ final class DataLossRecovery {
 
     /**
      * Stores a decision's ledger without its last run. Restoring the last run as well would hide the data loss from
-     * other nodes and end their wait. Never fails.
+     * other nodes, which would then stop waiting for the holder. Never fails.
      */
     Future<WriteRound.Result> storeTriggers(Reading reading, Ledger decided, String token) {
         Ledger withoutRun = new Ledger(

@@ -16,9 +16,12 @@ import java.util.stream.Stream;
  * Decides whether a job's triggers start a run now. The decision is a pure function of the ledger and the locks. This
  * is the only implementation of the rule: nodes, commands and the simulation all call it.
  *
- * <p>Each trigger <em>wants</em> a fencing token. Any completed run with that token or a larger one <em>settles</em>
- * the trigger. A fencing token is at least the store's clock in microseconds when its run starts, so it can be compared
- * with the time at which a trigger arrived.
+ * <p>Each trigger <em>wants</em> a minimum fencing token. A run with that token or a larger one <em>covers</em> the
+ * trigger, and <em>settles</em> it by completing. A settled trigger needs no further run. A fencing token is at least
+ * the store's clock in microseconds when its run starts, so it can be compared with the time at which a trigger
+ * arrived.
+ *
+ * <p>A run that was interrupted is <em>repeated</em>: a new run starts for the same triggers.
  */
 public final class Decision {
     /** A run is not repeated after this many consecutive attempts have died with their node. */
@@ -32,9 +35,12 @@ public final class Decision {
         GRANTED,
         /** The run in progress covers the trigger. */
         COVERED,
-        /** A run is pending, but a lock is held. */
+        /** No run can start now, because a lock is held or reserved. A job's triggers stay pending. */
         WAITS,
-        /** No run is pending, and a completed run has covered the trigger. */
+        /**
+         * No run is needed, because a completed run or a cancellation has settled the trigger. For a whole race, no run
+         * is pending.
+         */
         SETTLED,
         /**
          * The job is paused. A run that is already pending stays pending, and a new trigger is a
@@ -42,8 +48,8 @@ public final class Decision {
          */
         PAUSED,
         /**
-         * The run is not repeated, because too many attempts have died with their node, or because it may start only
-         * {@link AtMostOnce}.
+         * The interrupted run is not repeated, because too many attempts have died with their node, or because of
+         * {@code onInterrupt: fail} or {@code exec --slot}.
          */
         GIVEN_UP
     }
@@ -217,7 +223,10 @@ public final class Decision {
                     .orElse(ledger);
         }
 
-        /** Whether a pause would drop a trigger. A follow-up does not count, because it is sent again. */
+        /**
+         * Whether a trigger needs more than the pending run, so that a pause would drop it. A {@link FollowUp} does not
+         * count, because nodes send it again.
+         */
         boolean hasNewRequest() {
             return wantsAbove(ledger.wantedFence()).anyMatch(want -> !want.isFollowUp());
         }
@@ -245,8 +254,8 @@ public final class Decision {
         }
 
         /**
-         * Replaces a request for a partial run with the newest request for a full run that is still unsettled, if there
-         * is one.
+         * Replaces a request for a {@linkplain PartialRuns partial run} with the newest unsettled request for a full
+         * run, if there is one.
          */
         private Ledger.Request orWhole(Ledger.Request request) {
             // The trigger of a run in progress stays in nextTrigger, and counts only if that run must be repeated.
@@ -267,8 +276,8 @@ public final class Decision {
 
     /**
      * Decides an {@code exec}, which settles no trigger. It starts as soon as the locks are free, even if the job is
-     * paused. A run that is already recorded under this owner token continues: either its grant was not confirmed, or
-     * another process has started it.
+     * paused. A run that is already recorded under this owner token continues: either the reply to its grant was lost,
+     * or another process has started it.
      */
     public static Answer exec(Ledger ledger, LockObservation locks, RunInfo info, String token) {
         if (locks.jobTaken() || locks.groupTaken()) {
@@ -287,8 +296,8 @@ public final class Decision {
     }
 
     /**
-     * Decides whether a command continues after its node has restarted. The command keeps its locks unless another
-     * owner has held them since.
+     * Decides whether a command continues after its node has restarted. The command keeps its locks if it is still the
+     * ledger's last run, has not ended, and no other owner holds them.
      */
     public static Answer resume(Ledger ledger, LockObservation locks, String token) {
         return isRunning(ledger, token)
@@ -330,9 +339,9 @@ public final class Decision {
         if ((received <= fence && fence <= locks.clockMicros()) || (running && !terms.queuesWhenBusy())) {
             return fence; // The last run started after the trigger, or covers it under whenBusy: skip.
         }
-        // Limit the arrival time to the earliest store clock, for two reasons. The arrival time is rounded up, and a
-        // fencing token in the future would cover triggers that arrive during its run. Also, a node that is starting a
-        // run for the same trigger may reach only the store whose clock is behind.
+        // Limit the arrival time to the earliest store clock, for two reasons. First, the arrival time is rounded up,
+        // and a run whose fencing token is in the future would cover triggers that arrive after its start. Second, a
+        // node that is starting a run for the same trigger may reach only the store whose clock is behind.
         return nextRunAfter(Math.min(received, locks.earliestClockMicros()), ledger);
     }
 
@@ -341,7 +350,8 @@ public final class Decision {
             return 0;
         }
         if (followUp.isCatchUp()) {
-            // The stores may have lost the slot's own run. If its node restores that run, it must settle the catch-up.
+            // The stores may have lost the run of the missed slot. If its node restores that run, the run must settle
+            // this catch-up.
             LateSlot slot = new LateSlot(Instant.ofEpochMilli(followUp.position() / 1000));
             return nextRunAfter(slot.earliestRunMicros(locks), ledger);
         }
@@ -349,14 +359,14 @@ public final class Decision {
     }
 
     /**
-     * The lowest fencing token of a new run that starts after this time. The pending run's token is not enough: if the
-     * ledger is outdated, that run may have completed already.
+     * The lowest fencing token of a new run that starts after this time. Wanting only the pending run's token would not
+     * be enough: if the ledger is outdated, that run may have completed already.
      */
     private static long nextRunAfter(long time, Ledger ledger) {
         return Math.max(time, Math.max(ledger.wantedFence(), Math.max(ledger.fence(), ledger.settledFence()) + 1));
     }
 
-    /** The fencing token that an earlier trigger with the same id wanted. */
+    /** The fencing token that an earlier trigger with the same id wanted; empty outside the duplicate window. */
     private static Optional<Long> earlierWant(
             Ledger ledger, Map<String, Long> ids, String key, long clockMicros, Terms terms) {
         return Optional.ofNullable(ids.getOrDefault(key, ledger.triggerIds().get(key)))
@@ -413,8 +423,9 @@ public final class Decision {
     }
 
     /**
-     * Whether the details in {@code last} describe a run that needs no repeat. After a retracted grant, {@code last}
-     * has that grant's fencing token but the details of the previous run, and would look unfinished.
+     * Whether the details in the ledger's last run describe a run that need not be repeated. After an
+     * {@link UnconfirmedGrant} is retracted, the last run has that grant's fencing token but the details of the
+     * previous run, and would look unfinished.
      */
     private static boolean showsSettledRun(Ledger ledger) {
         RunInfo last = ledger.last().info();
@@ -424,8 +435,9 @@ public final class Decision {
     }
 
     /**
-     * Whether {@code last} is a retracted grant that was to repeat an interrupted run. If the store never applied that
-     * grant, its retraction has raised the last fencing token above the wanted one, so {@link #unfinished} is false.
+     * Whether the ledger's last run is a retracted {@link UnconfirmedGrant} that was to repeat an interrupted run. If
+     * the store never applied that grant, the retraction has raised the last fencing token above the wanted one, so
+     * {@link #unfinished} is false.
      */
     private static boolean showsRetractedRepeat(Ledger ledger) {
         RunInfo last = ledger.last().info();

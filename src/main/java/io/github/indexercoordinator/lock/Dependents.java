@@ -7,9 +7,10 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Records a job's last success, and its last change of each Magento index, together with the jobs that named it in
- * {@code after} at that time. A dependency that is added later therefore does not react to an old result. Each index
- * has its own fields, so a run that does not change an index cannot erase an earlier change.
+ * Records a job's last success, and its last change of each Magento index. Each record lists the <em>dependents</em>:
+ * the jobs that named this job or index in {@code after} at that time. A dependent that is added later therefore does
+ * not react to an old result. Each index has its own fields, so a run that does not change an index cannot erase an
+ * earlier change.
  */
 public final class Dependents {
     private static final LedgerField<JsonArray> SUCCESS = jobList("dependents");
@@ -25,7 +26,10 @@ public final class Dependents {
         return fenceFor(upstream, SUCCESS, dependent);
     }
 
-    /** Records an update of an index. Its dependents become due only after the cache purge. */
+    /**
+     * Records an update of an index. Its dependents become due only with {@link #recordIndexed}, after Magento's cache
+     * has been purged.
+     */
     public static Ledger recordUpdate(Ledger ledger, long fence, String index) {
         return ledger.with(updated(index), fence, JsonObject.of());
     }

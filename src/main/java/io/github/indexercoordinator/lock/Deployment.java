@@ -16,7 +16,7 @@ public record Deployment(LockStatus lock) {
     /** The name of the deployment's own lock. No job or group can have this name. */
     public static final String LOCK = "#deployment";
 
-    /** The newest failure before the last deployment. */
+    /** The newest failure among the deployments before the last one. */
     private static final LedgerField<Failure> EARLIER_FAILURE =
             new LedgerField<>("failure", Failure::toJson, Failure::fromJson);
 
@@ -25,9 +25,9 @@ public record Deployment(LockStatus lock) {
      *
      * @param at when it ended, or when it started if it died
      * @param outcome {@link RunOutcome#NONE} if it died without recording an outcome
-     * @param reason the script's exit code as text; empty if there is no exit code, or if an older version recorded the
-     *     failure
-     * @param duration how long the script ran; zero if the reason is empty
+     * @param reason a text such as {@code exit code 1}; empty if there is no exit code, or if an older version recorded
+     *     the failure
+     * @param duration how long the command ran; zero if the reason is empty
      * @param superseded whether a later deployment has succeeded
      */
     public record Failure(
@@ -65,8 +65,9 @@ public record Deployment(LockStatus lock) {
     }
 
     /**
-     * Combines this reading with the previous one, in case a store has lost data. The loss of a failure record must not
-     * look like a successful deployment, and the loss of a running deployment's lock must not look like its death.
+     * Combines this state with the one that was read before, in case a store has lost data. The loss of a failure
+     * record must not look like a successful deployment, and the loss of a running deployment's lock must not look like
+     * its death.
      */
     public Deployment after(Deployment previous) {
         Ledger known = previous.lock.ledger();

@@ -6,11 +6,15 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Records that nodes have loaded a job with {@code enabled: false}, and when the job was enabled again. Deadlines and
- * waiting commands use this record. Whether a node starts a run depends only on that node's own configuration.
+ * Records that nodes have loaded a job with {@code enabled: false}, and when the job was enabled again. Health
+ * deadlines and commands that wait for a run use this record. Whether a node starts a run depends only on that node's
+ * own configuration.
  */
 public final class DisabledMark {
-    /** Whether the job is disabled, tagged with the time of the change. */
+    /**
+     * Whether the job is disabled. The field's {@link LedgerField.Tagged#fence} is the time of the change, in µs since
+     * 1970.
+     */
     public static final LedgerField<Boolean> FIELD = new LedgerField<>(
             "disabled",
             set -> JsonObject.of("set", set),

@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /**
  * Keeps a pause that a longer pause with a different reason has replaced. A resume that names the longer pause's reason
- * restores the kept pause, so a script cannot end an operator's pause early.
+ * restores the kept pause, so a script that pauses and resumes a job does not end an operator's pause early.
  */
 final class ExtendedPause {
     /** The kept pause, stored with the number of the pause that replaced it. */

@@ -7,9 +7,9 @@ import java.time.Instant;
 import java.util.function.Function;
 
 /**
- * Identifies a trigger that nodes derive from stored state. The write that accepts it also records its position, so it
- * takes effect once, however many nodes send it and however late it arrives. It always asks for a new run, even with
- * {@code whenBusy: skip}.
+ * Identifies a trigger that nodes derive from stored state: a retry, the catch-up of a missed slot, or the run of a job
+ * with {@code after}. The write that accepts it also records its position, so it takes effect once, however many nodes
+ * send it and however late it arrives. It always asks for a new run, even with {@code whenBusy: skip}.
  *
  * @param cause {@code retry}, {@code catch-up}, {@code after:JOB} or {@code after:index:NAME}; also the trigger's
  *     source
@@ -46,8 +46,8 @@ public record FollowUp(String cause, long position, String sequence) {
     }
 
     /**
-     * Whether the job still needs this follow-up. A retry or a catch-up is superseded by any newer run, and by a
-     * {@code cancel}.
+     * Whether the job still needs this follow-up. A retry or a catch-up is superseded by any newer trigger or job run,
+     * and by a {@code cancel}.
      */
     public boolean neededIn(Ledger ledger) {
         if (isCatchUp() && Cancellation.lastTime(ledger).toEpochMilli() * 1000 >= position) {

@@ -37,7 +37,7 @@ public record Holder(
                         : Optional.empty());
     }
 
-    /** Whether none of these holders is the last run in its own store's ledger, or in the merged one. */
+    /** Whether no holder is the last run, either in its own store's ledger or in the merged one. */
     static boolean noneIsRecorded(List<Holder> holders, Ledger merged) {
         return holders.stream()
                 .noneMatch(holder -> holder.run.isPresent()

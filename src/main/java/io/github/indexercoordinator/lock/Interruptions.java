@@ -3,8 +3,8 @@ package io.github.indexercoordinator.lock;
 import io.vertx.core.json.JsonObject;
 
 /**
- * Counts how often a job's pending run has restarted after an interruption. The count is reset only when the run is
- * settled.
+ * Counts how often a job's pending run has restarted after an interruption. The count is reset when the run completes,
+ * or is cancelled or given up.
  */
 public final class Interruptions {
     /**
@@ -25,7 +25,7 @@ public final class Interruptions {
                 .orElse(0);
     }
 
-    /** Increments the count in a grant's ledger, if the granted run repeats a run that had started. */
+    /** Increments the count in {@code granted} if its new run restarts an interrupted run whose command had started. */
     static Ledger count(Ledger before, Ledger granted) {
         RunInfo previous = before.last().info();
         boolean repeats =

@@ -8,9 +8,9 @@ import java.util.Optional;
 /**
  * The job's newest completed run whose child processes were killed after {@code waitForChildren}.
  *
- * @param since when the first such run of the current series ended. A new series starts only if the record was cleared
- *     and the previous such run ended at least an hour earlier.
- * @param at when the newest such run ended
+ * @param since when the first run of the current series of such runs ended. A new series starts only if the record was
+ *     cleared and at least an hour has passed since {@code at}.
+ * @param at when the newest run of the series ended
  * @param cleared whether a later run has succeeded without leaving child processes
  */
 public record KilledChildren(String node, String runId, Instant since, Instant at, boolean cleared) {

@@ -73,7 +73,10 @@ public record LastRun(long fence, String ownerToken, int tries, RunInfo info) {
         return new LastRun(fence, ownerToken, tries, info.withError(error));
     }
 
-    /** A copy of this {@code exec}, marked as ended. It keeps {@code tries}, because it repeats no job run. */
+    /**
+     * A copy of this {@code exec}, marked as ended. It keeps {@code tries}, because an {@code exec} does not complete
+     * an interrupted job run.
+     */
     public LastRun execEnded(RunOutcome outcome, long atMillis) {
         return new LastRun(fence, ownerToken, tries, info.ended(outcome, "", atMillis, id()));
     }
@@ -97,7 +100,10 @@ public record LastRun(long fence, String ownerToken, int tries, RunInfo info) {
                 info.ended(RunOutcome.NEVER_STARTED, RunOutcome.NEVER_STARTED_DETAIL, atMillis, id()));
     }
 
-    /** Undoes a grant whose run never started. Restores the previous run's details, if that run has ended. */
+    /**
+     * Undoes a grant whose run never started. The result keeps this fencing token, but has the details of the previous
+     * run if that run has ended.
+     */
     LastRun retracted(LastRun before, long atMillis) {
         return before.info.endedAtMillis() > 0
                 ? new LastRun(fence, ownerToken, 0, before.info)

@@ -8,15 +8,15 @@ import java.util.Optional;
 
 /**
  * A slot that has waited for the lock stores: a time of a job's schedule, or a call with {@code --slot}. It is decided
- * as of its own time, because other nodes and operators may have reached the stores meanwhile.
+ * as of the time at which it was due, because other nodes and operators may have reached the stores meanwhile.
  *
- * <p>A triggered slot takes this path:
+ * <p>A slot of the schedule or of {@code trigger --slot} takes this path:
  * <ol>
  *   <li>{@code trigger.SchedulePoller} or {@code trigger.CallGrace} gives it a time and a grace period.
  *   <li>While the stores are down, {@code indexer.PendingTriggers} keeps the newest slot in memory. A caller repeats
  *       its call to learn the decision.
  *   <li>When the stores are up again, {@link Attempt} waits for the last run's result, if that is missing. For a call,
- *       it also waits for restored trigger ids.
+ *       it also waits for other nodes to restore lost trigger ids.
  *   <li>{@link Decision} drops the slot by the rules in this class, or else queues it.
  *   <li>{@link Reconnects} delays its run, so that another node can restore a run that the stores have lost.
  * </ol>
@@ -43,7 +43,8 @@ record LateSlot(Instant at) {
     }
 
     /**
-     * Whether a run has started or a {@code cancel} was requested since the slot was due. A partial run does not count.
+     * Whether a run has started or a {@code cancel} was requested since the slot was due. A
+     * {@linkplain PartialRuns partial run} does not count.
      */
     boolean isSupersededIn(Ledger ledger) {
         boolean isWhole = PartialRuns.isWhole(ledger, ledger.last().info().request());

@@ -23,11 +23,11 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Renews and releases the locks that a race has won. A heartbeat repeats the race's write in every store, so a store
- * that was down or lost its data gets the locks again.
+ * Renews and releases the locks that a {@link Race} has acquired. Each heartbeat writes the locks and the ledger to
+ * every store, so a store that was down or lost its data gets them again.
  *
- * <p>The lease is lost when it is revoked, when too few stores hold it, or when a second holder is known to be alive. A
- * lock that an ended run has left in one store is not a second holder.
+ * <p>The lease is lost when it is revoked, when too few stores have renewed it in time, or when another owner is known
+ * to be alive or to have replaced it. A lock that an ended run has left in one store does not count as a live owner.
  *
  * <p>The caller must stop the work when the lease is lost, and may call {@link #release} only after all of the run's
  * processes have exited. Used from the job's context, on which the listener is called.
@@ -74,7 +74,10 @@ public final class Lease {
         /** The lease is now valid until this time of the boot clock. */
         void renewed(Duration until);
 
-        /** The work must stop now, so that it has exited when the lease ends. Called once, unless resumed. */
+        /**
+         * The work must stop now, so that it has exited when the lease ends. Called at most once, unless
+         * {@link Lease#resume} restarts the heartbeats.
+         */
         void lost(Loss reason);
 
         /**
@@ -197,7 +200,7 @@ public final class Lease {
 
     /**
      * The delay until the next heartbeat. If the last write took longer than a command timeout, as when it waited in
-     * this node's queue, that time is deducted, because it has already used up part of the lease.
+     * this node's queue, its duration is deducted, because it has already used up part of the lease.
      */
     private Duration untilHeartbeat(Duration leaseEnd) {
         Duration took = clock.now().minus(leaseEnd.minus(lockTerms.lease()));
@@ -236,8 +239,8 @@ public final class Lease {
     }
 
     /**
-     * Sends a renewal. Revoked locks are read first, because the write would take them again after an operator has
-     * freed them.
+     * Sends a renewal. Revoked locks are read first, because the write would take them again if an operator had freed
+     * them.
      */
     private Future<View> send(StoreLease part, Write write) {
         if (!part.revoked) {
@@ -328,8 +331,8 @@ public final class Lease {
     }
 
     /**
-     * Records an overlap between this run and a store's last run, if there is one, before a write replaces either of
-     * them.
+     * Records an {@link Overlap} between this run and a store's last run, if there is one, before a write replaces
+     * either of them.
      */
     private void noteOverlap(Ledger stored, long storeClockMicros) {
         Duration now = clock.now();
@@ -353,7 +356,7 @@ public final class Lease {
     private void noteRefusal(StoreLease part, Ledger stored, View reply) {
         List<String> owners = reply.locks().stream().map(LockStore.Lock::owner).toList();
         part.revoked = owners.contains(revokedToken());
-        memory.learn(stored); // A revoked run must not be recorded as abandoned.
+        memory.learn(stored); // Remember a revocation, so that the run is not recorded as abandoned.
         if (Overlap.hasRun(stored.last(), owners)) {
             noteOverlap(stored, reply.clockMicros());
         }
@@ -429,8 +432,8 @@ public final class Lease {
     }
 
     /**
-     * Whether a quorum of the stores has applied the {@link #release}. After a long outage, the release completes
-     * although this is false.
+     * Whether a quorum of the stores has applied the {@link #release}. After a long outage, the release can complete
+     * while this is still false.
      */
     public boolean isResultStored() {
         return resultStored;
@@ -545,8 +548,8 @@ public final class Lease {
 
         /**
          * Retries the release, because a store that never receives the run's end would cause the run to be repeated.
-         * The retries stop only when the store can no longer hold the locks and this process knows of a later run,
-         * whose ledger also records that end.
+         * The retries stop only when this process knows of a later run, whose ledger also records that end. If the
+         * lease relied on this store, they also continue until one TTL after the lease's end.
          */
         private void retryLater(StoreLease part, Optional<LockEvent> event) {
             boolean lockGone = clock.now().compareTo(limit) >= 0;

@@ -12,17 +12,18 @@ import java.util.Optional;
  * A job's stored state: its last run, whether another run is pending, and its pause. Every lock store has a copy, and
  * so does every node. Immutable.
  *
- * <p>Each part only grows. Two copies are therefore {@linkplain #merge merged} by taking the larger of each part, in
- * any order and any number of times.
+ * <p>Each part has a fencing token or a number that only grows. Two copies are therefore {@linkplain #merge merged} by
+ * taking the newer value of each part, in any order and any number of times.
  *
- * <p>A run is pending while {@code wantedFence} is larger than {@code settledFence}. A run that is interrupted or dies
- * with its node stays pending, so it is repeated without any further write.
+ * <p>Each trigger <em>wants</em> a run with a minimum fencing token, and is <em>settled</em> once it needs no further
+ * run. A run is pending while {@code wantedFence} is larger than {@code settledFence}. A run that is interrupted or
+ * dies with its node stays pending, so it is repeated without any further write.
  *
  * @param last the run with the largest fencing token
  * @param wantedFence the lowest fencing token that a completed run must have to settle all triggers
  * @param settledFence the fencing token up to which triggers no longer need a run. Their run has succeeded, failed or
  *     timed out, or it was cancelled, revoked or given up.
- * @param nextTrigger the trigger that last raised {@code wantedFence}
+ * @param nextTrigger the queued trigger or, if none is queued, that of the last job run
  * @param triggerIds for the {@linkplain TriggerRequest#key key} of each recent trigger id, the fencing token that it
  *     wants
  * @param fields the value of each {@link LedgerField}, by name
@@ -67,7 +68,9 @@ public record Ledger(
         return hasPendingRun() && (wantedFence > fence() || last.info().kind() != RunKind.JOB);
     }
 
-    /** When the pending run began to wait, not counting the wait for the job's previous run. */
+    /**
+     * When the pending run began to wait: the time of its trigger or the end of the previous run, whichever is later.
+     */
     public Optional<Instant> waitingSince() {
         return hasPendingRun() && nextTrigger.atMillis() > 0
                 ? Optional.of(Instant.ofEpochMilli(
@@ -109,7 +112,10 @@ public record Ledger(
         return with(field, current == null ? clockMicros : Math.max(clockMicros, current.fence() + 1), value);
     }
 
-    /** Combines two copies. The result does not depend on their order. */
+    /**
+     * Combines two copies. Their order matters only for details that are tied: if both have the same
+     * {@code wantedFence}, for example, this copy's {@code nextTrigger} is kept.
+     */
     public Ledger merge(Ledger other) {
         if (equals(other)) {
             return this;
@@ -128,7 +134,7 @@ public record Ledger(
                 newestFields);
     }
 
-    /** Whether this stored copy has lost a run, a result, a pause or a field that the other ledger knows. */
+    /** Whether this stored copy lacks a run, a result, a trigger, a pause or a field that {@code known} has. */
     public boolean isBehind(Ledger known) {
         if (known.fence() == 0
                 && known.wantedFence == 0
@@ -149,8 +155,9 @@ public record Ledger(
     }
 
     /**
-     * Combines this stored copy with the state that a reader has seen earlier. A run or {@code exec} that started after
-     * a data loss has no record of earlier results, so an earlier failure counts until a newer result replaces it.
+     * Combines this stored copy with a ledger that the caller has read earlier, in case the store has lost data since.
+     * A run or {@code exec} that started after the loss has no record of earlier results, so an earlier failure counts
+     * until a newer result replaces it.
      */
     public Ledger supplementedBy(Ledger known) {
         boolean lostFailures = hasLostFailuresOf(known);
@@ -212,8 +219,8 @@ public record Ledger(
     }
 
     /**
-     * Records the start of a job run. Its trigger is also kept in {@code nextTrigger}, because an exec or a retraction
-     * may replace {@code last}.
+     * Records the start of a job run. Its trigger is also kept in {@code nextTrigger}, because an exec or the
+     * retraction of an {@link UnconfirmedGrant} may replace {@code last}.
      */
     Ledger started(LastRun run) {
         long wanted = Math.max(wantedFence, run.fence());

@@ -10,12 +10,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * Declares a typed value that a feature keeps in a job's {@link Ledger}, stored as {@code fields.NAME}.
  *
- * <p>Each value is tagged with the fencing token of the run it describes, and the value with the highest token wins
- * when copies are merged. Nodes of version 0.1 never update a field and may restore an older value, so a reader must
- * check the token. A field cannot be removed, only superseded. Decoded values are shared, so never modify one.
+ * <p>Each value has a <em>tag</em>, and the value with the highest tag wins when copies are merged. The tag is the
+ * fencing token of the run that the value describes or, for a value that belongs to no run, a time in microseconds
+ * since 1970.
+ *
+ * <p>Nodes of version 0.1 never update a field and may restore an older value, so check the tag before relying on a
+ * value. A field cannot be removed, only superseded. Decoded values are shared, so never modify one.
  */
 public record LedgerField<T>(String name, Function<T, JsonObject> encoder, Function<JsonObject, T> decoder) {
-    /** A value and the fencing token of the run it describes. */
+    /**
+     * A value and its tag.
+     *
+     * @param fence the fencing token of the run that the value describes, or a time in µs since 1970
+     */
     public record Tagged<T>(long fence, T value) {}
 
     /** A value in the form that any node can merge without knowing its type. */
@@ -31,7 +38,7 @@ public record LedgerField<T>(String name, Function<T, JsonObject> encoder, Funct
         /** Caches the decoded value. */
         private volatile @Nullable Decoded decoded;
 
-        /** @param revision orders the values written for the same fencing token */
+        /** @param revision orders the values that are written with the same tag */
         Stored(long fence, long revision, String json) {
             this.fence = fence;
             this.revision = revision;
@@ -85,12 +92,16 @@ public record LedgerField<T>(String name, Function<T, JsonObject> encoder, Funct
             revision = current.json().equals(json) ? current.revision() : current.revision() + 1;
         }
         Stored stored = new Stored(fence, revision, json);
-        // The decoder's result can differ from the value, for example in the precision of a time.
+        // Fills the cache from the JSON, because the decoded value can differ from the original, for example in the
+        // precision of a time.
         var unused = decode(stored, () -> tree);
         return stored;
     }
 
-    /** Empty if the decoder rejects the value, which must not make the rest of the ledger unusable. */
+    /**
+     * Decodes a value. Empty if the decoder rejects it, because one bad value must not make the rest of the ledger
+     * unusable.
+     */
     Optional<Tagged<T>> decode(Stored stored) {
         return decode(stored, () -> new JsonObject(stored.json()));
     }

@@ -11,18 +11,19 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's own copy of one job's ledger: everything that it has read or written, merged. It outlasts a store's data
- * loss, and lets a race with a single store skip its read. Used from the job's context.
+ * This process's own copy of one job's ledger, merged from the stores' replies and its own writes. It outlasts a
+ * store's data loss. If there is only one store, a {@link Race} can also skip its read and use a <em>prediction</em>:
+ * the store's last reply, with the locks assumed free and the clock advanced. Used from the job's context.
  */
 public final class LedgerMemory {
     /**
-     * The maximum age of the read on which a prediction is based. The boot clock and the store's clock may drift apart
-     * by 1%, and the reply to a write does not show the locks that the job yields to.
+     * How long after a read a prediction is allowed. The boot clock and the store's clock may drift apart by 1%. Also,
+     * only a read shows the locks in {@link LockTerms#yieldsTo}, such as a deployment's.
      */
     private static final Duration MAX_PREDICTION_AGE = Duration.ofSeconds(1);
     /**
-     * How far a predicted clock stays behind: one step of the boot clock plus the drift. A fencing token ahead of the
-     * store's clock would cover triggers that arrive after its run has started.
+     * How far a predicted clock is kept behind the estimate: one step of the boot clock plus the drift. If a run's
+     * fencing token were ahead of the store's clock, triggers that arrive after its start would count as served by it.
      */
     private static final long PREDICTION_LAG_MICROS = 20_000;
 
@@ -32,7 +33,8 @@ public final class LedgerMemory {
     private Ledger ledger = Ledger.NONE;
 
     /**
-     * When the last read was sent, by the boot clock; null if there is none, or if it showed that the job is held back.
+     * When the last read was sent, by the boot clock. Null disables predictions: before the first read, and after
+     * {@link #stopPredicting} or {@link #forgetStores}.
      */
     private @Nullable Duration readAt;
     /** When a store last returned the newest known run, by the boot clock. */
@@ -50,8 +52,8 @@ public final class LedgerMemory {
     }
 
     /**
-     * Makes races wait for the runs that this tracker observes. Use it only in a process that polls regularly, because
-     * no other process has enough information about them.
+     * Makes races wait for runs whose lock may be in an unreachable store. Call this only in a process that polls
+     * regularly, because no other process has enough information about those runs.
      */
     public void waitFor(UnreachableRuns runs) {
         unreachableRuns = Optional.of(runs);
@@ -105,7 +107,7 @@ public final class LedgerMemory {
         readAt = readSentAt;
     }
 
-    /** Makes the next race read the stores, because the job is known to be held back. */
+    /** Makes the next race read the stores, because a deployment or a reservation is known to hold the job back. */
     public void stopPredicting() {
         readAt = null;
     }

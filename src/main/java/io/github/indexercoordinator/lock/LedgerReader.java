@@ -17,7 +17,7 @@ final class LedgerReader {
     private static final Logger LOG = LoggerFactory.getLogger(LedgerReader.class);
 
     /**
-     * The most by which the earliest clock may lag behind the latest. A larger lag is capped, because it would make new
+     * How far the earliest store clock may lag behind the latest. A larger lag is capped, because it would make new
      * trigger ids look old.
      */
     private static final long MAX_CLOCK_LAG_MICROS = 60_000_000;
@@ -64,6 +64,9 @@ final class LedgerReader {
     }
 
     /**
+     * Merges the stores' replies with this process's memory, and records the overlaps and abandoned runs that a
+     * comparison of the stores reveals.
+     *
      * @param token the caller's owner token, whose locks are no obstacle
      * @param complete whether all stores have responded, and holders have had the time to record their results
      */
@@ -90,7 +93,8 @@ final class LedgerReader {
                 Set<String> alive = Stream.concat(owners.stream(), Stream.of(token))
                         .map(OwnerToken::runId)
                         .collect(Collectors.toSet());
-                // With a required store or a majority, every grant knows of all runs that have started before it.
+                // Only an optional fallback store lets a run start without knowing of an earlier one. A required store
+                // or a majority prevents that.
                 if (stores.haveOptionalFallback()) {
                     merged = TrackedRun.abandonReplaced(merged, alive, clock / 1000);
                 }

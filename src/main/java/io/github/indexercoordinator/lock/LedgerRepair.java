@@ -13,7 +13,8 @@ final class LedgerRepair {
     private LedgerRepair() {}
 
     /**
-     * Writes in the background, so that a store that refuses writes delays no trigger. The next poll tries again.
+     * Starts the writes in the background, so that a store that refuses writes delays no trigger. After a failure, the
+     * job's next poll tries again.
      *
      * @param held whether the job's lock is held by the last run in {@code known}
      */

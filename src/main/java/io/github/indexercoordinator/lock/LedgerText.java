@@ -17,8 +17,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The stored form of a ledger: one JSON object, without zeros and empty values. New fields and values keep the format
- * number, because readers preserve what they do not know. Only a change that older readers would misread raises it.
+ * The stored form of a ledger: one JSON object, without zeros and empty values. Adding a field or a value does not
+ * change the format number, because nodes preserve what they do not know. Raise the number only for a change that older
+ * versions would misread.
  */
 final class LedgerText {
     /** The current format number. A ledger without a format number is also read in this format. */

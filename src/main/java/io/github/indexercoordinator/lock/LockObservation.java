@@ -8,10 +8,11 @@ import java.util.List;
  *
  * @param jobTaken whether another owner holds the job's lock in any store, or this node's own run is not yet released
  * @param unrecordedHolder whether that owner is not in the job's ledger, as with an {@code exec} of several jobs
- * @param groupTaken whether another owner holds the lock of one of the job's groups, or a lock that the job yields to
+ * @param groupTaken whether another owner holds the lock of one of the job's groups, or a lock in
+ *     {@link LockTerms#yieldsTo}
  * @param clockMicros the latest of the stores' clocks, since 1970
- * @param earliestClockMicros the earliest of the stores' clocks. A run that is granted to another node after this read
- *     has a larger fencing token.
+ * @param earliestClockMicros the earliest of the stores' clocks, but at most a minute before the latest. Within that
+ *     limit, a run that another node acquires from these stores after this read has a larger fencing token.
  * @param readAt when the read was sent, by the boot clock
  * @param missingStores the names of the stores that did not reply to the read, or to a later write
  */

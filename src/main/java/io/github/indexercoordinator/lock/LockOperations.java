@@ -65,7 +65,9 @@ public record LockOperations(LockStores stores) {
          */
         record Revoked(boolean published) implements Revocation {}
 
-        /** Nothing was revoked, because the holder has changed, or holds a {@code GET_LOCK} that only it can release. */
+        /**
+         * Nothing was revoked, because the holder has changed, or holds a {@code GET_LOCK} that only it can release.
+         */
         record Unchanged(LockStatus now) implements Revocation {}
 
         /**
@@ -192,7 +194,10 @@ public record LockOperations(LockStores stores) {
         return change(job, LockOperations::resumed);
     }
 
-    /** Ends a job's pause only if it has this reason. A shorter pause that {@link #pauseAtLeast} replaced continues. */
+    /**
+     * Ends a job's pause only if it has this reason. If {@link #pauseAtLeast} replaced a shorter pause with it, the
+     * shorter pause applies again.
+     */
     public Future<Changed> resume(String job, String reason) {
         return change(
                 job,
@@ -209,10 +214,14 @@ public record LockOperations(LockStores stores) {
         return Suspensions.replacePause(status.ledger(), next, status.clockMicros());
     }
 
-    /** Drops a job's queued trigger and planned retry. A run in progress continues, but would not be repeated. */
+    /**
+     * Drops a job's queued trigger and planned retry. A run in progress continues, but is not restarted if it is
+     * interrupted.
+     */
     public Future<Changed> dropPending(String job, String by) {
         return change(job, status -> {
-            // A run that has already died must be recorded as abandoned first, because a settled run is never reported.
+            // If a run with onInterrupt: fail has already died, record that first. After the cancel, it would never be
+            // reported.
             Ledger ledger = AtMostOnce.abandonExpired(status.ledger(), status.observation(), NO_OWNER)
                     .filter(abandoned ->
                             status.storeErrors().isEmpty()) // An unreachable store may still have the run's lock.
@@ -330,8 +339,8 @@ public record LockOperations(LockStores stores) {
     }
 
     /**
-     * Frees those of these locks that exactly this token holds, as their expiry would: no ledger changes. The caller
-     * must have proof that the owner's work has ended. Never fails.
+     * Frees those of these locks that have exactly this owner token, as their expiry would, without changing the
+     * ledger. The caller must have proof that the owner's work has ended. Never fails.
      *
      * @param names the job's own lock, followed by the locks that are held with it
      * @return whether every store has confirmed that the token holds none of them any more
@@ -401,7 +410,7 @@ public record LockOperations(LockStores stores) {
         });
     }
 
-    /** A store that has shown the holder did not confirm the write that revokes its lock. */
+    /** A store returned the expected holder, but did not confirm the write that revokes its lock. */
     private static final class WriteFailure extends Exception {
         WriteFailure(@Nullable String reason) {
             super(reason);

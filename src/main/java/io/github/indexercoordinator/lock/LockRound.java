@@ -14,13 +14,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * With several stores, takes a run's locks in all of them before the run is recorded in any. Nothing can be removed
- * from a ledger, so a run that was recorded in one store and then lost the race in the next would look like a dead run.
+ * With several stores, takes a run's locks in all of them before the run is recorded in any. A recorded run cannot be
+ * removed from a ledger, so a run that was recorded in one store and then lost the race in the next would look like a
+ * dead run.
  *
- * <p>All nodes take the stores in the same order. One instance serves one {@link Attempt}, on the job's context.
+ * <p>All nodes lock the stores in the same order. One instance serves one {@link Attempt}, on the job's context.
  */
 final class LockRound {
-    /** The owner token that last took the locks. It shows readers that a run is about to be recorded. */
+    /** The owner token that last took the locks. It shows other nodes that the holder is about to record its run. */
     private static final LedgerField<String> ACQUIRING =
             new LedgerField<>("acquiring", token -> JsonObject.of("run", token), json -> json.getString("run", ""));
 
@@ -55,8 +56,8 @@ final class LockRound {
     }
 
     /**
-     * Whether a grant may be recorded, because all writable stores have set the locks. No lock round is needed for a
-     * resumed run, or for a single store, which takes the locks and records the run in one write.
+     * Whether the run may be recorded, because all writable stores have set the locks. Always true for a resumed run,
+     * and for a single store, which takes the locks and records the run in one write.
      */
     boolean isComplete(Set<LockStore> stores) {
         return race.stores().members().size() == 1

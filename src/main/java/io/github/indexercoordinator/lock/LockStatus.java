@@ -141,7 +141,10 @@ public record LockStatus(
         WAITING,
         /** Nothing can start, because the job is paused or its lock was revoked. */
         PAUSED,
-        /** The job is idle, and its last run has failed. */
+        /**
+         * No run is in progress or pending, and the job has a {@linkplain Retry#finalFailures final failure} since its
+         * last success.
+         */
         FAILING,
         IDLE,
         /** No store has responded, or the ledger has a newer format. */
@@ -172,7 +175,7 @@ public record LockStatus(
         return Retry.outstanding(ledger).isPresent() ? State.WAITING : State.IDLE;
     }
 
-    /** Whether the trigger with this id needs no further run. */
+    /** Whether the trigger with this id needs no further run. False if the ledger does not have the id. */
     public boolean isSettled(String triggerId) {
         Long want = ledger.triggerIds().get(TriggerRequest.key(triggerId));
         return want != null && want <= ledger.settledFence();
@@ -185,7 +188,8 @@ public record LockStatus(
 
     /**
      * Whether the trigger with this id was already waiting when the last run started, and no earlier run has served it.
-     * The fencing tokens alone show this, because a skipped id wants the token of the run during which it was skipped.
+     * The ledger stores the minimum fencing token that each id waits for. An id that was skipped during the last run
+     * has exactly that run's token, so a lower token shows that it arrived earlier.
      */
     public boolean waitedForLastRun(String triggerId) {
         Long want = ledger.triggerIds().get(TriggerRequest.key(triggerId));
@@ -203,7 +207,7 @@ public record LockStatus(
                 .flatMap(want -> Cancellation.by(ledger, want));
     }
 
-    /** The operator who cancelled the job run with this fencing token, or its repeat. */
+    /** The operator who cancelled the job run with this fencing token, or its restart after an interruption. */
     public Optional<String> runCancelledBy(long fence) {
         return Cancellation.by(ledger, fence);
     }

@@ -28,7 +28,7 @@ public interface LockStore {
 
     /**
      * The minimum time for which a store keeps the ledger of a {@linkplain #namedSocketLocks named socket lock} after
-     * its release. It is longer than any command timeout, so that a repeated write still finds its own result.
+     * its release. It is well above the default command timeouts, so that a repeated write still finds its own result.
      */
     Duration SOCKET_LOCK_LEDGER_RETENTION = Duration.ofSeconds(20);
 
@@ -36,8 +36,8 @@ public interface LockStore {
     String name();
 
     /**
-     * Reads these locks, the ledger of the first, and the store's clock. It changes no lock. It may first import state
-     * from outside the ledger, such as data of format 1.
+     * Reads these locks, the ledger of the first, and the store's clock. It changes no lock. It may first import into
+     * the ledger state that is stored outside it, such as data of the older format 1.
      */
     Future<View> read(List<String> names);
 

@@ -82,14 +82,17 @@ public record LockStores(List<Member> members, int quorum) {
                 .toList();
     }
 
-    /** Whether these are Redis and an optional MySQL, so that a run can start without MySQL knowing of it. */
+    /**
+     * Whether there are exactly two stores, Redis and an optional MySQL, so that a run can start without MySQL knowing
+     * of it.
+     */
     public boolean haveOptionalFallback() {
         return quorum == 1 && members.size() == 2 && !members.get(1).required();
     }
 
     /**
-     * Whether a quorum of these copies has kept its data. With Redlock, one server may have a later run that the others
-     * refused, so only a copy without any run counts as lost.
+     * Whether a quorum of these copies still has the newest known run. With Redlock, one server may have a later run
+     * that the others refused, so only a copy without any run counts as lost.
      *
      * @param fence the largest known fencing token
      */
@@ -102,8 +105,8 @@ public record LockStores(List<Member> members, int quorum) {
     }
 
     /**
-     * Whether a store's grant counts toward a lease. With Redlock, it does not count for one TTL after that server has
-     * lost its data.
+     * Whether the locks in this store count toward a lease. With Redlock, they do not count for one TTL after that
+     * server has lost its data.
      */
     boolean countsTowardLease(LockStore store, Duration ttl) {
         return quorum == 1 || knowsAllLeases(store, ttl);
@@ -161,8 +164,8 @@ public record LockStores(List<Member> members, int quorum) {
     }
 
     /**
-     * The stores in the order of writing. The store that publishes events comes last, so that an event follows the
-     * writes that it reports.
+     * The stores in the order of writing, which is the reverse of the configuration. Redis, which publishes the events,
+     * thus comes after MySQL, so that an event follows the writes that it reports.
      */
     List<LockStore> inWriteOrder() {
         List<LockStore> stores = new ArrayList<>();

@@ -10,8 +10,9 @@ import java.util.stream.Stream;
  * The locks that a run needs, and how they are held.
  *
  * @param names the job's own lock, which has the ledger, followed by the locks of its groups
- * @param yieldsTo locks that are not taken, but keep a new run from starting while another owner has them
- * @param stopTime the longest time that killing the command takes. A lease with less time left is useless.
+ * @param yieldsTo locks that the run does not take, but that keep it from starting while another owner has them, such
+ *     as a deployment's lock or a reservation
+ * @param stopTime the longest time that killing the command takes. A lease with less time left counts as lost.
  * @param waitsForExternalLocks whether a trigger is queued, instead of skipped, while another program holds the lock
  * @param requiredStore the name of an otherwise optional store without which a run neither starts nor continues
  */

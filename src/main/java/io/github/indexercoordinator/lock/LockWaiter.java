@@ -71,10 +71,11 @@ public final class LockWaiter {
     }
 
     /**
-     * Reserves the next turn in these ledgers, unless an older waiter has done so. Never fails.
+     * Tries to store this request's reservation in each of these ledgers, in every store. A ledger is skipped if an
+     * older waiter has reserved it, or if its last run is a job run. Never fails.
      *
      * @param remainingWait how much longer this request will wait
-     * @return whether this request is next in line
+     * @return whether at least one reservation was stored
      */
     public Future<Boolean> reserve(List<String> ledgers, Duration remainingWait) {
         Duration lifetime = Collections.min(List.of(remainingWait, RESERVATION_TTL));
@@ -92,7 +93,7 @@ public final class LockWaiter {
     private Future<Boolean> reserve(LockStore store, String name, View view, Duration lifetime, int writesLeft) {
         Copy copy = Copy.of(view.ledgerText());
         Ledger ledger = copy.ledger();
-        boolean usedByJob = ledger.last().info().kind() == RunKind.JOB; // job runs do not yield
+        boolean usedByJob = ledger.last().info().kind() == RunKind.JOB; // job runs ignore these reservations
         if (writesLeft == 0 || copy.fault().isPresent() || usedByJob || reservedForOlder(ledger, view.clockMicros())) {
             return Future.failedFuture("not reserved");
         }

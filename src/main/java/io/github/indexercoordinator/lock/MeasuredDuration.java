@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /**
  * The duration of a job's last run, as in its {@code released} event. It cannot be computed from the ledger's start and
- * end times, which come from two clocks and include the time to take the lock.
+ * end times, which come from two different clocks and include the time to take the lock.
  */
 public final class MeasuredDuration {
     private static final LedgerField<Duration> FIELD = new LedgerField<>(
@@ -20,7 +20,10 @@ public final class MeasuredDuration {
         return run.info().countsAsResult() ? ledger.with(FIELD, run.fence(), took) : ledger;
     }
 
-    /** The last run's duration; empty until the run has released its lock, or if an older version ran it. */
+    /**
+     * The last run's duration. Empty until the run has released its lock, if it does not
+     * {@linkplain RunInfo#countsAsResult count as a result}, or if an older version ran it.
+     */
     public static Optional<Duration> ofLastRun(Ledger ledger) {
         return ledger.get(FIELD).filter(took -> took.fence() == ledger.fence()).map(LedgerField.Tagged::value);
     }

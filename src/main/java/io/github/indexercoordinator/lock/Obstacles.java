@@ -16,8 +16,8 @@ import java.util.stream.Stream;
  *
  * @param holders the other owners, starting with those of the job's own lock
  * @param jobTaken whether another owner has the job's own lock
- * @param groupTaken whether another owner has any of the other locks
- * @param heldBack whether another owner has a lock that the run only {@linkplain LockTerms#yieldsTo yields to}
+ * @param groupTaken whether another owner has a group's lock, or one in {@link LockTerms#yieldsTo}
+ * @param heldBack whether another owner has a lock in {@link LockTerms#yieldsTo}, such as a deployment's
  * @param storesWithOwnLocks the stores in which an earlier attempt has left a lock with the caller's token
  */
 record Obstacles(

@@ -52,8 +52,8 @@ public record Overlap(Instant at, String node, String runId, String otherNode, S
         Ledger result = merged;
         for (Ledger earlier : copies) {
             for (Ledger later : copies) {
-                // If the later ledger has the earlier run's result, the two runs were consecutive, however wrong the
-                // clocks are.
+                // If the later ledger has the earlier run's result, the two runs were consecutive, whatever their
+                // recorded times say.
                 boolean unrelated = earlier.fence() != later.fence()
                         && RunStats.endingWith(later, earlier.fence()).isEmpty();
                 if (unrelated && hasRun(later.last(), owners)) {
@@ -72,7 +72,7 @@ public record Overlap(Instant at, String node, String runId, String otherNode, S
         return run.info().endedAtMillis() > 0 || owners.contains(run.ownerToken());
     }
 
-    /** Records an overlap if a run has completed well after {@code later} had started. */
+    /** Records an overlap if {@code run} completed more than {@link #TOLERANCE_MS} after {@code later} had started. */
     static Ledger recordIfCompletedDuring(Ledger ledger, LastRun run, LastRun later, long clock) {
         return isCompleted(run.info())
                 ? recordIfStartedDuring(ledger, run, run.info().endedAtMillis(), later, clock)
@@ -80,12 +80,14 @@ public record Overlap(Instant at, String node, String runId, String otherNode, S
     }
 
     /**
-     * Records an overlap if {@code later} started well before {@code aliveUntilMs}, the time until which {@code run}
-     * was alive.
+     * Records an overlap if {@code later} started after {@code run}, and both were alive for more than
+     * {@link #TOLERANCE_MS}.
+     *
+     * @param aliveUntilMs the time until which {@code run} was alive
      */
     static Ledger recordIfStartedDuring(Ledger ledger, LastRun run, long aliveUntilMs, LastRun later, long clock) {
         RunInfo second = later.info();
-        // A revocation or retraction has a new fencing token, but describes the run before it.
+        // A revocation or an undone grant has a new fencing token, but keeps the details of the run before it.
         boolean isLater = second.startedAtMillis() > run.info().startedAtMillis() && !second.neverStarted();
         long end = second.endedAtMillis() == 0 ? aliveUntilMs : Math.min(aliveUntilMs, second.endedAtMillis());
         return isLater && !later.ownerToken().isEmpty() && end - second.startedAtMillis() > TOLERANCE_MS

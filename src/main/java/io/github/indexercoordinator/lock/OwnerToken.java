@@ -26,7 +26,7 @@ public final class OwnerToken {
      * A new, unique token with 80 random bits, at most 64 bytes long.
      *
      * @param random should be a {@link java.security.SecureRandom}. The type is {@link Random} because that class is
-     *     thread-safe, unlike other generators, which could give two concurrent runs the same token.
+     *     thread-safe. A generator that is not could give two concurrent runs the same token.
      */
     public static String create(String node, long pid, Random random) {
         byte[] bytes = new byte[RANDOM_BYTES];

@@ -4,9 +4,9 @@ import io.github.indexercoordinator.event.TriggerOrigin;
 import java.util.Optional;
 
 /**
- * The rules for triggers that request only a part of a Magento job's work: its views, or its invalid indexes. A run
- * takes its source from one trigger, but settles all pending triggers. If any of them requests the full work, the run
- * must therefore take its source from that trigger.
+ * The rules for triggers that request only a part of a Magento job's work: its views, or its invalid indexes. The
+ * source of one trigger determines which work a run does, but the run serves all pending triggers. If any of them
+ * requests the full work, the run must therefore take its source from that trigger.
  */
 public final class PartialRuns {
     private PartialRuns() {}

@@ -22,7 +22,10 @@ public record Pause(long number, long untilMicros, String by, String reason, lon
 
     public static final int MAX_REASON_LENGTH = 200;
 
-    /** Pause numbers count quarter seconds since 2024, because earlier releases read them as 32-bit integers. */
+    /**
+     * Pause numbers count quarter seconds since 2024. This keeps them small, because earlier releases read them as
+     * 32-bit integers.
+     */
     private static final long NUMBER_EPOCH_MICROS =
             Instant.parse("2024-01-01T00:00:00Z").toEpochMilli() * 1000;
 
@@ -59,8 +62,8 @@ public record Pause(long number, long untilMicros, String by, String reason, lon
     }
 
     /**
-     * Ends this pause. The result keeps the end time in {@code sinceMillis}, because slots before that time are not
-     * caught up.
+     * Ends this pause. The result keeps the end time in {@code sinceMillis}, so that no catch-up run starts for a slot
+     * before that time.
      */
     Pause ended(long clockMicros) {
         return new Pause(

@@ -19,11 +19,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Competes with other nodes for the locks of one job. Every run starts here. A race repeats an {@link Attempt} (read,
- * decide, write) until one ends without a write conflict. It never waits for a held lock to become free.
+ * decide, write) until one ends without a write conflict, or too many have failed. It never waits for a held lock to
+ * become free.
  *
- * <p>All attempts use the same owner token until a run starts, also across races. Locks that an earlier attempt took
- * therefore count as free, and the next attempt keeps or frees them. {@link Claim} explains why that makes a lost reply
- * harmless.
+ * <p>All attempts use the same owner token, also across races, until a run starts or an {@link UnconfirmedGrant} is
+ * retracted. Locks that an earlier attempt took therefore count as free, and the next attempt keeps or frees them.
+ * {@link Claim} explains why that makes a lost reply harmless.
  *
  * <p>Not thread-safe. Use it from the job's context, and wait for each race to end before starting the next.
  */
@@ -34,7 +35,10 @@ public final class Race {
 
     private static final int MAX_BACKOFF_DOUBLINGS = 6;
 
-    /** Waits about a second for another process to record the run whose locks it has taken. */
+    /**
+     * The number of attempts, about a second in total, that wait for another process to record the run whose locks it
+     * has taken.
+     */
     private static final int MAX_REREADS = 20;
 
     private final LockTerms terms;
@@ -110,8 +114,9 @@ public final class Race {
     }
 
     /**
-     * Runs one race for a command that an earlier process has started under the first token. Unless the race is
-     * granted, the locks stay as they are, because the command may use them until its lease ends.
+     * Runs one race for a command that an earlier process has started. The first token that the supplier returned must
+     * be that command's owner token. Unless the race is granted, the locks stay as they are, because the command may
+     * use them until its lease ends.
      */
     public Future<RaceOutcome> resume() {
         context.claim().setInUse(true);
@@ -119,9 +124,9 @@ public final class Race {
     }
 
     /**
-     * Saves a round trip by predicting a single store's state from its last reply. A wrong prediction causes a
-     * conflict, whose reply serves as the read. Several stores are always read, because the first could record a run
-     * that the second then shows to be unnecessary.
+     * Saves a round trip by assuming that a single store is unchanged since its last reply. If it has changed, the
+     * write is a conflict, whose reply serves as the read. Several stores are always read, because the first could
+     * record a run that the second then shows to be unnecessary.
      */
     private Future<Optional<RaceOutcome>> attemptWithoutRead(
             Supplier<List<TriggerRequest>> triggers, BooleanSupplier ownRunActive) {
@@ -168,7 +173,10 @@ public final class Race {
                 });
     }
 
-    /** A random time of up to 2 ms, doubled with each attempt, so that competing nodes do not collide again. */
+    /**
+     * A random delay, so that competing nodes do not collide again. Its limit starts at 2 ms, and doubles with each
+     * attempt up to 128 ms.
+     */
     private Duration backoff(int attempt) {
         return Duration.ofNanos(1000 * context.random().nextLong(2_000L << Math.min(attempt, MAX_BACKOFF_DOUBLINGS)));
     }
@@ -182,8 +190,8 @@ public final class Race {
     }
 
     /**
-     * The lock's holder at the time when an attempt first found this trigger of the last race covered; empty if no
-     * attempt did.
+     * The holder of the run in progress that was first found to {@linkplain Decision.Kind#COVERED cover} this trigger
+     * of the last race; empty if there was none.
      */
     public Optional<Holder> coveredBy(TriggerRequest trigger) {
         return context.covered().holderFor(trigger);
@@ -208,8 +216,8 @@ public final class Race {
     }
 
     /**
-     * Like {@link #giveUp}, but keeps retracting an unconfirmed grant in the background until the stores respond. That
-     * frees the token's locks at an unknown time, so neither this race nor its token may be used again.
+     * Like {@link #giveUp}, but keeps retracting an {@link UnconfirmedGrant} in the background until the stores
+     * respond. That frees the token's locks at an unknown time, so neither this race nor its token may be used again.
      */
     public Future<Void> close() {
         return giveUp().andThen(tried -> context.claim().retractInBackground());

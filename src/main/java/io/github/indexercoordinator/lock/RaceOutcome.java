@@ -11,7 +11,8 @@ public sealed interface RaceOutcome {
     record Granted(Grant grant, Answer answer) implements RaceOutcome {}
 
     /**
-     * No run starts here now: a lock is held, the job is paused, or no run is pending. Queued triggers are stored.
+     * No run starts here now: a lock is held, the job is paused, no run is pending, or an interrupted run was given up.
+     * Queued triggers are stored.
      *
      * @param blockedFor the time until the locks expire unless they are renewed, or until the pause ends
      */
@@ -22,7 +23,10 @@ public sealed interface RaceOutcome {
         }
     }
 
-    /** Too few lock stores responded. No trigger is decided. */
+    /**
+     * No trigger is decided, usually because too few lock stores responded in time. The other causes are a ledger in a
+     * newer format and persistent write conflicts.
+     */
     record Unavailable(Duration retryIn) implements RaceOutcome {}
 
     /**

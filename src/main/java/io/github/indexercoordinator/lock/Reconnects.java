@@ -9,18 +9,21 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delays the runs that a poll would start just after this node has connected to the stores that it needs. The stores
- * may have been down, so holders first get one recovery time to restore their locks and to record their results.
- * Of the triggers, only a {@link LateSlot} and a catch-up are delayed. All times are by the boot clock. Used from the
- * job's context.
+ * Delays a pending run just after this node has connected to the stores that it needs. The stores may have been down,
+ * so holders first get one <em>recovery time</em> (a heartbeat interval plus a command timeout) to restore their locks
+ * and to record their results.
+ *
+ * <p>The delay applies to a <em>poll</em>, which is a race without triggers, and to a {@link LateSlot} or the catch-up
+ * of a missed slot. Other triggers are not delayed. All times are by the boot clock. Used from the job's context.
  */
 public final class Reconnects {
     /** Limits the delay that a repeatedly reconnecting store can cause to about this many recovery times. */
     private static final int MAX_WAITS = 3;
 
     /**
-     * How long a node that has reconnected may need to write back a finished run: its connection for reads can return
-     * two seconds after the one for writes, and its poll is repeated within about a second.
+     * How long a node that has reconnected may need to write back a finished run that the stores have lost. Its
+     * connection for reads can be restored two seconds after the one for writes, and its poll is repeated within about
+     * a second.
      */
     static final Duration WRITE_BACK_TIME = Duration.ofSeconds(4);
 
@@ -28,13 +31,14 @@ public final class Reconnects {
     private Duration startingUntil = Duration.ZERO;
 
     /**
-     * When the last connection was made; null once a decision has followed. A run that is queued or unblocked after
-     * that decision does not wait.
+     * When the last reconnect happened; null once a race has reached a decision after it. A run that is queued or
+     * unblocked after that decision does not wait.
      */
     private @Nullable Duration undecidedSince;
 
     /**
-     * True from a request for a past slot until the next decision, because the stores may have lost that slot's run.
+     * True from the arrival of a late slot or a catch-up until the next decision, because the stores may have lost that
+     * slot's run.
      */
     private boolean awaitsWriteBack;
 
@@ -63,15 +67,15 @@ public final class Reconnects {
         deadOwner = ownerToken;
     }
 
-    /** Lets a queued run start at once, because this node knows why its locks are free. */
+    /** Lets a queued run start without the delay, because this node has freed the locks itself. */
     public void locksFreed() {
         undecidedSince = null;
         awaitsWriteBack = false;
     }
 
     /**
-     * Makes the next run wait even if an earlier poll has found nothing to do. Has no effect just after this process
-     * has started, because a start is not a reconnect.
+     * Records the arrival of a late slot or a catch-up, whose run must wait even if an earlier poll has already reached
+     * a decision. Has no effect just after this process has started, because a start is not a reconnect.
      */
     void pastSlotRequested(Duration now) {
         awaitsWriteBack |= !isStarting(now.minus(WRITE_BACK_TIME));

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Decides what a store's refusal of a heartbeat means for the {@link Lease}. Pure.
+ * Decides what a store's refusal of a heartbeat means for the {@link Lease}. Has no side effects.
  *
  * @param locks the run's locks as the store returned them
  * @param stored the store's ledger
@@ -30,7 +30,9 @@ record RefusedRenewal(LastRun run, List<LockStore.Lock> locks, Copy stored, bool
         return Optional.empty();
     }
 
-    /** Whether the run is revoked, but no later run can have started, so its locks may be renewed until it stops. */
+    /**
+     * Whether the run is revoked and no later run can have started, so that its locks may be renewed until it stops.
+     */
     boolean allowsKeepingRevokedLocks() {
         boolean merelyExpired =
                 !held && dispensable && !stored.newerFormat() && stored.ledger().fence() <= run.fence() + 1;

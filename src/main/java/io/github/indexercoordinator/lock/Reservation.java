@@ -65,7 +65,8 @@ public final class Reservation {
 
     /**
      * The group {@code all}, if the job is in other groups but not in that one. A run with {@code group: all} holds
-     * only the groups that existed when it started, so jobs in newer groups must yield to its lock on {@code all}.
+     * only the groups that existed when it started, so a job in a newer group must not start while the lock on
+     * {@code all} is held.
      */
     public static Optional<String> groupYieldedToBy(IndexerSettings job) {
         return Optional.of("all")

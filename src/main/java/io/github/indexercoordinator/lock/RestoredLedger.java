@@ -20,7 +20,8 @@ public final class RestoredLedger {
             return text;
         }
         Ledger copied = copy.ledger();
-        // Without its run, a copied lease would look like an external lock, and triggers would be skipped, not queued.
+        // Keep a run that has not ended. Otherwise its copied lock would look like an external program's, and triggers
+        // would be skipped instead of queued.
         Ledger kept = copied.last().info().endedAtMillis() == 0 ? Ledger.NONE.execStarted(copied.last()) : Ledger.NONE;
         if (copied.hasPendingRun() || Retry.outstanding(copied).isPresent()) {
             kept = kept.with(PENDING_IN, copied.fence(), database);
@@ -28,7 +29,10 @@ public final class RestoredLedger {
         return LedgerText.write(kept, UnknownFields.NONE);
     }
 
-    /** The database whose pending run was not started here. Empty once the job has been triggered here. */
+    /**
+     * The database from which a pending run or retry was copied and then discarded. Empty once the job has been
+     * triggered in this database.
+     */
     public static Optional<String> pendingIn(Ledger ledger) {
         return ledger.get(PENDING_IN)
                 .filter(origin ->

@@ -6,13 +6,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A planned retry. It is stored in the write that releases the failed run, so any node can start it.
+ * A planned retry. It is stored in the write that releases the failed run, so any node can start it. A failure is
+ * <em>final</em> if no retry follows it.
  *
  * @param fence the failed run's fencing token
  * @param node where that run failed
  * @param triggerId that run's trigger id, which the retry keeps; may be empty
- * @param attempt that run's attempt number, which also counts repeats after interruptions
- * @param number which entry of {@code retries} this is, starting at 1
+ * @param attempt that run's attempt number, which also counts restarts after interruptions
+ * @param number which entry of the job's {@code retries} setting this is, starting at 1
  * @param dueAtMicros since 1970, by the stores' clock
  * @param failingSinceMillis identifies the series of consecutive failures
  * @param retriedFailures how many failures of that series were not final
@@ -41,8 +42,8 @@ public record Retry(
         if (used >= delays.size()) {
             return Optional.empty();
         }
-        // A failure is final after all if a new trigger replaced its retry. Otherwise a job that is triggered more
-        // often than it is retried would never be reported.
+        // The previous failure becomes final if a new trigger has replaced its retry. Otherwise, a job that is
+        // triggered more often than it is retried would never be reported as failing.
         boolean replaced = used == 0
                 && outstanding(ledger).isPresent()
                 && ofCurrentFailures(ledger).isPresent();

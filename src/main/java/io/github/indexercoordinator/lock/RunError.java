@@ -18,7 +18,7 @@ public record RunError(String text, boolean abandoned) {
         return new RunError(text, /* abandoned= */ false);
     }
 
-    /** For the ledger's codec: the error that a stored text describes. */
+    /** The error that a text in a stored ledger describes. */
     static RunError decode(String text) {
         return new RunError(text, text.equals(ABANDONED.text) || text.equals(ABANDONED_SLOT.text));
     }

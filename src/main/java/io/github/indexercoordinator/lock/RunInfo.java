@@ -39,14 +39,14 @@ public record RunInfo(
     /**
      * A series of consecutive failures.
      *
-     * @param times 0 if the last run did not fail
-     * @param sinceMillis when the first one ended, since 1970
-     * @param error why the last one failed
-     * @param node where the last one ran
-     * @param runId of the last one; empty if an older version has recorded it
+     * @param times 0 if no run has failed since the last success
+     * @param sinceMillis when the first failed run ended, since 1970
+     * @param error why the last run of the series failed
+     * @param node where that run ran
+     * @param runId that run's id; empty if an older version has recorded it
      */
     public record Failures(int times, long sinceMillis, RunError error, String node, String runId) {
-        /** The last run has not failed. */
+        /** No run has failed since the last success. */
         public static final Failures NONE = new Failures(0, 0, RunError.NONE, "", "");
 
         /** Whether {@code other} has failures, and is either a later series or a continuation of this one. */
@@ -144,12 +144,15 @@ public record RunInfo(
         return triggerId.isEmpty() && reason == Reason.TRIGGER ? RunKind.of(source) : RunKind.JOB;
     }
 
-    /** Whether this is a grant that was retracted before its command started. */
+    /** Whether the run acquired its locks, but was withdrawn before its command started. */
     public boolean neverStarted() {
         return outcome.neverStarted();
     }
 
-    /** Whether the job's work has started: by a node, or by an {@code exec} of this job alone. */
+    /**
+     * Whether this run has started the job's own work, so that its outcome counts toward the job's health. That is true
+     * for a job run and for an {@code exec} of this job alone.
+     */
     public boolean countsAsResult() {
         return startedAtMillis > 0 && kind().countsAsResult() && !neverStarted();
     }
@@ -174,7 +177,8 @@ public record RunInfo(
     }
 
     RunInfo ended(RunOutcome how, String why, long atMillis, String runId) {
-        // Giving up counts as a failure of the job's pending run, even if a socket lock has been recorded since.
+        // Giving up counts as a failure of the job's pending run, even if the ledger's last run is by now a socket
+        // lock.
         boolean counts = kind().countsAsResult() || how.equals(RunOutcome.GIVEN_UP);
         return with(
                 startedAtMillis, how, why, atMillis, counts ? failures.after(how, atMillis, node, runId) : failures);

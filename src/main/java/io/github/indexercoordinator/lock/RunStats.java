@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A summary of a job's recent runs. It is kept in the ledger, so health checks need no event history, and it plays no
- * part in locking. Times count from 1970, and are 0 if unknown.
+ * A summary of a job's recent runs. It is kept in the ledger, so health checks need no event history. Mutual exclusion
+ * does not depend on it. Times count from 1970, and are 0 if unknown.
  *
  * @param startedAtMillis when the last run that {@linkplain RunInfo#countsAsResult counts as a result} started
  * @param endedAtMillis when that run ended
@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * @param succeededAtMillis when a job run last succeeded
  * @param durations the durations of the last successful job runs, the newest first. Until a job run has succeeded,
  *     those of {@code exec} are used.
- * @param failures the nodes whose last run of this job failed, the newest first
+ * @param failures up to three nodes whose last run of this job failed, the newest first
  */
 public record RunStats(
         long startedAtMillis,
@@ -61,7 +61,10 @@ public record RunStats(
         return stored(ledger).orElse(NONE).including(ledger.last().info());
     }
 
-    /** The summary of the runs before the last; empty if only version 0.1 has written the ledger. */
+    /**
+     * The summary of the runs before the last; empty if none has been recorded, or if only version 0.1 has written the
+     * ledger.
+     */
     public static Optional<RunStats> stored(Ledger ledger) {
         return ledger.get(FIELD).map(LedgerField.Tagged::value);
     }

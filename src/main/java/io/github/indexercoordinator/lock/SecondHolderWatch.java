@@ -19,7 +19,8 @@ final class SecondHolderWatch {
     private final Map<String, Sighting> byOwner = new HashMap<>();
 
     /**
-     * A lock of another owner, with the latest expiry that was seen during the settling time.
+     * A lock of another owner, with the latest expiry that was seen during the first {@code settlingTime}. A later
+     * expiry proves a renewal.
      *
      * @param since when the lock was first seen, by the boot clock
      */

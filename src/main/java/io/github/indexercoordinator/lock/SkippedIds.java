@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Marks the trigger ids that arrived during a run and were skipped. Such an id wants the fencing token of that run, and
- * so may the id that started the run. The token alone therefore does not show to which trigger the run's outcome
- * belongs.
+ * Marks the trigger ids that arrived during a run and were skipped. The ledger stores a skipped id with that run's
+ * fencing token, and may store the id that started the run with the same token. The token alone therefore does not show
+ * to which trigger the run's outcome belongs.
  */
 final class SkippedIds {
     private static final int DIGITS = 8;
@@ -21,9 +21,9 @@ final class SkippedIds {
     private SkippedIds() {}
 
     /**
-     * Marks the ids that the run in progress covers, unless they are already stored with its fencing token.
+     * Marks the ids that were skipped for the run in progress, unless they are already stored with its fencing token.
      *
-     * @param arrived the fencing token that each id's key wants
+     * @param arrived for each id's key, the minimum fencing token of the run that it waits for
      */
     static Ledger mark(Ledger ledger, Map<String, Long> arrived, long clock) {
         String cause = TriggerRequest.key(ledger.last().info().triggerId());
@@ -46,7 +46,9 @@ final class SkippedIds {
         return want != null && marksIn(ledger).contains(markOf(key, want));
     }
 
-    /** The mark of an id. It includes the fencing token, so that it no longer applies once the id wants a later run. */
+    /**
+     * The mark of an id. It includes the fencing token, so that it no longer applies once the id waits for a later run.
+     */
     private static String markOf(String key, long want) {
         return TriggerRequest.key(key + " " + want).substring(0, DIGITS);
     }

@@ -15,9 +15,10 @@ import java.util.function.Function;
  * One call of {@code exec --slot}, and the rule that decides whether it starts its command. The rule is pure, so a
  * waiting caller can repeat its request through any process.
  *
- * <p>As with a trigger, the ledger maps the slot's id to the time of its first call, and any run that starts at or
- * after that time covers the slot. Unlike a trigger, a call never raises {@code wanted}. Nodes therefore see no pending
- * run, and do not start the job's configured command in place of the caller's.
+ * <p>As with a trigger, the ledger maps the slot's id to the time of its first call. Any run that starts at or after
+ * that time <em>covers</em> the slot, which then needs no run of its own. Unlike a trigger, a call never raises
+ * {@link Ledger#wantedFence}. Nodes therefore see no pending run, and do not start the job's configured command in
+ * place of the caller's.
  *
  * @param slotId the id that {@code trigger --slot} would have
  * @param calledAt by the boot clock, rounded up
@@ -62,7 +63,8 @@ public record SlotCall(
 
     /**
      * The answer while a call {@link #awaitsOtherServers}. It changes the ledger only to test that the stores accept
-     * writes. Other servers can restore nothing in a read-only store, so that time must not count toward the wait.
+     * writes. Other servers can restore nothing while a store is read-only, so such a period must not count toward the
+     * wait.
      */
     public static Answer testWrite(Ledger ledger, LockObservation locks) {
         return refusal(Kind.WAITS, ledger, ledger.withNewest(WRITE_TEST, locks.clockMicros(), JsonObject.of()));
@@ -113,8 +115,8 @@ public record SlotCall(
         if (paused && !wasWaitingBeforePause(ledger, want)) {
             return refusal(Kind.PAUSED, ledger, DroppedTrigger.record(ledger, locks.clockMicros()));
         }
-        // The waiting call is also stored with a grant, because the grant may be retracted after the other callers have
-        // exited.
+        // Record the waiting call even if it is granted, because the grant may be undone after the other callers have
+        // exited. The run must then be reported as missed.
         Ledger waiting = WaitingCalls.record(
                 withSlotId,
                 Instant.EPOCH.plus(want, ChronoUnit.MICROS),
@@ -150,7 +152,7 @@ public record SlotCall(
     }
 
     /**
-     * Stores the slot's id. A ledger keeps only its newest ids, so a call that has waited longer relies on
+     * Stores the slot's id. A ledger keeps only its newest ids, so a call whose id has been dropped relies on
      * {@link #calledAt} alone.
      */
     private Ledger remember(Ledger ledger, long want, long clock) {

@@ -5,8 +5,9 @@ import io.vertx.core.json.JsonObject;
 import java.util.Optional;
 
 /**
- * Marks a run of {@code exec --slot}. No node can repeat its command, so an interrupted run is reported as an
- * {@link AbandonedRun}. Like any {@code exec}, the run settles nothing: queued triggers and retries stay pending.
+ * Marks a run of {@code exec --slot} in the ledger. No node can restart its command, so an interrupted run is reported
+ * as an {@link AbandonedRun}. Like any {@code exec}, the run serves no trigger: queued triggers and retries stay
+ * pending.
  */
 public final class SlotRun {
     /** Holds the user of the {@link SlotCall}. */
@@ -20,7 +21,7 @@ public final class SlotRun {
         return ledger.get(MARK, fence).isPresent();
     }
 
-    /** Marks the run that this ledger grants. */
+    /** Marks the ledger's last run, which has just been granted. */
     static Ledger mark(Ledger granted, String user) {
         return granted.with(MARK, granted.fence(), user);
     }
@@ -41,7 +42,10 @@ public final class SlotRun {
                 .orElse(to);
     }
 
-    /** The fencing token of a run of which only the {@linkplain #copyMark mark} is restored so far; otherwise 0. */
+    /**
+     * The fencing token of a lost run of which only the {@linkplain #copyMark mark} has been restored; 0 if there is
+     * none.
+     */
     static long lostRunFence(Ledger ledger) {
         long newest = newestFence(ledger);
         return newest > ledger.fence() ? newest : 0;

@@ -12,13 +12,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The periods in which a job was held back on purpose, by a pause or a deployment. They do not count toward its
- * deadlines. A period that starts after a deadline does not move it, so a job that is late stays late.
+ * The periods in which a job was held back on purpose, by a pause or a deployment. They do not count toward the
+ * deadlines of its health checks. A period that starts after a deadline does not move it, so a job that is late stays
+ * late.
  */
 public record Suspensions(List<Period> periods) {
     public static final Suspensions NONE = new Suspensions(List.of());
 
-    /** The pauses since the job's last run that the ledger's current pause or resume has replaced. */
+    /** The job's earlier pauses since its last run. The ledger itself keeps only the newest pause or resume. */
     private static final LedgerField<Suspensions> EARLIER_PAUSES =
             new LedgerField<>("pauses", Suspensions::toJson, Suspensions::fromJson);
 
@@ -74,7 +75,7 @@ public record Suspensions(List<Period> periods) {
         return periods.stream().anyMatch(period -> !time.isBefore(period.start()) && time.isBefore(period.end()));
     }
 
-    /** The moment at which this much time has passed outside the periods. */
+    /** The moment at which {@code allowed} has elapsed since {@code from}, not counting these periods. */
     public Instant deadline(Instant from, Duration allowed) {
         Instant deadline = from.plus(allowed);
         for (Period period : periods) {

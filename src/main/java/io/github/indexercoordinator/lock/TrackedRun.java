@@ -10,9 +10,10 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * A run that is never repeated, recorded so that no merge drops it. A ledger keeps only its newest run, so after a
- * split the run of one side can replace that of the other. Each side therefore has its own field, and one more field is
- * for runs that were granted in all stores.
+ * A record of a run that must not be restarted ({@code onInterrupt: fail} or {@code exec --slot}), kept so that its
+ * interruption can be reported after a split. A ledger keeps only its newest run, so when the stores' copies are
+ * merged, the run of one side of the split can replace that of the other. Each side therefore has its own field, and
+ * one more field is for runs that were granted in all stores.
  *
  * @param closed whether the run needs no report, because it has completed, was cancelled or never started
  * @param reported whether the run has been recorded as an {@link AbandonedRun}
@@ -23,7 +24,10 @@ record TrackedRun(String node, String runId, boolean byExec, boolean closed, boo
             .map(side -> new LedgerField<>("tracked:" + side, TrackedRun::toJson, TrackedRun::fromJson))
             .toList();
 
-    /** Tracks the run that this ledger grants, if it has {@code onInterrupt: fail} or is an {@code exec --slot}. */
+    /**
+     * Tracks the run that has just been granted, if there are several stores and it has {@code onInterrupt: fail} or is
+     * an {@code exec --slot}.
+     */
     static Ledger track(Ledger granted, LockStores stores, List<String> missingStores) {
         LastRun run = granted.last();
         boolean byExec = SlotRun.is(granted, run.fence());

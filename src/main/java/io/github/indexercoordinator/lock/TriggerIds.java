@@ -11,8 +11,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Limits a ledger to its newest trigger ids. Ids are ordered by the fencing token that they want. All ids that one run
- * covers want the same token, so their order of arrival is stored in a field.
+ * Limits a ledger to its newest trigger ids. Each id is stored with the minimum fencing token of the run that it waits
+ * for, and ids are ordered by that token. Several ids can have the same token, so their order of arrival is stored in a
+ * field.
  */
 final class TriggerIds {
     static final int MAX = 50;

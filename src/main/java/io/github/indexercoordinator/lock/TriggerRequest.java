@@ -7,13 +7,14 @@ import java.util.Optional;
 /**
  * A trigger that waits for a {@link Decision}.
  *
- * @param id if present, all triggers with this id lead to one run
+ * @param id if present, all triggers with this id within the duplicate window lead to one run
  * @param source the sender, as free text
  * @param receivedAt by the boot clock, rounded up
  * @param followUp present if a node derived the trigger from stored state
  * @param slotAt the slot's time by the boot clock; present for a slot of the job's schedule, or a call of
  *     {@code trigger --slot}. The source cannot identify a slot, because any sender can choose its source.
- * @param isCall whether that slot is a call, which its caller repeats until it is decided
+ * @param isCall whether the slot comes from {@code trigger --slot}, whose caller repeats the request until it is
+ *     decided
  */
 public record TriggerRequest(
         Optional<String> id,
@@ -22,7 +23,7 @@ public record TriggerRequest(
         Optional<FollowUp> followUp,
         Optional<Duration> slotAt,
         boolean isCall) {
-    /** How long a trigger waits for the lock stores. A slot waits longer, and is then a late slot. */
+    /** How long a trigger waits for the lock stores. A slot may wait longer, and then becomes a {@link LateSlot}. */
     public static final Duration STORE_WAIT = Duration.ofSeconds(2);
 
     private static final int KEY_DIGITS = 16;

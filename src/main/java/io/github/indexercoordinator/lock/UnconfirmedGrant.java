@@ -11,9 +11,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A grant that was sent to a store but has not led to a run. A store may have applied it and published {@code
- * lock-won} although the reply was lost, or may still do so. If the run does not start, every such store must receive
- * a retraction. Used from the job's context.
+ * A <em>grant</em>, which is the write that takes the locks and records a run, that was sent to a store but has not led
+ * to a run. A store may have applied it and published {@code lock-won} although the reply was lost, or may still do so.
+ * If the run does not start, every store that was sent the grant must receive a <em>retraction</em>, the write that
+ * undoes it. Used from the job's context.
  */
 final class UnconfirmedGrant {
     private final LockTerms lockTerms;
@@ -64,8 +65,8 @@ final class UnconfirmedGrant {
     }
 
     /**
-     * Records the retracted run. Like the grant, it replaces the last deployment or {@code exec --slot}, whose failure
-     * must be recorded first.
+     * Records the retracted run. Like the grant, it replaces the ledger's last run. If that was a deployment or an
+     * {@code exec --slot}, its failure is recorded first.
      */
     private Ledger withRetractedRun(Ledger ledger, long clock) {
         boolean replacesDeployment = run.info().kind() == RunKind.DEPLOYMENT && ledger.fence() < run.fence();

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes a job wait for a run whose lock or result may be in a store that this node cannot reach. Each wait lasts one
- * TTL, so a lasting split is not covered. All times are by the boot clock. Used from the job's context.
+ * TTL, so this does not prevent an overlap during a longer split. All times are by the boot clock. Used from the job's
+ * context.
  */
 public final class UnreachableRuns {
     /** The wait must poll, because no event reports that the run has ended or has reached the other store. */

@@ -7,16 +7,19 @@ import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /**
- * The calls of {@code exec --slot} that no run has covered yet. Only their callers can start the command, so they renew
- * this record while they wait. If the record expires, the callers have given up or were killed, and the run is reported
- * as missed.
+ * The calls of {@code exec --slot} that are still waiting for a run. Only their callers can start the command, so they
+ * renew this record while they wait. If the record expires, the callers have given up or were killed, and the run is
+ * reported as missed.
  *
  * @param since the time of the oldest call
  * @param newest the time of the newest call
  * @param expiresAt when the callers count as gone
  */
 public record WaitingCalls(Instant since, Instant newest, Instant expiresAt) {
-    /** The record is renewed after half of this time, so all callers together cause two writes a minute. */
+    /**
+     * How long the record is valid. It is renewed after half of this time, so all waiting callers together cause two
+     * renewals a minute.
+     */
     public static final Duration LIFETIME = Duration.ofMinutes(1);
 
     private static final LedgerField<WaitingCalls> FIELD =

@@ -18,18 +18,22 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes one decision to the lock stores. A grant sets the locks. Any other decision frees the locks of earlier
- * attempts. Each write applies only if the store's ledger is unchanged since the read.
+ * Writes one decision to the lock stores. A decision that starts a run sets the locks. Any other decision frees the
+ * locks of earlier attempts, unless a resumed command uses them. Each write applies only if the store's ledger is
+ * unchanged since the read.
  *
- * <p>The first store is written alone, and all nodes use the same order, so that competing nodes conflict there instead
- * of each taking some of the stores. Single use, on the job's context.
+ * <p>The first store is written before the others, and all nodes use the same order, so that competing nodes conflict
+ * there instead of each taking some of the stores. Single use, on the job's context.
  */
 final class WriteRound {
     /** How the writes ended. */
     enum Result {
         /** No store reported a conflict. An optional store may not have replied. */
         WRITTEN,
-        /** A store's ledger or locks have changed since the read. */
+        /**
+         * The stores must be read again, because a ledger or a lock has changed since the read, or because a store that
+         * only this job requires did not reply.
+         */
         CONFLICT,
         /** A store that is needed did not reply. It may or may not have applied the write. */
         UNAVAILABLE
@@ -81,7 +85,7 @@ final class WriteRound {
                 && stored.fields().equals(answer.ledger().fields());
     }
 
-    /** Never fails. */
+    /** Sends the writes. Never fails. */
     Future<Result> send() {
         return send(writable.stream().filter(this::needsWrite).toList(), 1);
     }
@@ -139,7 +143,8 @@ final class WriteRound {
         if (stores.required(store)) {
             return Result.UNAVAILABLE;
         }
-        // The next attempt finds that the store is missing, and queues the run in the others.
+        // If the job requires this store, force another attempt, which finds it missing and queues the run in the other
+        // stores.
         return answer.granted() && terms.requires(store) ? Result.CONFLICT : Result.WRITTEN;
     }
 

@@ -13,11 +13,13 @@
  *   <li>{@link io.github.indexercoordinator.lock.LockOperations} has the operator's actions, such as pause and revoke.
  * </ol>
  *
- * <p>Most other classes own one {@link io.github.indexercoordinator.lock.LedgerField}, such as a planned retry.
+ * <p>Many other classes each keep one feature's state, such as a planned retry, in a
+ * {@link io.github.indexercoordinator.lock.LedgerField}.
  *
- * <p>Three kinds of value recur. A {@code fence} is a fencing token, which grows with every run of a job. A
- * {@code token} is an owner token, the value of a lock. Times whose names end in {@code Millis} or {@code Micros} count
- * from 1970, and a {@code Duration} that marks a moment is a reading of the boot clock.
+ * <p>A {@code fence} is a fencing token, which grows with every run of a job. A {@code token} is an owner token, the
+ * value of a lock. A <em>grant</em> is the write that takes the locks and records a run. Times whose names end in
+ * {@code Millis} or {@code Micros} count from 1970. A {@code Duration} that marks a moment is a reading of the boot
+ * clock, which counts from the host's boot.
  *
  * <p>This layer may use {@code event}, {@code guard}, {@code config} and {@code time}. It knows no store client: the
  * {@code store} layer implements {@code LockStore}, and the {@code indexer} layer runs the races.
