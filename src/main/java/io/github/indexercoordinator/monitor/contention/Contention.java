@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * The timelines of all jobs for one time range. Immutable.
+ * A report on how often jobs ran, waited or were skipped in one time range, with a timeline for each job. Immutable.
  *
  * @param partial messages that explain why the range is not fully covered; empty if it is
  * @param timelines by job name

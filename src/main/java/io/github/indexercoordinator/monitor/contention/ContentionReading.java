@@ -12,21 +12,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Reads the contention of these jobs from the history. Never blocks. */
+/** Builds the {@link Contention} report (runs, waits and skips) of these jobs from the history. Never blocks. */
 public record ContentionReading(Collection<String> indexers, History history, InstantSource clock) {
     public ContentionReading {
         indexers = List.copyOf(indexers);
     }
 
     /**
-     * Reads the period from {@code since} until now. Without Redis, the report has only one node's recent events and
-     * says so. Fails if those are unavailable too, or if Redis returns the events but not the skip counters.
+     * Reads the period from {@code since} until now. Without Redis, the report has only one node's recent events, and
+     * says so. Fails if no source has events, or if Redis returns the events but not the hourly skip counters.
      */
     public Future<Contention> read(Instant since) {
         TimelineCollector timelines = new TimelineCollector(indexers, since);
         Instant until = clock.instant();
         AtomicLong events = new AtomicLong();
-        // The counters come first: a skip that is counted after the replay would seem to have been trimmed.
+        // The skip counters are read before the events. Otherwise a new skip could be counted without its event, and
+        // would seem to have been trimmed from the history.
         Future<?> counted = SkipCounts.read(history, since, until, SkipCounts.MAX_DETAILS, timelines::count);
         Future<History.Coverage> replayed = counted.transform(done -> history.replay(since, event -> {
             events.incrementAndGet();

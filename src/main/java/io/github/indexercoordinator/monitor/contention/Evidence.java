@@ -12,7 +12,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** A timeline with derived facts: its trigger bursts, and which skips came early or late. Immutable. */
+/**
+ * A job's timeline, with the derived facts that the verdicts share. A <em>burst</em> is a group of triggers that
+ * arrived within a few seconds. A skip is <em>early</em> if another node was faster to start the same run, and
+ * <em>late</em> if an earlier run was still in progress. Immutable.
+ */
 final class Evidence {
     /** The minimum number of bursts from which a typical interval is derived. */
     private static final int MIN_BURSTS_FOR_INTERVAL = 3;
@@ -73,7 +77,7 @@ final class Evidence {
         return afterStart(skip) && !byDead(skip);
     }
 
-    /** Whether a skip met the lock of an earlier trigger's run. */
+    /** Whether the lock was held by a different trigger's run, which was older than {@link TriggerBurst#WINDOW}. */
     boolean afterStart(Skip skip) {
         return skip.held()
                 && skip.intoRun()

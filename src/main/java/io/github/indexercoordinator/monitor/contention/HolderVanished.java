@@ -14,8 +14,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Reports nodes that disappeared during a run (killed, disconnected or frozen), so that the run was taken over or given
- * up.
+ * Reports runs that were taken over because their node was killed, disconnected or frozen, and interrupted runs that
+ * were given up.
  */
 final class HolderVanished {
     private HolderVanished() {}

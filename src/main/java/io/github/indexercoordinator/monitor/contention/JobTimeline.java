@@ -14,7 +14,7 @@ import java.util.Set;
 /**
  * One job's events between {@code since} and {@code until}, oldest first unless noted. Immutable.
  *
- * @param counted the skip counters of the hours that start within the period
+ * @param counted the sums of the hourly skip counters, for the hours that start within the period
  * @param newestRuns the latest run events as published, newest first
  * @param newestSkips the latest skip events as published, newest first
  * @param deployments the run ids of the fleet's deployments
@@ -45,10 +45,11 @@ public record JobTimeline(
     }
 
     /**
-     * How far back the fleet's events reach. Runs and skips are trimmed separately.
+     * How far back the history reaches. It trims run events and skip events separately.
      *
      * @param runsSince the time from which no run is missing; empty if there is no such time
-     * @param oldestSkip the oldest skip event of any job, or the end of the period if there is none
+     * @param oldestSkip the time of the oldest skip event of any job that was read, or the end of the period if there
+     *     is none
      */
     public record Extent(Optional<Instant> runsSince, Instant oldestSkip) {
         boolean hasRunsAt(Instant time) {
@@ -135,7 +136,9 @@ public record JobTimeline(
             return holdersRun.filter(OwnerToken.REVOKED::equals).isPresent();
         }
 
-        /** Whether a run that was in progress or had just finished covered the trigger. */
+        /**
+         * Whether the trigger was skipped because the lock was held, or as a duplicate of a trigger that has its run.
+         */
         boolean covered() {
             return switch (reason) {
                 case HELD, DUPLICATE -> true;

@@ -10,7 +10,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Reports a node that never wins the lock, if losing all its races by chance has a probability below 1%. */
+/**
+ * Reports a node that often competed for a job's lock and never won it, if pure chance would explain that with a
+ * probability below 1%. A <em>race</em> is a burst of triggers in which several nodes tried to start the same run.
+ */
 final class NeverWins {
     private static final double SIGNIFICANCE_LEVEL = 0.01;
     private static final Duration SLOW_START = Duration.ofSeconds(1);

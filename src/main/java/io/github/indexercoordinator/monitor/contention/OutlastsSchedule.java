@@ -9,7 +9,10 @@ import java.util.stream.IntStream;
 
 /** Reports a job that is triggered again while its previous run is still in progress. */
 final class OutlastsSchedule {
-    /** If fewer than one in this many bursts arrive during a run, the cause may be a manual trigger or one slow run. */
+    /**
+     * If fewer than one in this many trigger bursts arrive during a run, no change is recommended: the cause may be a
+     * manual trigger or one slow run.
+     */
     private static final int RARE = 20;
 
     /** The share of runs that must fit into the recommended interval. */

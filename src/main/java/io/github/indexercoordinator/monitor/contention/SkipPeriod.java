@@ -5,12 +5,12 @@ import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 
 /**
- * A period in which a job's triggers started no run, for one reason. It contains no text from users, so it can be shown
- * without the token.
+ * A period in which a job's triggers were skipped or queued for one reason. It contains no text from users, so it can
+ * be shown without the HTTP token.
  *
- * @param from the first trigger
- * @param to the last trigger, or the start of the run for which the triggers waited
- * @param triggers a trigger that several nodes received counts once
+ * @param from the time of the first trigger
+ * @param to the time of the last trigger, or the start of the run for which the triggers waited
+ * @param triggers the number of triggers; one that several nodes received counts once
  */
 record SkipPeriod(Kind kind, String reason, Instant from, Instant to, long triggers) {
     enum Kind {

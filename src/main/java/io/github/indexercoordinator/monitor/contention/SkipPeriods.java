@@ -39,7 +39,10 @@ final class SkipPeriods {
         timeline.begins().forEach(begin -> begins.put(begin.at(), begin));
     }
 
-    /** The limit applies to each reason, so that a job that often outlasts its schedule still shows its one pause. */
+    /**
+     * Lists the newest periods. The limit applies to each reason, so that many periods with one reason (the lock was
+     * held) cannot hide a rare one (a pause).
+     */
     JsonObject json(int maxPerReason) {
         List<SkipPeriod> all = newestFirst();
         Map<String, Integer> seen = new HashMap<>();
@@ -74,7 +77,10 @@ final class SkipPeriods {
                 .toList();
     }
 
-    /** Nodes can give different reasons at the same time, so each reason has its own series. */
+    /**
+     * Groups consecutive triggers into series, each of which becomes a period. Nodes can report different reasons at
+     * the same time, so each reason has its own series.
+     */
     private List<List<Unserved>> series() {
         List<List<Unserved>> all = new ArrayList<>();
         Map<String, List<Unserved>> latest = new HashMap<>();
@@ -98,7 +104,7 @@ final class SkipPeriods {
         if (timeline.extent().hasRunsAt(previous.at())) {
             return true;
         }
-        // The history may lack a run between the two.
+        // The history may lack a run between the two triggers, so other evidence must show that they belong together.
         if (next.kind() != Kind.QUEUED || timeline.extent().runsSince().isPresent()) {
             return interval.isEmpty() || areConsecutive(previous, next);
         }
@@ -116,8 +122,8 @@ final class SkipPeriods {
     }
 
     /**
-     * The end of a series. A wait can be cancelled, so the next run ends it only if that run serves one of its
-     * triggers.
+     * When a series ends: at its last trigger, or at the start of the run for which its triggers waited. Queued
+     * triggers can be cancelled, so the next run counts only if it has the id of one of them.
      */
     private Instant end(List<Unserved> series) {
         Unserved last = series.get(series.size() - 1);
@@ -158,7 +164,7 @@ final class SkipPeriods {
         if (period.kind() != Kind.QUEUED || period.reason().equals(QueueReason.DEPLOYMENT.label())) {
             return false;
         }
-        // Several triggers share one run, which leaves a gap even after a short wait.
+        // Several queued triggers result in one run, so a run is missing even if the wait was short.
         Duration limit = period.triggers() > 1 ? TriggerBurst.WINDOW : LONG_WAIT;
         return Duration.between(period.from(), period.to()).compareTo(limit) < 0;
     }

@@ -38,22 +38,31 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Groups events by job. Ignores events that are unreadable or outside the time range. Not thread-safe. */
+/**
+ * Collects history events, newest first, and hourly skip counters into one {@link JobTimeline} per job. Ignores events
+ * that are unreadable or outside the time range. Not thread-safe.
+ */
 final class TimelineCollector implements Consumer<JsonObject> {
     private static final int NEWEST_SKIPS = 10;
     private static final int NEWEST_RUNS = 20;
-    /** The limit for all jobs together, because an event takes about 3 kB of memory. */
+    /**
+     * The number of raw run events to keep is derived from this budget for all jobs, because an event takes about 3 kB
+     * of memory.
+     */
     private static final int MAX_TOTAL_RUNS = 4_000;
 
     /**
-     * The limit for all jobs together. Further combinations of node, reason and holder count only towards their job's
-     * total.
+     * The budget, shared by all jobs, for skip counts by node, reason and holder. Further skips count only towards
+     * their job's total.
      */
     private static final int MAX_TOTAL_PAIRS = 10_000;
 
     private static final int MIN_PAIRS = 20;
 
-    /** Any client can write to the history, and extreme timestamps would overflow the calculations. */
+    /**
+     * Events later than this after {@code since} are ignored. Any Redis client can write to the history, and extreme
+     * timestamps would overflow the calculations.
+     */
     private static final Duration MAX_RANGE = Duration.ofDays(400);
 
     private final Instant since;
@@ -92,8 +101,8 @@ final class TimelineCollector implements Consumer<JsonObject> {
         private final List<HourlyCount> unusual = new ArrayList<>();
 
         /**
-         * Corrects the reason of a scheduled run. A busy node stores a slot for the other nodes, so the slot's run has
-         * the reason "queued" although it did not wait.
+         * Corrects the start reason of a scheduled run. A busy node queues a schedule slot so that another node can run
+         * it. That run has the reason "queued", although it did not wait.
          */
         private Begin corrected(Begin begin) {
             boolean onlyStored = begin.waited()
@@ -105,7 +114,7 @@ final class TimelineCollector implements Consumer<JsonObject> {
 
     @Override
     public void accept(JsonObject event) {
-        // A deployment's events name only its first job.
+        // A deployment's events name only its first job, but it blocks all jobs, so its run id is kept for all of them.
         if (event.containsKey("scope")
                 && RunKind.of(RunKind.sourceIn(event)) == RunKind.DEPLOYMENT
                 && event.getValue("runId") instanceof String run) {

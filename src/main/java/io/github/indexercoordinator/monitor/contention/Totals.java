@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Counts the nodes' attempts and their outcomes. Where the hourly counters show more skips than the events, the
- * counters are used.
+ * Counts how often the nodes won a job's lock, queued a trigger or skipped one. Redis keeps hourly skip counters longer
+ * than the skip events, so the counters are used wherever they show more skips.
  *
  * @param won by node: triggers that started a run immediately, and takeovers
  * @param queued by node: triggers that waited
@@ -49,7 +49,10 @@ record Totals(Map<String, Long> won, Map<String, Long> queued, Map<Pair, Long> s
         return skipCounts;
     }
 
-    /** Subtracts the known skips of revoked locks, which the counters do not distinguish from external locks. */
+    /**
+     * Corrects an hourly counter's skips for an external holder. The counters also put revoked locks there, so the
+     * skips that the events attribute to a revoked lock are subtracted.
+     */
     private static long unlessRevoked(Pair pair, long count, Map<Pair, Long> skipCounts) {
         boolean foreign = pair.holder().filter(FOREIGN::equals).isPresent();
         Pair revoked = new Pair(pair.node(), pair.reason(), Optional.of(REVOKED));
@@ -57,7 +60,8 @@ record Totals(Map<String, Long> won, Map<String, Long> queued, Map<Pair, Long> s
     }
 
     private static Pair pair(Skip skip) {
-        // Like the counters, name a holder only if the skip reason is "held". A duplicate is not caused by the holder.
+        // As in the hourly counters, a revoked lock counts as the holder only if the skip reason is "held". A duplicate
+        // is not caused by the holder.
         if (skip.held() && skip.revoked()) {
             return new Pair(skip.node(), skip.reason().label(), Optional.of(REVOKED));
         }

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * @param at the time of the first trigger
  */
 record TriggerBurst(Instant at, List<Begin> begins, List<Skip> skips) {
-    /** Allows for clock skew and differences in command startup time. */
+    /** The maximum length of a burst. It allows for clock skew and differences in command startup time. */
     static final Duration WINDOW = Duration.ofSeconds(5);
 
     private record Arrival(Instant at, Object event) {}
@@ -65,7 +65,7 @@ record TriggerBurst(Instant at, List<Begin> begins, List<Skip> skips) {
         return !begins.isEmpty();
     }
 
-    /** The nodes that could have won the lock. */
+    /** The nodes that competed for the lock: those that started a run, found the lock held or skipped a duplicate. */
     Set<String> racers() {
         Set<String> nodes = new HashSet<>();
         begins.forEach(begin -> nodes.add(begin.node()));

@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Finds the skips that the hourly counters still have, after newer events have displaced them from the stream. */
+/**
+ * Finds a job's skips whose events have been trimmed from the Redis stream, but which the hourly counters still
+ * include.
+ */
 final class TrimmedSkips {
     /**
      * The skip reasons that are reported from the counters alone. For other reasons, only the event shows whether a
@@ -27,7 +30,7 @@ final class TrimmedSkips {
     private final JobTimeline timeline;
     private final Instant oldestEvent;
 
-    /** The remaining events of the hour in which the stream starts. */
+    /** The skip events that remain of the hour in which the stream starts, which may be partly trimmed. */
     private final List<Skip> retained;
 
     TrimmedSkips(JobTimeline timeline) {
@@ -69,7 +72,10 @@ final class TrimmedSkips {
         return periods;
     }
 
-    /** Every node may have skipped the same triggers, so only the largest count of one node is certain. */
+    /**
+     * The minimum number of trimmed triggers in each hour. Every node may have skipped the same triggers, so this is
+     * the largest count of one node, not the sum.
+     */
     private Map<Instant, Long> triggersByHour(String reason) {
         Map<Instant, Long> triggers = new TreeMap<>();
         for (HourlyCount counter : timeline.counted().unusual()) {

@@ -19,7 +19,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Separates the triggers that started no run from routine skips, which only mean that another node was faster. */
+/**
+ * Finds a job's <em>unserved</em> triggers: those that were queued, or skipped without any node running them. It omits
+ * <em>routine</em> skips, which only mean that another node handled the same trigger.
+ */
 final class UnservedTriggers {
     /** A run that started at most this long before a schedule slot counts as that slot's run. */
     private static final Duration SAME_SLOT = Duration.ofMillis(500);
@@ -30,7 +33,8 @@ final class UnservedTriggers {
     private final Set<String> knownRuns = new HashSet<>();
     private final NavigableSet<Instant> starts = new TreeSet<>();
 
-    // The triggers that some node has run, queued or skipped for a reason that applies to the whole fleet.
+    // The ids and times of the <em>decided</em> triggers: some node ran or queued them, or skipped them for a reason
+    // that applies to the whole fleet.
     private final Set<String> decidedIds = new HashSet<>();
     private final NavigableSet<Instant> decidedAt = new TreeSet<>();
 
@@ -89,7 +93,10 @@ final class UnservedTriggers {
         return !starts.subSet(from, false, to, true).isEmpty();
     }
 
-    /** One node can report a trigger as queued just after another has started its run. */
+    /**
+     * Whether a queued trigger's run had already started. One node can report a trigger as queued just after another
+     * node has started its run.
+     */
     private boolean hadStarted(Wait wait) {
         if (wait.triggerId().isEmpty()) {
             return ranBetween(wait.at().minus(TriggerBurst.WINDOW), wait.at());
@@ -117,7 +124,7 @@ final class UnservedTriggers {
             case HELD -> heldReason(skip);
             case PAUSED, GIVEN_UP -> label;
             case DISABLED, UNAVAILABLE -> label.filter(any -> !decidedElsewhere(skip));
-            // Another node normally runs these, so only a complete history shows that none did.
+            // Another node normally runs such a trigger, so only a complete history can show that no node did.
             case DRAINING, NOT_ELIGIBLE ->
                 label.filter(any -> timeline.extent().hasRunsAt(skip.at()) && !decidedElsewhere(skip));
         };

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Derives the verdicts from a job's timeline. Pure. */
+/**
+ * Derives the verdicts (diagnoses for the operator) from a job's timeline. Several rules count <em>bursts</em>, which
+ * are groups of triggers that arrived within a few seconds. Has no side effects.
+ */
 public final class Verdicts {
     /** Each rule returns the verdicts of one kind, or none if it does not apply. */
     private static final List<Function<Evidence, List<Verdict>>> RULES = List.of(
@@ -27,7 +30,7 @@ public final class Verdicts {
             Verdicts::sameMoment,
             Verdicts::paused);
 
-    /** Rejections that affect fewer than one in this many bursts are not reported. */
+    /** Skips due to {@code minInterval} are not reported if they affect fewer than one in this many bursts. */
     private static final int RARE = 20;
 
     private Verdicts() {}

@@ -7,13 +7,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Builds the {@code restart-required} problem of a node whose shop has new database settings. The problem is notified
- * because the user who edits {@code env.php} may not know about the nodes.
+ * Builds the {@code restart-required} problem of a node whose Magento shop has new database settings in
+ * {@code env.php}. Unlike other pending restarts, it causes a notification, because the user who edits the file may not
+ * know about the nodes.
  *
  * @param embedded whether the node runs inside an application
  */
 public record EnvPhpProblem(String node, boolean embedded) {
-    /** Whether this is the problem of a node whose shop has moved to a different database. */
+    /** Whether the given problem reports that a node's shop has moved to a different database. */
     public static boolean isMove(Problem problem) {
         return problem.is(ProblemKind.RESTART_REQUIRED) && problem.severity() == Problem.Severity.CRITICAL;
     }

@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The connections that a snapshot is read from.
+ * The store connections and readers from which the state of the fleet is read.
  *
  * @param redis the read connection of each Redis server, by store name
  * @param mysql empty without MySQL
@@ -35,7 +35,8 @@ public record FleetSources(
         EventNames names,
         Optional<MysqlLockStore> mysql) {
     public static FleetSources of(StoreConnections stores) {
-        // The Redis servers come first among the lock stores, in the same order.
+        // The lock stores start with the Redis servers, in the order of their connections, so the index gives the
+        // store's name.
         Map<String, RedisLink> redis = new LinkedHashMap<>();
         for (RedisLink link : stores.redis().all()) {
             redis.put(stores.locks().members().get(redis.size()).name(), link);
@@ -50,7 +51,10 @@ public record FleetSources(
                 stores.mysql());
     }
 
-    /** The events on all Redis servers. The returned pages do not indicate whether a stream was trimmed. */
+    /**
+     * The merged events of all Redis servers. The configured history limits are not applied, so do not rely on the
+     * returned pages to show whether a stream was trimmed.
+     */
     public History history() {
         Configuration.HistorySettings untrimmed =
                 new Configuration.HistorySettings(names.stream(), Integer.MAX_VALUE, Duration.ofDays(36_500));
@@ -66,8 +70,8 @@ public record FleetSources(
     }
 
     /**
-     * Identifies the MySQL database; empty if unknown. It is also empty without Redis, because nodes that see each
-     * other then share the database anyway.
+     * Identifies the MySQL database, so that nodes can detect that they use different ones; empty if unknown. It is
+     * also empty without Redis, because nodes then find each other only if they share the database.
      */
     public Future<String> database() {
         return mysql.filter(store -> !redis.isEmpty())

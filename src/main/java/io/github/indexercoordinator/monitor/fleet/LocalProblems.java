@@ -30,7 +30,7 @@ public final class LocalProblems {
         sources.put(kind.label(), source);
     }
 
-    /** The current result of each source, by the label of its kind. */
+    /** The current problems by the label of their kind. A value is empty if its source does not know the state. */
     public Map<String, Optional<List<Problem>>> poll() {
         Map<String, Optional<List<Problem>>> results = new TreeMap<>();
         sources.forEach((kind, source) -> results.put(kind, source.get().map(this::redact)));

@@ -35,7 +35,7 @@ public final class LockJson {
                 .put("paused", pause(status));
     }
 
-    /** Each store's own view. A store that is down has {@code held: null}. */
+    /** Writes the lock's status according to each store, by store name. A store that is down has {@code held: null}. */
     public static JsonObject byStore(LockStatus status) {
         JsonObject stores = new JsonObject();
         status.holders().forEach((store, holder) -> {

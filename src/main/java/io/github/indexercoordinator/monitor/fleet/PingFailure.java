@@ -11,7 +11,7 @@ import java.util.Optional;
 /**
  * The consecutive failed calls of a job's {@code ping} URL, across all nodes. It is stored in the job's ledger.
  *
- * @param node the node of the last call
+ * @param node the node whose call last changed the count or the error
  * @param error the error message, without secrets
  */
 public record PingFailure(int times, Instant since, String node, String error) {
@@ -20,8 +20,8 @@ public record PingFailure(int times, Instant since, String node, String error) {
             new LedgerField<>("ping", PingFailure::toJson, PingFailure::fromJson);
 
     /**
-     * The number of failures at which a problem is reported. The count stops here, so that a broken URL causes no
-     * further writes.
+     * The number of failures at which a problem is reported. The count stops here, so that repeating the same error
+     * causes no further writes.
      */
     public static final int REPORTED_FROM = 2;
 

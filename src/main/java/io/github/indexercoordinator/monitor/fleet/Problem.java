@@ -130,7 +130,10 @@ public record Problem(
         return new Problem(kind, severity, subject, since, summary, remedy, output, failures, quiet, changed);
     }
 
-    /** Whether an operator has muted it. It is still displayed, but is not notified and does not count in checks. */
+    /**
+     * Whether an operator has silenced the problem's subject. The problem is still displayed, but causes no
+     * notification and does not affect the result of a health check.
+     */
     public boolean isSilenced() {
         return notes.silence.isPresent();
     }

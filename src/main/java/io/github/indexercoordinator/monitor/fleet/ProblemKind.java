@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 
 /**
  * The kinds of {@link Problem} that this version reports. {@code docs/reference/problems-and-metrics.md} describes
- * them. A new kind does not compile until {@code rules.Resolutions} names the evidence for its recovery.
+ * them. A new kind also needs a case in {@code rules.Resolutions}, which defines when a problem counts as resolved.
  */
 public enum ProblemKind {
     FAILING,

@@ -30,7 +30,8 @@ public final class ReloadProblems {
     /**
      * Adds the {@code reload-failed} and {@code restart-required} checks to a node's local problems.
      *
-     * @param ofEnvPhp supplies the {@link EnvPhpProblem}, which replaces the quiet problem of the same kind
+     * @param ofEnvPhp supplies the {@link EnvPhpProblem}, if any, which then replaces the ordinary
+     *     {@code restart-required} problem
      */
     public static void register(LocalProblems problems, LiveConfiguration live, Supplier<Optional<Problem>> ofEnvPhp) {
         String node = live.current().node();

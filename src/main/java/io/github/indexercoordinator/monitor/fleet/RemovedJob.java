@@ -28,7 +28,7 @@ public record RemovedJob(String name, List<String> groups, Duration ttl, Duratio
         return new RemovedJob(name, List.of(), Duration.ZERO, Duration.ZERO);
     }
 
-    /** Whether a job's own run holds this lock. A cancelled run counts until the lock is free. */
+    /** Whether a run of the job holds this lock. A cancelled run counts until the lock is free. */
     public static boolean isRunning(LockStatus lock) {
         boolean stopping =
                 lock.revokedBy().isPresent() && lock.ledger().last().info().countsAsResult();

@@ -9,9 +9,12 @@ import io.github.indexercoordinator.lock.Retry;
 import io.github.indexercoordinator.lock.WaitingCalls;
 import java.util.List;
 
-/** Tells an operator how to make up for a job's missed run, or stop its current one. */
+/** Builds the advice that tells an operator how to make up for a job's missed run, or to stop its current run. */
 public final class RunAdvice {
-    /** A configuration may give this command to a job that only {@code exec --slot} runs. A trigger would fail. */
+    /**
+     * The dummy command of a job that only a crontab line runs, through {@code exec --slot}. Triggering that job would
+     * run this command and fail.
+     */
     private static final List<String> PLACEHOLDER = List.of("false");
 
     private RunAdvice() {}
@@ -33,8 +36,8 @@ public final class RunAdvice {
     }
 
     /**
-     * The advice for making up a missed run after a pause. It says to wait first for any run that {@code after}
-     * requested during the pause, because such a run is not in the job's ledger.
+     * The advice for making up a missed run after a pause. If the job has an {@code after} setting, an upstream job may
+     * have requested a run that the job's ledger does not show, so the advice is to wait for that run first.
      */
     public static String afterPause(IndexerSettings job) {
         return job.policy().after().isEmpty()
@@ -42,14 +45,17 @@ public final class RunAdvice {
                 : "wait a minute for a run from its after setting, and only if none starts: " + of(job);
     }
 
-    /** Whether a run starts as soon as the job is neither paused nor blocked, so that a trigger would add a second. */
+    /**
+     * Whether a run will start by itself once the job is neither paused nor blocked, so that a trigger would cause a
+     * second run.
+     */
     public static boolean startsUnaided(IndexerSettings job, LockStatus lock) {
         Ledger ledger = lock.ledger();
         boolean callWaits = WaitingCalls.outstanding(ledger)
                 .filter(calls -> calls.expiresAt().toEpochMilli() >= lock.clockMicros() / 1000)
                 .isPresent();
         boolean awaitsTakeover = ledger.hasPendingRun() && job.policy().onInterrupt() != OnInterrupt.FAIL;
-        // A trigger replaces a retry that is not due yet.
+        // A retry that is not due yet does not count, because a trigger would replace it instead of adding a run.
         boolean retryIsDue = !job.policy().retries().isEmpty()
                 && Retry.outstanding(ledger)
                         .filter(retry -> retry.dueAtMicros() <= lock.clockMicros())
@@ -60,8 +66,8 @@ public final class RunAdvice {
     }
 
     /**
-     * The advice for stopping the current run. It prefers {@code cancel}, which cannot accidentally stop a deployment
-     * that has taken the lock in the meantime.
+     * The advice for stopping the current run. It names {@code release} only if a queued run must be kept, because
+     * {@code cancel} cannot accidentally stop a deployment that has taken the lock in the meantime.
      */
     public static String toStop(LockStatus lock) {
         return lock.currentRun().isPresent() && lock.ledger().hasQueuedTrigger()

@@ -5,8 +5,9 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * An operator's order to send no notifications about one subject for a limited time.
+ * An operator's request to send no notifications about one job, node or lock store for a limited time.
  *
+ * @param by who requested the silence
  * @param reason may be empty
  */
 public record Silence(Instant until, String by, String reason) {

@@ -9,7 +9,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** The fleet's silences, one shared record per subject. If all stores lose one, the problem is notified again. */
+/**
+ * Stores the fleet's silences as one shared record per subject (job, node or lock store). If all stores lose a record,
+ * notifications for its subject resume.
+ */
 public record Silences(SharedRecords records) {
     private static final String KIND = "silence";
     private static final Duration LONGEST = Duration.ofDays(30);

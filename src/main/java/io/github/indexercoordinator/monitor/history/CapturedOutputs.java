@@ -17,7 +17,8 @@ import java.util.stream.Stream;
 
 /**
  * The last output lines of {@code exec --capture}. No node has them, so they are kept in shared records. Each job has
- * up to three: for its last success, its last failure, and the last {@code exec} of several jobs that names it first.
+ * up to three records: for its last success, for its last failure, and for the last multi-job {@code exec} that listed
+ * it first.
  */
 public record CapturedOutputs(SharedRecords records) implements History {
     static final String ONLY_LAST_LINES = "exec --capture keeps only the last lines";
@@ -31,12 +32,15 @@ public record CapturedOutputs(SharedRecords records) implements History {
     /** Leaves room for the other fields of the record. */
     private static final int MAX_BYTES = 12_000;
 
-    /** Declaring the kind makes a node repair these records, although it may never read one. */
+    /**
+     * Registers the record kind, so that a node copies these records to a store that missed them, even if it never
+     * reads one.
+     */
     public CapturedOutputs {
         records.validate(KIND, output -> output.getValue("runId") instanceof String);
     }
 
-    /** Stores the masked output of a run that has ended. */
+    /** Stores the output of a run that has ended. The caller must already have masked its secrets. */
     public Future<Void> put(Released end, OutputPart output) {
         String text = output.text();
         for (int limit = MAX_BYTES; Json.encodeToBuffer(text).length() > MAX_BYTES; limit = limit * 3 / 4) {

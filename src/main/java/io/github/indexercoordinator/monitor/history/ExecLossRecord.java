@@ -7,7 +7,7 @@ import java.time.Duration;
 
 /**
  * A shared record with which an {@code exec} reports that its events did not reach Redis. The command exits without
- * reaching Redis, so a node later records the loss as a gap in the history. Thread-safe.
+ * waiting for Redis to recover, so a node later reads the record and marks a gap in the history. Thread-safe.
  */
 public record ExecLossRecord(SharedRecords records) {
     private static final String KIND = "unpublished";
@@ -20,9 +20,9 @@ public record ExecLossRecord(SharedRecords records) {
     }
 
     /**
-     * Deletes the record if it exists, and then calls {@code onLoss}. This order also covers a loss that is reported
-     * between the read and the deletion. If the node dies before it has recorded the loss, the registration that it
-     * leaves in Redis causes the gap.
+     * Deletes the record if it exists, and then calls {@code onLoss}. In this order, the gap also includes a loss that
+     * is reported between the read and the deletion. If the node dies before it has marked the gap, Redis still shows
+     * one, because the node did not deregister there (see {@code LossReporter}).
      */
     public Future<?> collect(Runnable onLoss) {
         return records.read(KIND, NAME)

@@ -26,11 +26,11 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Chooses and merges the sources of the history. Commands and routes read only through this class. Thread-safe.
+ * Chooses and merges the sources of past events and job output for CLI commands and HTTP routes. Thread-safe.
  *
  * <p>Events come from every Redis server that responds, or else from one node. The local disk adds older runs, and the
- * ledgers add each job's last run. Output comes from the node that ran the job, or else from the tail that the stores
- * keep of a failure.
+ * ledgers add each job's last run. Output comes from the node that ran the job, or else from the last lines that the
+ * stores keep of a failed run or an {@code exec --capture}.
  */
 public final class FleetHistory implements History {
     /** The reason reported when Redis is not configured. */
@@ -38,7 +38,7 @@ public final class FleetHistory implements History {
 
     public static final String REDIS_UNAVAILABLE = "Redis is unavailable";
 
-    /** Bounds the search for the last successes, and a replay without Redis. */
+    /** The maximum number of events read in a search for the last successes, or in a replay without Redis. */
     private static final int MAX_EVENTS = 5_000;
 
     /**
@@ -74,8 +74,8 @@ public final class FleetHistory implements History {
     /**
      * Combines these sources.
      *
-     * @param redis one for each server
-     * @param relay reaches the other nodes; empty without Redis
+     * @param redis the history of each Redis server
+     * @param relay requests output and events from other nodes through Redis; empty without Redis
      */
     public FleetHistory(List<History> redis, Optional<History> relay, LedgerHistory ledgers, Local local) {
         this(redis, relay, ledgers, local, LedgerHistory.NONE);
@@ -181,8 +181,9 @@ public final class FleetHistory implements History {
     }
 
     /**
-     * Adds older runs from the disk, and runs that Redis missed during an outage. Missed runs are added only if the
-     * result fits on one page. Ids differ between sources, so an event near a page boundary would seem to be missing.
+     * Adds runs from the disk to the last page: older runs, and runs that Redis missed during an outage. Missed runs
+     * are added only if that page is also the first. An event has a different id in each source, so near a page
+     * boundary it would be mistaken for a missed one.
      */
     private Future<Page> addFromDisk(Query query, Page page) {
         if (local.disk().isEmpty() || page.next().isPresent() || (query.runId().isPresent() && has(page, "lock-won"))) {
@@ -215,7 +216,10 @@ public final class FleetHistory implements History {
                         : add(query, page, ledgers.read(query)));
     }
 
-    /** The runs that match, with the state of their locks. Without Redis, the ledgers alone are enough. */
+    /**
+     * The runs that match, with the state of their locks. If no source of events responds, the result has only each
+     * job's last run from its ledger.
+     */
     public Future<RunRecords> runs(Query query) {
         return withLedgers(query, () -> read(query));
     }
@@ -291,7 +295,10 @@ public final class FleetHistory implements History {
                 .map(servers -> servers.stream().reduce(SkipCounts::merge).orElseThrow());
     }
 
-    /** Replays the servers in turn, omitting events that an earlier server already returned. */
+    /**
+     * Replays the Redis servers in turn, omitting events that an earlier server already returned. If none responds,
+     * replays one node's recent events.
+     */
     @Override
     public Future<Coverage> replay(Instant since, Consumer<EventEntry> reader) {
         Set<Long> replayed = new HashSet<>();
@@ -355,7 +362,10 @@ public final class FleetHistory implements History {
                         .recover(notStored -> Future.failedFuture(missing)));
     }
 
-    /** Without the full output, returns the best tail as a partial chunk. Fails only with {@link MissingOutput}. */
+    /**
+     * Reads a chunk of a run's output. If the full output is unavailable, returns its last lines as a partial chunk.
+     * Fails only with {@link MissingOutput}.
+     */
     @Override
     public Future<OutputChunk> chunk(RunReference run, long offset) {
         if (offset > 0 && local.disk().isPresent() && run.id().equals(readFromDisk)) {
@@ -445,7 +455,7 @@ public final class FleetHistory implements History {
         }
         Future<T> relayed = relay.map(request).orElseGet(() -> Future.failedFuture(NO_REDIS));
         if (run.job().isEmpty()) {
-            // The advice for an unreachable node needs the job's name.
+            // The message for an unreachable node needs the job's name, so without one the run is reported as unknown.
             return relayed.recover(cause -> Future.failedFuture(MissingOutput.notHere()));
         }
         return relayed.recover(cause ->

@@ -107,7 +107,7 @@ public interface History {
      * @param indexer only this job's events; empty for all jobs
      * @param since only events that were recorded at this time or later
      * @param before only events before this position, which is the previous page's {@link Page#next}
-     * @param skips whether to include triggers that led to no run
+     * @param skips whether to include skipped and rejected triggers
      * @param runId only this run's events
      */
     record Query(

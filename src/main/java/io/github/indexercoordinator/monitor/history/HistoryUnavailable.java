@@ -1,6 +1,8 @@
 package io.github.indexercoordinator.monitor.history;
 
-/** Reports that no source of the history responded. Its cause is the failure of the last source. */
+/**
+ * Reports that no source of the history responded. Its cause is the failure of the node or Redis server that was asked.
+ */
 public final class HistoryUnavailable extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -24,8 +24,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Finds the jobs whose runs a node's previous process started and never finished. A job is omitted if the evidence is
- * missing or cannot be read. Call it from a Vert.x context.
+ * Finds the jobs whose runs a node's previous process started and never finished. The result may be incomplete, because
+ * failed reads are ignored. Call it from a Vert.x context.
  *
  * @param restartedAt when the node's current process started
  */
@@ -130,7 +130,7 @@ public record InterruptedJobs(
         return events.stream().flatMap(event -> event.as(CoordinatorEvent.LockWon.class).stream());
     }
 
-    /** Reads one at a time, because the disk's queue is short. Never fails. */
+    /** Reads the items one at a time, because the disk reader queues only a few requests. Never fails. */
     private static <T> Future<?> inTurn(Collection<T> items, Function<T, Future<?>> read) {
         Future<?> all = Future.succeededFuture();
         for (T item : items) {

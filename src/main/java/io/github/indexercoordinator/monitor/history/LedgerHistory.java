@@ -55,8 +55,9 @@ public record LedgerHistory(
     }
 
     /**
-     * Whether the ledger's last entry is a real run. A revocation erases the run's id, and a retracted lock grant
-     * carries the unsettled result of the previous run.
+     * Whether the ledger's last entry is a real run. Two cases are not. A revocation erases the run's id. An
+     * acquisition that was undone leaves the previous run's result under a new fencing token, which is above
+     * {@code settledFence}.
      */
     private static boolean describesARun(Ledger ledger) {
         RunInfo info = ledger.last().info();

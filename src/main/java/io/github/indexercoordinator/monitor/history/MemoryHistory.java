@@ -9,7 +9,10 @@ import io.vertx.core.Future;
 import java.util.List;
 import java.util.Optional;
 
-/** The recent events and output tails in a node's memory. It is never complete, because a restart empties it. */
+/**
+ * The recent events and the last output lines in a node's memory. Its pages are never marked as complete, because a
+ * restart empties the memory.
+ */
 public record MemoryHistory(String node, RecentEvents events, RunOutputs outputs) implements History {
     @Override
     public Future<Page> read(Query query) {
@@ -27,8 +30,8 @@ public record MemoryHistory(String node, RecentEvents events, RunOutputs outputs
     }
 
     /**
-     * Succeeds only if the tail still contains the first line of the output. The reasons for partial output are read
-     * before the tail, because lines may still arrive.
+     * Returns the whole output as one chunk, and fails if its first line is no longer in memory. The reasons for
+     * partial output are read first, so that output whose run ends in between is not reported as complete.
      */
     @Override
     public Future<OutputChunk> chunk(RunReference run, long offset) {

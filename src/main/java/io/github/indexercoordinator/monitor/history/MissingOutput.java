@@ -8,11 +8,11 @@ public final class MissingOutput extends Exception {
     private static final long serialVersionUID = 1L;
 
     /**
-     * Advice for an unreachable node. A replaced container never returns, but a log collector may have kept its log.
+     * Advice for an unreachable node. A replaced container never comes back, but a log collector may have kept its log.
      */
     private static final String SEARCH_LOG = ". If that node does not return, search its log for the run ID";
 
-    /** How much the source knows, from least to most. */
+    /** Why the output is missing, ordered from the least to the most informative reason. */
     public enum Kind {
         /** The source has no trace of the run. */
         NOT_HERE,

@@ -57,7 +57,8 @@ public record NodeApiHistory(Function<String, Future<JsonObject>> get) implement
         String path = runPath(run.id(), "/output", run.job());
         return get.apply(path + "&after=" + afterLine)
                 .compose(part -> part.isEmpty()
-                        // Only the request without a line number explains why the output is missing.
+                        // The response is empty, so ask again without "after": only that request explains why the
+                        // output is missing.
                         ? get.apply(path).<OutputPart>compose(late -> Future.failedFuture(MissingOutput.notHere()))
                         : Future.succeededFuture(OutputPart.read(part)))
                 .recover(cause -> Future.failedFuture(explain(run, cause, "it is not in the node's memory")));

@@ -26,7 +26,8 @@ final class PageMerger {
     }
 
     /**
-     * The time from which a majority of the servers is complete. An event may have reached only a majority of them.
+     * The time from which a majority of the servers has no gap. Fewer servers are not enough, because an event may have
+     * been written to only a majority.
      *
      * @param starts for each server that responded, the time since which it is complete
      */
@@ -38,7 +39,10 @@ final class PageMerger {
                 .findFirst();
     }
 
-    /** Adds the events that a page lacks. They prove that the page's source is incomplete up to the newest of them. */
+    /**
+     * Adds the events of {@code more} that {@code page} lacks. The result counts as complete only after the newest
+     * added event, because the page's source has evidently missed events until then.
+     */
     static History.Page extend(History.Query query, History.Page page, History.Page more) {
         Set<String> known = page.events().stream().map(EventEntry::identity).collect(Collectors.toSet());
         List<EventEntry> added = more.events().stream()

@@ -18,12 +18,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Follows a fleet without Redis by polling one node's events and the ledgers. Used on the command's event loop. */
+/**
+ * Follows the events of a fleet that has no Redis, by polling one node's history and the ledgers. Confined to the event
+ * loop of the CLI command that uses it.
+ */
 public final class PolledEvents {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     /**
-     * Allows for a node whose clock is behind. Older events are not read, because they would be mistaken for new ones
-     * if the source changes.
+     * How long before the start of polling events are still read, which allows for a node whose clock is behind. Older
+     * events are not read, because they would be mistaken for new ones if a later poll used a different source.
      */
     private static final Duration CLOCK_MARGIN = Duration.ofMinutes(10);
 
@@ -83,7 +86,8 @@ public final class PolledEvents {
     private List<PublishedEvent> unseen(List<PublishedEvent> events) {
         List<PublishedEvent> news = new ArrayList<>();
         for (PublishedEvent event : events) {
-            // The node and the ledger describe the same start or end with different details.
+            // Compares identities, not whole events, because the node and the ledger describe the same start or end
+            // with different details.
             String identity = EventEntry.atItsOwnTime(event.json()).identity();
             if (!seen.remove(identity)) {
                 news.add(event);

@@ -34,7 +34,7 @@ public final class RunHistory {
      * @param start its {@code lock-won} event, if it is known
      * @param latest its {@code released} event if there is one, otherwise its {@code lock-won}
      * @param lossCause why it lost its lock
-     * @param repeatedBy the node that took it over
+     * @param repeatedBy the node that restarted it after a takeover or handoff
      */
     public record RecordedRun(
             CoordinatorEvent.Run identity,

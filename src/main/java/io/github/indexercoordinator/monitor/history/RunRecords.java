@@ -22,7 +22,7 @@ public record RunRecords(History.Page page, Map<String, LockStatus> locks) {
         RUNNING,
         /** The run no longer holds its lock, but no end was recorded. */
         LOST,
-        /** The run no longer holds its lock, and its node cannot report the result until Redis is back. */
+        /** The run no longer holds its lock, and its result cannot be read until Redis is back. */
         UNREPORTED,
         /** No end was recorded, and the lock cannot be read. */
         UNKNOWN;
@@ -91,19 +91,21 @@ public record RunRecords(History.Page page, Map<String, LockStatus> locks) {
         boolean holds = status.holders().values().stream()
                 .flatMap(Optional::stream)
                 .anyMatch(holder -> OwnerToken.runId(holder.ownerToken()).equals(run.id()));
-        // The fencing token is the time of the lock decision, which is stored a moment later.
+        // Whether the run started after its lock was read. A fencing token is the store's time in microseconds, taken
+        // shortly before the lock is written, hence the margin of 5 s.
         boolean startedSince =
                 run.identity().fencingToken() > Math.max(status.ledger().fence(), status.clockMicros() - 5_000_000);
         if (holds || startedSince) {
             return State.RUNNING;
         }
-        // The ledger has the end of its last run only.
+        // A ledger records the end of only its job's last run. The end of an earlier run may be unreadable while Redis
+        // is down.
         return isRedisDown() && !isLastInLedger(run) ? State.UNREPORTED : State.LOST;
     }
 
     /**
-     * Whether Redis is configured but down. In a fleet without Redis, a node that knows the start of a run would also
-     * know its end.
+     * Whether Redis is configured but down. This is false if Redis is not configured: the events then come from the
+     * run's own node, so a missing end means that the run was lost.
      */
     private boolean isRedisDown() {
         return page.outage()

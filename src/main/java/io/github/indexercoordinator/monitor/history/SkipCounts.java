@@ -15,9 +15,9 @@ import java.util.function.Consumer;
  * How often jobs were skipped within one hour. Immutable.
  *
  * @param hour the start of the hour (UTC)
- * @param totals all skips of each job
+ * @param totals all skips, by job and reason
  * @param details the skips whose node is known
- * @param withoutJob further skips, which were counted after the hour had reached its limit of counters
+ * @param withoutJob further skips whose job was not recorded, because the hour had reached its limit of counters
  */
 public record SkipCounts(Instant hour, Map<Cause, Long> totals, Map<Detail, Long> details, long withoutJob) {
     /** The maximum number of details stored per hour. {@code publish.lua} has the same limit. */
@@ -37,9 +37,9 @@ public record SkipCounts(Instant hour, Map<Cause, Long> totals, Map<Detail, Long
     public record Cause(String job, String reason) {}
 
     /**
-     * The node that skipped a job.
+     * A job and skip reason, with the node that skipped the job.
      *
-     * @param holder the node that held the lock; empty if it was free or held by an external client
+     * @param holder the node that held the lock; empty if it was free, revoked or held by an external client
      */
     public record Detail(Cause cause, String node, Optional<String> holder) {}
 

@@ -10,7 +10,10 @@ import java.time.Instant;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Exports the monitor's latest result. A count that cannot be determined is NaN, never 0. */
+/**
+ * Exports the fleet's problem counts, from the latest health report, as metrics. A count that cannot be determined is
+ * NaN, never 0.
+ */
 public final class FleetMetrics {
     private final MeterRegistry registry;
     private final FleetMonitor monitor;

@@ -6,9 +6,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether an embedded node may use {@link GlobalOpenTelemetry}. The first use of that class installs a
- * permanent no-op instance, after which the application could not register its own. An application can also exclude the
- * API.
+ * Decides whether an embedded node may use {@link GlobalOpenTelemetry}. If no instance is registered yet, using that
+ * class installs a permanent no-op instance, after which the application cannot register its own. The API may also be
+ * missing from the application's class path.
  */
 public final class GlobalTelemetry {
     private static final Logger LOG = LoggerFactory.getLogger(GlobalTelemetry.class);
@@ -16,8 +16,8 @@ public final class GlobalTelemetry {
     private static final String AUTOCONFIGURE_VARIABLE = "OTEL_JAVA_GLOBAL_AUTOCONFIGURE_ENABLED";
 
     /**
-     * The Java agent and autoconfiguration both supply the instance on first use. Older agents do not support
-     * {@code isSet}.
+     * Whether the Java agent or autoconfiguration will supply the instance on first use. This is checked separately
+     * because older agents do not support {@code isSet}.
      */
     private static final boolean SUPPLIED_ON_DEMAND = hasAgent() || isAutoconfigured();
 
@@ -31,7 +31,10 @@ public final class GlobalTelemetry {
         return HAS_API;
     }
 
-    /** The agent does not supply the API, so without this warning the spans would be silently missing. */
+    /**
+     * Warns if the OpenTelemetry agent is attached but the API is not on the class path. The agent does not supply the
+     * API, so the spans would be silently missing.
+     */
     public static void warnIfAgentLacksApi() {
         if (!HAS_API && hasAgent()) {
             LOG.warn("the OpenTelemetry agent receives no spans from this node, because opentelemetry-api is not on the"
@@ -52,7 +55,8 @@ public final class GlobalTelemetry {
     }
 
     /**
-     * The application chooses the API's version. All versions without {@code isSet} have the field that is read here.
+     * Replaces {@code isSet} if the application uses an older version of the API, by reading the private field that
+     * holds the instance.
      */
     private static boolean isSetInOlderApi() {
         try {

@@ -189,8 +189,8 @@ public final class NodeMetrics implements EventPublisher, TriggerRouter.Observer
     }
 
     /**
-     * Starts timing a lease renewal in a store that was passed to {@link #registerStore}. Run the result when the renewal
-     * has succeeded or failed.
+     * Starts timing a lease renewal in a store that was passed to {@link #registerStore}. Run the result when the
+     * renewal has succeeded or failed.
      */
     public Runnable heartbeat(String store) {
         Timer.Sample sample = Timer.start(registry);
@@ -333,7 +333,10 @@ public final class NodeMetrics implements EventPublisher, TriggerRouter.Observer
             return startedAt;
         }
 
-        /** Also checks the TTL, because a lock that is left to expire produces no {@code released} event. */
+        /**
+         * Whether the run still holds its lock. Also checks the TTL, because a lock that is left to expire produces no
+         * {@code released} event.
+         */
         synchronized boolean holds() {
             return present && nanos.getAsLong() - renewed < ttl.toNanos();
         }

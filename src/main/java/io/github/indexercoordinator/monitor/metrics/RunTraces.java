@@ -145,8 +145,8 @@ public final class RunTraces implements EventPublisher, TriggerRouter.Observer {
     }
 
     /**
-     * This class must load without the OpenTelemetry API. With {@code Context.with}, the bytecode verifier would load
-     * one of the API's types.
+     * A context with this span as the parent. It avoids {@code Context.with}, which would make the bytecode verifier
+     * load a type of the OpenTelemetry API. This class must load without that API.
      */
     private static Context inside(Span parent) {
         return parent.storeInContext(Context.root());

@@ -21,10 +21,11 @@ import java.util.function.UnaryOperator;
  * @param id the same on every node that has this target; reveals no secret
  * @param name identifies the target in messages; reveals no secret
  * @param readByPeople true for mail and chat, and false for webhooks and commands
- * @param smallestBatch the number of simultaneous problems from which they share one message
- * @param transport completes within {@link #TIMEOUT}, successfully only if the target accepted the message. The result
- *     names the recipients that it rejected, if any.
- * @param mail for a mail target, which may have deferred recipients
+ * @param smallestBatch the minimum number of simultaneous problems that are combined into one message; fewer are sent
+ *     separately
+ * @param transport sends a message, and succeeds only if the target accepted it. An attempt times out after
+ *     {@link #TIMEOUT}. The result names the recipients that the target rejected, if any.
+ * @param mail present for a mail target; keeps the mails that the server has deferred
  */
 record Channel(
         String id,
@@ -35,16 +36,19 @@ record Channel(
         Optional<MailDelivery> mail) {
     static final Duration TIMEOUT = Duration.ofSeconds(15);
 
-    /** Expires before the delivery times out, so that the error can name DNS as the cause. */
+    /**
+     * The timeout for a DNS lookup. It expires before the delivery times out, so that the error can name DNS as the
+     * cause.
+     */
     static final Duration LOOKUP_TIMEOUT = TIMEOUT.minusSeconds(1);
 
     /**
-     * The smallest batch for webhooks and commands. Programs track problems individually, so they receive a batch only
-     * for a real burst.
+     * The smallest batch for webhooks and commands. Their receivers track problems individually, so only a large burst
+     * is combined into one message.
      */
     private static final int PROGRAM_BATCH = 5;
 
-    /** A channel to a program. */
+    /** Creates a channel to a webhook or a command. */
     Channel(String id, String name, int smallestBatch, Function<Notification, Future<Optional<String>>> transport) {
         this(id, name, /* readByPeople= */ false, smallestBatch, transport, Optional.empty());
     }
@@ -74,7 +78,8 @@ record Channel(
                     Optional.empty());
         }
         if (target instanceof NotifySettings.Mail mail) {
-            // Nodes may use their own relay and sender address for the same recipients.
+            // The id depends only on the recipients, because nodes may use their own relay and sender address for the
+            // same target.
             String name = "mail to " + String.join(", ", mail.to());
             MailDelivery delivery = new MailDelivery(new MailTransport(vertx, mail), InstantSource.system());
             return new Channel(
@@ -96,7 +101,10 @@ record Channel(
                         .map(Optional.empty()));
     }
 
-    /** The channel of a second or later target with the same address, such as one with a different filter. */
+    /**
+     * This channel with a distinct id, for a target that has the same address as {@code earlier} other targets, for
+     * example with a different filter.
+     */
     Channel repeated(int earlier) {
         return earlier == 0
                 ? this

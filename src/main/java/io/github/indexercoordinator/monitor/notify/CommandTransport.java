@@ -62,7 +62,7 @@ record CommandTransport(Vertx vertx, List<String> command, UnaryOperator<String>
         try (OutputStream input = process.getOutputStream()) {
             input.write((message.encode() + "\n").getBytes(UTF_8));
         } catch (IOException closed) {
-            // The program does not have to read its input. Its exit code decides.
+            // The program does not have to read its input. Only its exit code determines the result.
         }
         int exitCode = process.waitFor();
         vertx.cancelTimer(timer);

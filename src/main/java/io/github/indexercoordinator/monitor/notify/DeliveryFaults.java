@@ -12,14 +12,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The current delivery faults of one target. Each sending node passes them on to the next. Immutable. */
+/**
+ * The current delivery faults of one notification target. One elected node at a time sends to a target, and passes
+ * these faults on to the next sender. Immutable.
+ */
 record DeliveryFaults(Map<Kind, Fault> byKind) {
     static final DeliveryFaults NONE = new DeliveryFaults(Map.of());
 
     /** How long a fault must last to be notified. A shorter outage of a target only delays its messages. */
     private static final Duration NOTIFIED_AFTER = Duration.ofSeconds(45);
 
-    /** How long a bypass stays listed. The bypassed node sends nothing, so no delivery can show that it works again. */
+    /**
+     * How long a {@link Kind#BYPASSED} fault stays listed. The node that failed no longer sends, so no delivery can
+     * show that it works again.
+     */
     private static final Duration BYPASS_SHOWN = Duration.ofHours(1);
 
     enum Kind {
@@ -29,7 +35,7 @@ record DeliveryFaults(Map<Kind, Fault> byKind) {
         BYPASSED,
         /** The last mail did not reach all of its recipients. */
         REJECTED,
-        /** The server has deferred a recipient, whose mails wait on a node. */
+        /** The mail server has temporarily refused a recipient, whose mails wait on a node for a retry. */
         DEFERRED
     }
 
@@ -86,8 +92,8 @@ record DeliveryFaults(Map<Kind, Fault> byKind) {
     }
 
     /**
-     * Merges the faults into one problem per subject. The newest fault that is not quiet supplies the date and the
-     * remedy.
+     * Merges the faults into one problem per subject. The newest fault supplies the date and the remedy, but faults
+     * that cause a notification take precedence over quiet ones.
      */
     static List<Problem> merge(List<Problem> faults) {
         Map<String, Problem> bySubject = new TreeMap<>();

@@ -29,7 +29,10 @@ public record FailedRuns(
     private static final String KIND = "failed-run";
     private static final Duration KEPT = Duration.ofDays(7);
 
-    /** A message describes no more problems than this in full. */
+    /**
+     * The maximum number of runs whose details are read for one message, which describes no more problems than this in
+     * full.
+     */
     private static final int MAX_READS = MessageText.MAX_DESCRIBED;
 
     public FailedRuns {

@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 
 /**
  * Groups related problems for a mail or chat target. After a message, further messages with the same status, kind and
- * severity are held for a minute. A held message is simply an incident that has not been sent yet, so it is stored like
- * any other. Not thread-safe.
+ * severity are held for a minute. There is no separate queue: a held message is an {@link Incident} that has not been
+ * sent yet, and is stored like any other. Not thread-safe.
  */
 final class Grouping {
     private static final Duration INTERVAL = Duration.ofMinutes(1);
@@ -40,7 +40,10 @@ final class Grouping {
         }
     }
 
-    /** Marks the incidents whose "opened" message must wait, so that a later sender also knows that they were held. */
+    /**
+     * Marks the incidents whose "opened" message must wait, so that a node that takes over sending also knows that they
+     * were held.
+     */
     void markHeld(Incidents incidents, Instant now) {
         for (Incident incident : incidents.all()) {
             collectingUntil(Status.OPENED, incident, now).ifPresent(incident::holdUntil);
@@ -96,8 +99,8 @@ final class Grouping {
     }
 
     /**
-     * Whether a store's "resolved" should wait, for up to a minute, for another store. Stores that failed together
-     * rarely recover in the same second.
+     * Whether a store's "resolved" message should wait, for up to a minute, for another store to recover. Stores that
+     * failed together rarely recover in the same second.
      */
     private static boolean waitsForOtherStore(Incident outage, Incidents all, Instant now) {
         if (isResolvedDue(outage, now.minus(INTERVAL))) {

@@ -65,8 +65,8 @@ record HttpPost(Vertx vertx, Proxies proxies, UnaryOperator<String> mask) {
                 vertx.createHttpClient(new HttpClientOptions().setTrustOptions(TrustedCertificates.standard()));
         return Future.succeededFuture(options)
                 .compose(this::route)
-                // Only the client's own future calls back on the client's thread. On another thread, a short reply
-                // could end before it is read.
+                // The whole exchange is chained on the client's own future, because only that future calls back on the
+                // client's thread. On another thread, a short reply could end before it is read.
                 .compose(routed -> client.request(routed)
                         .compose(request -> request.send(body.toBuffer())
                                 .compose(response -> startOfBody(response)

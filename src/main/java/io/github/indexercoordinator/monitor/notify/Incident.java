@@ -16,7 +16,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The notification state of one problem for one target: what has been sent, and which message is due. Not thread-safe.
+ * The notification state of one problem for one target: what has been sent, and which message ("opened", a reminder or
+ * "resolved") is due. One elected node at a time, the <em>sender</em>, sends to a target. A problem <em>flaps</em> if
+ * it returns soon after it was reported as resolved. Not thread-safe.
  */
 final class Incident {
     /** Problems that appear within this time are sent together. */
@@ -31,8 +33,8 @@ final class Incident {
     private static final Duration SENT_AFTER_END = Duration.ofHours(24);
 
     /**
-     * How long a problem must be absent to count as resolved, unless it flaps. This is also the longest time until such
-     * a problem's message is due.
+     * How long a problem that has not flapped must be absent to count as resolved. It is longer than
+     * {@link #BATCH_WINDOW}, so looking this far ahead also finds pending "opened" messages.
      */
     static final Duration SETTLING_TIME = Duration.ofSeconds(5);
 
@@ -40,18 +42,26 @@ final class Incident {
     private static final List<Duration> RESOLVE_DELAYS =
             List.of(SETTLING_TIME, Duration.ofMinutes(1), Duration.ofMinutes(30));
 
-    /** A severity that keeps changing is announced at most this often. */
+    /**
+     * How long after the last message a drop in severity is ignored, so that a severity that keeps changing is
+     * announced at most this often.
+     */
     private static final Duration SEVERITY_MEMORY = Duration.ofMinutes(30);
 
     enum Phase {
         /** The target has not received "opened" yet. */
         NEW,
         OPEN,
-        /** The target has received "resolved". The incident is kept only to detect flapping. */
+        /**
+         * The target has received "resolved", or the incident ended without a message. It is kept to detect flapping.
+         */
         CLOSED
     }
 
-    /** The state that a new sender needs. The problem's text is omitted, because it changes often. */
+    /**
+     * The state that a new sender needs, and whose change must therefore be stored. The problem's text is omitted,
+     * because it changes often.
+     */
     record Progress(
             Phase phase,
             Instant phaseAt,
@@ -104,14 +114,17 @@ final class Incident {
         return problem.is(ProblemKind.STORE_DOWN) ? Duration.ZERO : BATCH_WINDOW;
     }
 
-    /** Creates the incident for an event, which is sent even if its problem clears immediately. */
+    /**
+     * Creates the incident for a one-time event, such as a failed deployment. It is sent even if its problem clears
+     * immediately.
+     */
     static Incident occurred(Problem event, Instant now) {
         return new Incident(event, now.minus(BATCH_WINDOW), now.plus(BATCH_WINDOW));
     }
 
     /**
-     * Returns the incident for a later event with the same key. Unexpected output can recur on every other run, so it
-     * gets the same flap damping as a failure.
+     * Returns the incident for a later event with the same key. Unexpected output can recur on every other run, so its
+     * recurrences count as flaps, which delay "resolved" as they do for failures.
      */
     Incident recurred(Problem event, Instant now) {
         Incident next = occurred(event, now);
@@ -156,8 +169,8 @@ final class Incident {
     }
 
     /**
-     * Whether this incident's messages make those of {@code own}, a node's local incident for the same problem,
-     * unnecessary.
+     * Whether this incident of the fleet makes it unnecessary to send {@code own}, which a node kept locally for the
+     * same problem during a store outage.
      */
     boolean covers(Incident own) {
         return switch (phase) {
@@ -167,7 +180,10 @@ final class Incident {
         };
     }
 
-    /** Whether this incident started, or had a message sent, after the start of the given unsent outage. */
+    /**
+     * Whether this incident started, or had a message sent, after the given outage began. An outage's incident is
+     * created about {@link OutageDelay#LASTING} after the outage begins.
+     */
     boolean hasChangedDuring(Incident outage) {
         return phaseAt.isAfter(outage.phaseAt.minus(OutageDelay.LASTING));
     }
@@ -181,7 +197,7 @@ final class Incident {
         return phase == Phase.CLOSED;
     }
 
-    /** Whether the target has yet to receive a message. */
+    /** Whether the target still has to receive a message: "opened", or eventually "resolved". */
     boolean isPending() {
         return wasSent() || (phase == Phase.NEW && !muted);
     }
@@ -223,7 +239,8 @@ final class Incident {
         }
         ending = Optional.empty();
         muted = current.isSilenced() || (!wanted && phase == Phase.OPEN);
-        // A problem of these kinds represents all such faults on a node, and has the date of the newest.
+        // One problem of these kinds represents all delivery faults, or all crashes, of a node. It has the date of the
+        // newest, so a later date means a new fault to announce.
         boolean hasNewFault = wanted
                 && (current.is(ProblemKind.NOTIFY_FAILED) || current.is(ProblemKind.NODE_CRASHED))
                 && isOlderThan(current);
@@ -264,13 +281,13 @@ final class Incident {
                 /* unannounced= */ phase == Phase.NEW));
         if (phase == Phase.NEW
                 && (muted || isTentative(now) || now.isAfter(ending.get().at().plus(SENT_AFTER_END)))) {
-            // Keep the count of earlier flaps. Without any, the incident is forgotten, because the target never knew of
-            // it.
+            // The incident is closed without a message. It is remembered only if it has flapped before, to keep that
+            // count.
             enter(Phase.CLOSED, flaps > 0 ? now : Instant.EPOCH);
         }
     }
 
-    /** Withdraws a resolution that has not been sent, because its evidence is gone. */
+    /** Cancels an unsent "resolved" message, because the evidence that the problem has ended is gone. */
     void uncertain() {
         if (phase != Phase.CLOSED) {
             ending = Optional.empty();
@@ -283,7 +300,8 @@ final class Incident {
     }
 
     /**
-     * Withholds "resolved" for a problem that a different problem has replaced, unless an operator has cancelled it.
+     * Withholds "resolved" if a different problem has replaced this one, unless an operator has cancelled the run.
+     * Closes the incident without a message once the target knows of the new problem.
      */
     void withholdIfReplaced(boolean successorAnnounced, Instant now) {
         if (phase == Phase.OPEN
@@ -353,7 +371,11 @@ final class Incident {
                 .isPresent();
     }
 
-    /** @param sent the problem as the message described it; it may have changed during the delivery */
+    /**
+     * Records that the target has received a message.
+     *
+     * @param sent the problem as the message described it; it may have changed during the delivery
+     */
     void delivered(Notification.Status status, Problem sent, Instant now) {
         enter(status == Notification.Status.RESOLVED ? Phase.CLOSED : Phase.OPEN, now);
         announced = Optional.of(sent.severity());
@@ -391,7 +413,10 @@ final class Incident {
                 .put("heldUntil", heldUntil.map(Instant::toString).orElse(null));
     }
 
-    /** Reads a stored incident; empty if it is malformed. The new sender checks for itself whether it has cleared. */
+    /**
+     * Reads a stored incident; empty if it is malformed. The end of a problem is not stored, because the node that
+     * takes over sending detects it again.
+     */
     static Optional<Incident> fromJson(JsonObject json) {
         if (!(json.getValue("problem") instanceof JsonObject stored
                 && json.getValue("phaseAt") instanceof Number millis

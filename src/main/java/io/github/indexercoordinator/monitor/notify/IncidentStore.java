@@ -13,7 +13,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Keeps one target's incidents in the lock stores, so that a different sender can continue. Call one method at a time.
+ * Keeps one notification target's incidents in the lock stores, so that a different node can take over sending to it.
+ * Call one method at a time.
  */
 final class IncidentStore {
     private static final Duration TTL = Duration.ofDays(30);
@@ -41,7 +42,10 @@ final class IncidentStore {
         records.declareLongestTtl(kind, TTL);
     }
 
-    /** The fleet's incidents while this node is the sender. */
+    /**
+     * The in-memory copy of the stored incidents. It is current only while this node is the one that sends to the
+     * target.
+     */
     Incidents incidents() {
         return incidents;
     }

@@ -33,7 +33,10 @@ final class Incidents {
                 incident.problem().key(), incident, (known, read) -> known.supersedes(read) ? known : read));
     }
 
-    /** Adds an incident that a node has kept locally, unless the known incident already covers it. */
+    /**
+     * Adds an incident that this node kept locally during a store outage, unless the known incident for the same
+     * problem makes it unnecessary.
+     */
     void adopt(Incident own) {
         byKey.merge(own.problem().key(), own, (known, added) -> known.covers(added) ? known : added);
     }
@@ -46,7 +49,10 @@ final class Incidents {
         byKey.clear();
     }
 
-    /** Opens the problems that the target wants, and clears the incidents that the report proves to be over. */
+    /**
+     * Opens or updates incidents for the problems that {@code wanted} selects, and ends the incidents whose problem the
+     * report shows to be over.
+     */
     void observe(HealthReport report, Predicate<Problem> wanted, Instant now) {
         byKey.forEach((key, incident) -> {
             Resolution resolution =
@@ -74,7 +80,7 @@ final class Incidents {
         });
     }
 
-    /** Applies silences, by subject, that the last report may not have known. */
+    /** Applies silences, by subject, that may be newer than the last report. */
     void silence(Map<String, Silence> silences) {
         byKey.forEach((key, incident) ->
                 Optional.ofNullable(silences.get(key.subject())).ifPresent(incident::silence));
@@ -108,9 +114,9 @@ final class Incidents {
     }
 
     /**
-     * Withholds "resolved" for problems that a different problem has replaced, because readers would mistake it for a
-     * recovery. Such a problem is closed without a message once the target knows of its successor. Until then it stays
-     * open, so that the target still receives the recovery if the successor is never sent.
+     * Withholds "resolved" for problems that a different problem has replaced, because recipients would mistake it for
+     * a recovery. The old problem is closed without a message once the target knows of the new one. Until then it stays
+     * open, so that the target still receives the recovery if the new problem is never sent.
      */
     void withholdReplaced(Instant now) {
         Set<String> announced = byKey.values().stream()

@@ -11,16 +11,18 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The store outages that one node keeps in memory until the fleet's stored incidents account for them.
+ * The store outages that one node keeps in memory, for one notification target, until the fleet's stored incidents
+ * include them.
  *
- * <p>Without a quorum of stores no sender can be elected, so the last sender reports the outage. The other nodes
- * (followers) cannot tell whether that sender is alive. Each keeps its own incident, sends it if the outage continues,
- * and checks afterwards that the fleet has it. Not thread-safe.
+ * <p>Normally one elected node, the <em>sender</em>, notifies a target. Without a quorum of stores no sender can be
+ * elected, so the last sender reports the outage. The other nodes (<em>followers</em>) cannot tell whether that sender
+ * is alive. Each keeps its own incident, sends it if the outage continues, and checks afterwards that the stored
+ * incidents include it. Not thread-safe.
  */
 final class LocalOutages {
     /**
-     * How long a follower leaves an outage to the last sender. An outage of up to 90 s thus has only one sender, and a
-     * longer one can still be detected and delivered within two minutes.
+     * How long a follower waits for the last sender to report an outage. An outage of up to 90 s is thus reported by
+     * only one node, and a longer one can still be detected and delivered within two minutes.
      */
     private static final Duration FOLLOWER_WAIT = Duration.ofSeconds(100);
 
@@ -28,8 +30,8 @@ final class LocalOutages {
     static final Duration SENDER_RETURN_TIME = Duration.ofSeconds(15);
 
     /**
-     * How long a follower waits before it considers an outage abandoned. Includes time for an election, in case the
-     * last sender does not return.
+     * How long after the quorum returns a follower concludes that no sender will report an outage. Includes time for an
+     * election, in case the last sender does not return.
      */
     private static final Duration TAKEOVER_WAIT = SENDER_RETURN_TIME.plusSeconds(10);
 
@@ -40,7 +42,9 @@ final class LocalOutages {
     private final OutageDelay delay;
     private final Problem.Key ownAbsence;
 
-    /** The start of the outage that this node leaves to the sender. A brief return of the quorum does not reset it. */
+    /**
+     * When this node began to wait for the sender to report the outage. A brief return of the quorum does not reset it.
+     */
     private Optional<Instant> waitingSince = Optional.empty();
 
     private Instant quorumLostAt = Instant.EPOCH;
@@ -58,7 +62,8 @@ final class LocalOutages {
 
     void observeAsSender(HealthReport report, Predicate<Problem> wanted, Instant now) {
         if (report.quorumLost()) {
-            // The fleet's incidents show what the target already knows, and whether the store flaps.
+            // The stored incidents show what the target already knows, and whether the store has been failing
+            // repeatedly.
             incidents.restore(fleet.incidents().all().stream()
                     .filter(incident -> concernsOutage(incident.problem()))
                     .toList());
@@ -70,7 +75,8 @@ final class LocalOutages {
         if (report.quorumLost()) {
             quorumLostAt = now;
             if (waitingSince.isEmpty()) {
-                // One store may have failed a little earlier, and the sender may have died with it.
+                // The wait counts from the first store's failure, which may be a little earlier, because the sender may
+                // have died with that store.
                 waitingSince = Optional.of(delay.firstStartAfter(now.minus(OutageDelay.LONGEST_DELAY))
                         .orElse(now));
             }
@@ -79,8 +85,8 @@ final class LocalOutages {
     }
 
     /**
-     * Includes {@code restart-required}: after Magento's database has moved, the old store may never return, and only a
-     * restart ends the outage.
+     * Whether a problem belongs to a store outage. This includes {@code restart-required}: after Magento's database has
+     * moved, the old store may never return, and only a restart ends the outage.
      */
     private static boolean concernsOutage(Problem problem) {
         return problem.is(ProblemKind.STORE_DOWN) || problem.is(ProblemKind.RESTART_REQUIRED);
@@ -93,12 +99,12 @@ final class LocalOutages {
         return concernsOutage(problem) && report.quorumLost() && listsOutage(report);
     }
 
-    /** Whether the report has an outage that is not quiet. */
+    /** Whether the report has a store outage that should be notified, and not only displayed. */
     static boolean listsOutage(HealthReport report) {
         return report.problems().stream().anyMatch(problem -> problem.is(ProblemKind.STORE_DOWN) && !problem.quiet());
     }
 
-    /** Whether a follower without a quorum has left the outage to the sender for long enough. */
+    /** Whether a follower without a quorum has waited long enough to report the outage itself. */
     boolean hasWaitedForSender(Instant now) {
         return waitingSince
                 .filter(since -> !now.isBefore(since.plus(FOLLOWER_WAIT)))
@@ -163,7 +169,8 @@ final class LocalOutages {
             if (own.wasSent()) {
                 return Future.succeededFuture(false);
             }
-            // If only this node was disconnected, the sender has reported it as gone.
+            // If only this node was disconnected, the sender has reported the node as gone, which makes a message about
+            // the outage unnecessary.
             return fleet.read(ownAbsence)
                     .map(absence ->
                             absence.filter(gone -> gone.hasChangedDuring(own)).isPresent());
@@ -175,7 +182,7 @@ final class LocalOutages {
         if (quorumLostAt.isAfter(limit)) {
             return false;
         }
-        // An unsent outage that is still going on is not abandoned, because the sender detects it too.
+        // An unsent outage that is still in progress needs no action here, because the sender detects it too.
         return own.wasSent()
                 || own.ending().filter(end -> end.at().isBefore(limit)).isPresent();
     }

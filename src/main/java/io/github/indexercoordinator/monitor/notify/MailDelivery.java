@@ -18,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends mail to a target's recipients, and retries it for those that the server has deferred, as greylisting does. The
- * others receive each mail once and without delay. The waiting mails are kept in memory. Not thread-safe.
+ * Sends mail to a target's recipients, and retries it for those that the server has deferred, for example by
+ * greylisting. The others receive each mail once and without delay. The waiting mails are kept in memory. Not
+ * thread-safe.
  */
 final class MailDelivery {
     private static final Logger LOG = LoggerFactory.getLogger(MailDelivery.class);
@@ -66,7 +67,8 @@ final class MailDelivery {
      */
     Future<Optional<String>> send(Mail mail) {
         List<String> all = transport.target().to();
-        // A recipient must not get "resolved" before the "opened" that is still waiting.
+        // A new mail queues behind a recipient's waiting mails, so that "resolved" does not arrive before "opened". If
+        // every recipient has waiting mails, it is still attempted at once.
         List<String> ready =
                 all.stream().filter(to -> !backlogs.containsKey(to)).toList();
         List<String> recipients = ready.isEmpty() ? all : ready;

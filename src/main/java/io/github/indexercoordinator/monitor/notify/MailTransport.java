@@ -68,7 +68,8 @@ record MailTransport(Vertx vertx, NotifySettings.Mail target) {
                 .timeout(Channel.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .recover(cause -> Future.failedFuture(MailErrors.explain(target, cause)))
                 .compose(result -> {
-                    // The client does not report the reply for each recipient, so each is tried alone.
+                    // The client does not report why a recipient was refused, so each refused recipient is tried again
+                    // alone.
                     List<Future<Optional<Refusal>>> others = recipients.stream()
                             .filter(to -> !result.getRecipients().contains(new EmailAddress(to).getEmail()))
                             .map(to -> sendToOne(mail, to, FOLLOW_UP_TIMEOUT))
@@ -102,9 +103,9 @@ record MailTransport(Vertx vertx, NotifySettings.Mail target) {
     }
 
     /**
-     * Quotes the sender's name if necessary. The client copies a sender with an ASCII name unchanged, so
-     * {@code Shop, Inc. <cron@example.com>} would become two addresses. It writes all other names, including those of
-     * recipients, as comments.
+     * Quotes the sender's display name if necessary. The mail client copies a sender with an ASCII name unchanged, so
+     * {@code Shop, Inc. <cron@example.com>} would become two addresses. Other names, including those of recipients,
+     * need no quotes, because the client writes them in parentheses.
      */
     private static String withQuotedName(String mailbox) {
         EmailAddress address = new EmailAddress(mailbox);
@@ -115,7 +116,10 @@ record MailTransport(Vertx vertx, NotifySettings.Mail target) {
         return '"' + name.replace("\\", "\\\\").replace("\"", "\\\"") + "\" <" + address.getEmail() + ">";
     }
 
-    /** The first attempt allows no rejected recipient, because only then does the client report the server's reason. */
+    /**
+     * Sends the mail. The first attempt fails if any recipient is rejected, because only then does the client report
+     * the server's reason. A second attempt then delivers to the accepted recipients.
+     */
     private Future<MailResult> deliver(MailMessage mail) {
         return readSettings()
                 .compose(settings -> attempt(mail, settings)

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 /**
  * Renders a notification for each kind of target.
  *
- * @param node the sender
+ * @param node the node that sends the notification
  * @param dashboard the dashboard's public URL, or empty
  * @param jobs the description of each job, which may be empty, by its name
  */
@@ -75,7 +75,10 @@ record MessageText(String node, String dashboard, Map<String, String> jobs, Next
         return signed(paragraphs);
     }
 
-    /** Slack reads angle brackets as links and mentions even where formatting is off. */
+    /**
+     * The body for a Slack webhook. Angle brackets are escaped, because Slack reads them as links and mentions even
+     * where formatting is off.
+     */
     JsonObject forSlack(Notification message) {
         String text = forChat(
                 message,

@@ -15,10 +15,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Rewrites a problem's remedy so that its commands work when pasted into a login shell, whose user cannot control the
- * service. A remedy must therefore use the program's name only in commands.
+ * Rewrites a problem's remedy so that its commands work when pasted into an ordinary user's shell, by adding
+ * {@code sudo} and the configuration file where needed. It treats {@code indexer-coordinator} followed by a lowercase
+ * word as a command, so a remedy must not use that name in its prose.
  *
- * @param user the user who can read the configuration; empty if the message's reader can do so as a member of the
+ * @param user the user who can read the configuration; empty if the message's recipient can do so as a member of the
  *     operators' group
  * @param file the node's configuration file
  * @param inContainer whether the node runs in a container, which has neither sudo nor systemd

@@ -45,11 +45,15 @@ record Notification(Status status, List<Item> items) {
     /**
      * How a problem has ended.
      *
-     * @param at when the sender first saw that it had ended
+     * @param at when the sending node first detected that it had ended
+     * @param cancelledBy the operator who ended it by cancelling a run
      * @param unannounced whether the target has received no "opened" for the problem
      */
     record Ending(Instant at, Resolution resolution, Optional<String> cancelledBy, boolean unannounced) {
-        /** One word for mail and chat messages. Programs receive the resolution. */
+        /**
+         * One word for message text and titles. JSON has the {@code resolution} instead, which does not show a
+         * cancellation.
+         */
         String label() {
             return cancelledBy.isPresent() ? "cancelled" : resolution.label();
         }

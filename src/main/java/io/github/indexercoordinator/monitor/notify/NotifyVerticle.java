@@ -104,7 +104,10 @@ public final class NotifyVerticle extends VerticleBase {
         }
     }
 
-    /** A delivery fault also ends when its target is removed, which is no recovery. */
+    /**
+     * Why a problem has ended. A delivery fault also ends when its target is removed, which must not be reported as a
+     * recovery.
+     */
     private Resolution resolution(Problem ended, HealthReport report) {
         boolean removed = ended.is(ProblemKind.NOTIFY_FAILED)
                 && ended.since().filter(faultyTargetRemovedAt::isAfter).isPresent();

@@ -11,22 +11,28 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides which store outages deserve a message: those that persist, recur or split the fleet. Every node tracks the
- * outages, because it can become the sender at any time. Not thread-safe.
+ * Decides which lock store outages are notified: those that persist, recur or split the fleet. Every node tracks the
+ * outages, because it can be elected to send notifications at any time. Not thread-safe.
  */
 final class OutageDelay {
-    /** How long an outage must last to deserve a message. Running jobs and waiting slots survive a shorter outage. */
+    /**
+     * How long an outage must last to be notified. Running jobs and waiting schedule slots survive a shorter outage.
+     */
     static final Duration LASTING = Duration.ofSeconds(30);
 
     /**
-     * The maximum age up to which an outage waits for an outage of a different store, so that one message names both.
+     * The longest time, from an outage's start, for which its message waits for another store's outage, so that one
+     * message names both.
      */
     static final Duration LONGEST_DELAY = LASTING.plusSeconds(10);
 
     private static final int REPEATED_COUNT = 3;
     private static final Duration REPEATED_WITHIN = Duration.ofMinutes(10);
 
-    /** After a total outage, the nodes reach the stores in different orders, which briefly looks like a split. */
+    /**
+     * How long a split is ignored after a total outage. The nodes reconnect to the stores in different orders, which
+     * briefly looks like a split.
+     */
     private static final Duration RECONNECT_TIME = Duration.ofSeconds(10);
 
     /** The current and the recent outages, the newest first. */
@@ -34,7 +40,7 @@ final class OutageDelay {
 
     private Instant quorumLostAt = Instant.EPOCH;
 
-    /** Returns the report, with outages marked as quiet if they do not deserve a message yet. */
+    /** Returns the report, with outages marked as quiet (only displayed) if they should not be notified yet. */
     HealthReport apply(HealthReport report, Instant now) {
         if (report.quorumLost()) {
             quorumLostAt = now;
@@ -75,7 +81,8 @@ final class OutageDelay {
         List<Outage> earlier = outages.stream()
                 .filter(known -> known.problem.key().equals(problem.key()))
                 .toList();
-        // The late heartbeat of a different node can list an outage again.
+        // An outage that has ended can be listed again by another node's outdated heartbeat. That does not count as a
+        // new outage.
         Outage outage = earlier.stream()
                 .findFirst()
                 .filter(last -> !last.ended || start.isBefore(last.seenAt))
@@ -124,8 +131,8 @@ final class OutageDelay {
     }
 
     /**
-     * Whether to hold an outage's message for another store's recent outage. An outage already released for sending
-     * waits too, because the other store's short outage temporarily raises its severity.
+     * Whether to hold an outage's message because another store's outage is still too short to notify. An outage that
+     * was already cleared for sending waits too, because the other outage temporarily raises its severity.
      */
     private boolean waitsForOtherStore(Outage outage) {
         if (!outage.released && outage.hasLasted(LONGEST_DELAY)) {

@@ -63,7 +63,7 @@ public final class PingVerticle extends VerticleBase implements EventPublisher, 
                 && !released.outcome().deferred()) {
             ended(released.indexerId(), released.succeeded());
         } else if (event instanceof CoordinatorEvent.Skipped skipped && skipped.reason() == SkipReason.GIVEN_UP) {
-            ping(skipped.indexerId(), "/fail"); // The run's own node has died.
+            ping(skipped.indexerId(), "/fail"); // The run's own node may have died, and cannot send this ping.
         }
     }
 

@@ -13,22 +13,28 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Elects the one node that sends to a target. A sender that cannot deliver offers its role, but keeps it until a
- * different node takes it, so that problems are observed without a gap. Two senders at once only cause a duplicate
- * message, so the election needs no fencing. An outdated sender offers its role in the same way, but only to the nodes
- * that it names. Call one method at a time.
+ * Elects the <em>sender</em>: the one node that sends notifications to a target. Two senders at once only cause a
+ * duplicate message, so the election needs no fencing. Call one method at a time.
+ *
+ * <p>A sender that cannot deliver <em>offers</em> its role to the other nodes. It keeps the role until one of them
+ * takes it, so that problems are tracked without a gap. A sender with an outdated configuration offers its role in the
+ * same way, but only to the newer nodes that it names.
  */
 final class SenderElection {
     private static final String KIND = "notify-sender";
     /**
-     * A field of the sender's record. Releases before 1.2 lack it, and do not notify runs that an outage has dropped.
+     * A field that identifies a sender of release 1.2 or later. Earlier senders do not notify the runs that were missed
+     * in a store outage.
      */
     private static final String NOTIFIES_MISSED_RUNS = "notifiesMissedRuns";
 
     private static final Duration TTL = Duration.ofSeconds(30);
     private static final Duration RENEWAL_AGE = TTL.dividedBy(3);
 
-    /** Long enough for the other nodes to see that the sender has left. Earlier releases wait until it expires. */
+    /**
+     * The TTL of a resigned sender's record, long enough for the other nodes to read it. Nodes of earlier releases take
+     * over only once it has expired.
+     */
     private static final Duration TTL_AFTER_RESIGNING = Duration.ofSeconds(6);
 
     private final SharedRecords records;
@@ -85,7 +91,7 @@ final class SenderElection {
         });
     }
 
-    /** Leaves a vacant role to the last sender until this time. */
+    /** Keeps this node from claiming a vacant role until this time, so that the last sender can reclaim it. */
     void awaitLastSender(Instant until) {
         if (until.isAfter(otherExpiresAt)) {
             otherExpiresAt = until;

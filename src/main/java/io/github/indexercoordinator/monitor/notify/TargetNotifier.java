@@ -25,8 +25,9 @@ import org.slf4j.event.Level;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * Sends the notifications for one target. Each target has its own instance, so a slow target delays no other. Not
- * thread-safe.
+ * Sends the notifications for one target. Each target has its own instance on every node, so a slow target delays no
+ * other. The nodes elect one <em>sender</em> per target; the others are <em>followers</em>. An {@link Incident} records
+ * what the target has received about one problem. Not thread-safe.
  */
 final class TargetNotifier {
     private static final Logger LOG = LoggerFactory.getLogger(TargetNotifier.class);
@@ -66,7 +67,7 @@ final class TargetNotifier {
     private boolean quorumLost;
     private List<String> nextSenders = List.of();
 
-    /** The problems of removed jobs that this draining node has last added to the incidents. */
+    /** The problems that this draining node last sent for jobs that the newer nodes no longer have. */
     private Set<RunProblem> ownProblems = Set.of();
 
     /** The stores that were down in the last report although others were up. */
@@ -132,14 +133,17 @@ final class TargetNotifier {
     }
 
     /**
-     * A sender of an older release relies on each node to report its own outage, and with it the runs that it may have
-     * dropped.
+     * Whether this follower reports a store outage without waiting. A sender before release 1.2 does not notify the
+     * runs missed in an outage, and relies on each node to report its own outage.
      */
     private boolean reportsOutageAtOnce() {
         return quorumLost && !sender && election.followsOlderSender();
     }
 
-    /** Only the last sender knows what it has sent, so it should keep its role. */
+    /**
+     * Arranges an election for when the quorum returns. The last sender gets time to reclaim its role, because only it
+     * knows what it has sent during the outage.
+     */
     private void prepareElectionAfterOutage(HealthReport report, Instant now) {
         electedAt = Instant.EPOCH;
         if (!sender && LocalOutages.listsOutage(report)) {
@@ -177,8 +181,8 @@ final class TargetNotifier {
     }
 
     /**
-     * Reloads the incidents when a store returns. The other side of a split had its own sender, whose incidents this
-     * node must continue.
+     * Reloads the incidents when a store returns. In a split, the nodes that used only that store had their own sender,
+     * whose incidents this node must continue.
      */
     private void reloadIfStoreReturned(HealthReport report) {
         List<String> down = report.problems().stream()
@@ -192,7 +196,10 @@ final class TargetNotifier {
         missingStores = report.quorumLost() ? List.of() : down;
     }
 
-    /** A successor cannot evaluate a job that it lacks, so the draining node sends the result of its own run. */
+    /**
+     * Sends a draining node's last results for jobs that the newer nodes no longer have, and so cannot evaluate. The
+     * node takes the sender's role to do so.
+     */
     private Future<Void> sendForRemovedJobs(HealthReport report, Predicate<Problem> wanted) {
         Predicate<String> jobs = report.succession()::isLastRunOfRemoved;
         Set<RunProblem> current = Stream.concat(report.problems().stream(), report.occurrences().stream())
@@ -222,7 +229,10 @@ final class TargetNotifier {
         return sendAtOnce(problem -> jobs.test(problem.subject()));
     }
 
-    /** The incidents are stored first, so that the next sender repeats a delivery that does not finish here. */
+    /**
+     * Sends the selected problems without the usual delays. The incidents are stored first, so that the next sender
+     * repeats a delivery that does not finish here.
+     */
     private Future<Void> sendAtOnce(Predicate<Problem> selected) {
         Instant now = clock.instant();
         Instant settled = now.plus(Incident.SETTLING_TIME);
@@ -244,8 +254,8 @@ final class TargetNotifier {
             electedAt = Instant.EPOCH;
         }
         if (next(store.incidents(), remind).isPresent()) {
-            // Only one node may make the attempt, so an offer is withdrawn and the election is held again. After a
-            // network split, each side still has its own sender.
+            // A message is due, and only one node should send it. This node therefore withdraws any offer of its role,
+            // and holds the election again. During a split, each side still has its own sender.
             setOffering(false);
             nextSenders = List.of();
         }
@@ -261,7 +271,10 @@ final class TargetNotifier {
         });
     }
 
-    /** A follower takes the role if it alone knows of an outage, because only the sender may change the incidents. */
+    /**
+     * Moves this node's local outage incidents into the stored incidents. Only the sender may change those, so a
+     * follower takes the role if no sender will report an outage that it knows of.
+     */
     private Future<Void> shareOutages() {
         if (sender) {
             outages.moveToFleet();
@@ -423,7 +436,10 @@ final class TargetNotifier {
                 .toList();
     }
 
-    /** Sends the results of a replaced node's last runs, because its successor may lack their jobs or this target. */
+    /**
+     * Sends the results of a stopping node's last runs, because the newer nodes that replace it may lack those jobs or
+     * this target.
+     */
     Future<Void> sendLastResults(HealthReport latest, Predicate<Problem> wanted) {
         HealthReport report = outageDelay.apply(latest, clock.instant());
         return cycle.transform(finished -> sendForRemovedJobs(report, wanted))

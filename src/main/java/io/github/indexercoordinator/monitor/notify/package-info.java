@@ -1,7 +1,7 @@
 /**
  * Reports changes in the fleet's problems to webhooks, Slack, mail and commands. {@code Incident} decides when a
- * message is due, {@code OutageDelay} and {@code Grouping} hold some back, {@code TargetNotifier} sends it once per
- * fleet, and {@code Channel} lists the kinds of target.
+ * message is due, and {@code OutageDelay} and {@code Grouping} delay some messages. {@code TargetNotifier} sends them
+ * from one elected node, through a {@code Channel} for each target.
  */
 @NullMarked
 package io.github.indexercoordinator.monitor.notify;

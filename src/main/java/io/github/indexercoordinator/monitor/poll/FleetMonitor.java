@@ -38,8 +38,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Evaluates the fleet's health on a node, every few seconds and soon after events that can change it. Deploy it as a
- * worker verticle with its own thread, so that it never delays a lease heartbeat. The public methods are thread-safe.
+ * Evaluates the fleet's health on a node in <em>rounds</em>: every few seconds, and soon after events that can change
+ * it. Deploy it as a worker verticle with its own thread, so that it never delays a lease heartbeat. The public methods
+ * are thread-safe.
  */
 public final class FleetMonitor extends VerticleBase implements HealthFeed, EventPublisher {
     private static final Logger LOG = LoggerFactory.getLogger(FleetMonitor.class);
@@ -114,7 +115,10 @@ public final class FleetMonitor extends VerticleBase implements HealthFeed, Even
         return latest.map(Evaluation::report);
     }
 
-    /** The record that this node's first heartbeat replaces. Completes once a store responds. */
+    /**
+     * The record that an earlier process left under this node's name, and that this node's first heartbeat replaces.
+     * Completes once a store responds.
+     */
     public CompletionStage<Optional<LastRecord>> predecessor() {
         return poller.predecessor();
     }
@@ -162,7 +166,10 @@ public final class FleetMonitor extends VerticleBase implements HealthFeed, Even
                 .copy();
     }
 
-    /** Starts the next round without the usual pause. Only for rare changes, such as the start of a drain. */
+    /**
+     * Starts the next round without the usual minimum pause. Use it only for rare changes, such as the start of a
+     * drain.
+     */
     public void wakeNow() {
         onContext(() -> {
             skipsPause = true;
@@ -254,7 +261,8 @@ public final class FleetMonitor extends VerticleBase implements HealthFeed, Even
     }
 
     /**
-     * Records that a call of {@code exec --slot} found the stores down, unless a run is known to have covered its slot.
+     * Records a missed run because a call of {@code exec --slot} found the stores down, unless the job is known to have
+     * started since the slot began.
      *
      * @param waited how long ago the call was made
      */
@@ -264,7 +272,8 @@ public final class FleetMonitor extends VerticleBase implements HealthFeed, Even
                     .flatMap(fleet -> fleet.jobs().stream())
                     .anyMatch(known ->
                             known.name().equals(job) && known.runs().startedAtMillis() >= slotStart.toEpochMilli());
-            // A run that a different server has started earlier in the call's minute covers the call too.
+            // The missed run is dated at the start of the call's minute, so that a run that another server started
+            // earlier in that minute makes up for it.
             Instant minute = snapshot()
                     .map(fleet -> fleet.at().minus(waited).truncatedTo(ChronoUnit.MINUTES))
                     .orElse(slotStart);

@@ -36,8 +36,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One round of a node's monitoring: publish the heartbeat, then read what may have changed. Confined to the monitor's
- * context, except where noted. Rounds must not overlap.
+ * Performs the rounds of a node's monitoring. A round publishes the node's heartbeat, and then reads the fleet state
+ * that may have changed. Confined to the monitor's context, except where noted. Rounds must not overlap.
  */
 final class FleetPoller {
     private static final Logger LOG = LoggerFactory.getLogger(FleetPoller.class);
@@ -47,7 +47,10 @@ final class FleetPoller {
      */
     private static final Duration REPUBLISH_INTERVAL = Duration.ofMinutes(30);
 
-    /** Shorter than the time between rounds, so that each round sees the runs of other nodes. */
+    /**
+     * The maximum age of cached job state while events from other nodes cannot arrive. It is shorter than the time
+     * between rounds, so that each round sees their runs.
+     */
     private static final Duration MAX_AGE_WITHOUT_EVENTS = Duration.ofSeconds(1);
 
     private final LiveConfiguration live;
@@ -115,7 +118,7 @@ final class FleetPoller {
         removed.watch(node.retiring().get());
         Duration age = clock.now().minus(heartbeatAt);
         if (storesChanged.getAndSet(false)) {
-            // A restarted store may be empty.
+            // A restarted store may be empty, so the settings are published again.
             publishedHash = "";
             repairs.storesChanged();
         } else if (age.compareTo(Membership.HEARTBEAT) < 0 && isSettled() && !self.hasNews(configuration, database)) {
@@ -124,7 +127,8 @@ final class FleetPoller {
                     : readNodes(configuration).otherwiseEmpty();
         }
         if (age.compareTo(Membership.HEARTBEAT.multipliedBy(2)) > 0) {
-            // This process was frozen, and the other nodes may have been too.
+            // This process was frozen, and the other nodes may have been too. Treating that as an outage gives them
+            // time to send a heartbeat before they count as gone.
             self.setAvailable(false);
         }
         heartbeatAt = clock.now();
@@ -192,12 +196,18 @@ final class FleetPoller {
         stored.flatMap(LastRecord::heartbeat).ifPresentOrElse(self::found, this::onHeartbeatMissing);
     }
 
-    /** The record that this node's first heartbeat replaces. Thread-safe. */
+    /**
+     * The record that an earlier process left under this node's name, and that this node's first heartbeat replaces.
+     * Thread-safe.
+     */
     CompletionStage<Optional<LastRecord>> predecessor() {
         return predecessor;
     }
 
-    /** The stores may have lost all records without an outage, for example to FLUSHDB. */
+    /**
+     * Republishes the settings if this node's heartbeat has disappeared. The stores may have lost all records without
+     * an outage, for example to FLUSHDB.
+     */
     private void onHeartbeatMissing() {
         if (self.hasPublished()) {
             publishedHash = "";
@@ -258,7 +268,8 @@ final class FleetPoller {
             return Future.succeededFuture(jobs.markUnread(all));
         }
         Duration jobsMaxAge = receivesEvents() ? maxAge : Collections.min(List.of(maxAge, MAX_AGE_WITHOUT_EVENTS));
-        // A draining node would overwrite the expectations that its successor has stored.
+        // An expectation records since when a job has had its schedule. A draining node must not overwrite those that a
+        // node with a newer configuration has stored.
         boolean update = expectationsDue && !isDraining();
         Future<?> loaded = update ? expectations.load() : Future.succeededFuture();
         return Future.join(loaded, readHistoryOnce())
@@ -285,7 +296,10 @@ final class FleetPoller {
                 .onSuccess(jobs::use);
     }
 
-    /** Events travel through Redis, so a node without it neither receives nor publishes any. */
+    /**
+     * Whether the events of all nodes reach this one. They travel through Redis, so this node and the others must be
+     * able to reach it.
+     */
     private boolean receivesEvents() {
         return stores.stores().stream().anyMatch(store -> store.isRedis() && store.isUp())
                 && nodes.filter(all -> all.anyLacks(RedisLockStore.NAME)).isEmpty();

@@ -74,7 +74,7 @@ public final class FleetReader {
         RemovedJobReader reader = new RemovedJobReader(sources.ledgers(), configuration);
         reader.watch(named.stream().map(RemovedJob::named).toList());
         return reader.read(fleet.nodes(), Duration.ZERO)
-                // A name that could not be read may be a typo.
+                // Omit the jobs whose lock could not be read, because a name that the user gave may be a typo.
                 .map(found -> fleet.withRemoved(
                         found.stream().filter(JobStatus::isCurrent).toList()));
     }
@@ -118,7 +118,7 @@ public final class FleetReader {
 
     private Future<Optional<Membership>> readNodes() {
         if (stores.stores().stream().noneMatch(StoreStatus::isUp)) {
-            // A store that only answers reads would show every heartbeat as stale.
+            // A read-only store would still respond, but would show every heartbeat as stale.
             return Future.succeededFuture(Optional.empty());
         }
         return registry.read(configuration, MemberRegistry.ClientList.ALWAYS, stores.now())

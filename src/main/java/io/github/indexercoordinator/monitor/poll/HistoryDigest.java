@@ -23,9 +23,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What the event history in Redis adds to the ledgers.
+ * Facts about jobs that their ledgers lack, derived from the event history in Redis.
  *
- * @param runs statistics for jobs whose ledger has none, because version 0.1 ran them
+ * @param runs run statistics by job, used if a ledger has none because version 0.1 ran the job
  * @param refused the triggers that were refused during a store outage, unless their job has started since
  */
 record HistoryDigest(Map<String, RunStats> runs, RefusedTriggers refused) {

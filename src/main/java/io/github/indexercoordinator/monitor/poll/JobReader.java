@@ -25,8 +25,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Turns the jobs' entries in the {@link LedgerCache} into their status for the health rules. It keeps each job's last
- * status, which outlasts a store outage or the loss of a ledger. Confined to one context.
+ * Turns the jobs' entries in the {@link LedgerCache} into their status for the health rules. It remembers each job's
+ * last status, which thus survives a store outage or the loss of a ledger. Confined to one context.
  */
 final class JobReader {
     private final LedgerCache ledgers;
@@ -49,7 +49,10 @@ final class JobReader {
         history = digest;
     }
 
-    /** Returns every job's status, rereading idle jobs that are older than the given age. Never fails. */
+    /**
+     * Returns every job's status. An idle job is reread only if its cached state is older than {@code idleMaxAge}.
+     * Never fails.
+     */
     Future<List<JobStatus>> read(Collection<IndexerSettings> jobs, Instant now, Duration idleMaxAge) {
         Map<String, IndexerSettings> byName = new LinkedHashMap<>();
         jobs.forEach(job -> byName.put(job.id(), job));
@@ -129,7 +132,7 @@ final class JobReader {
         if (before != null
                 && isReusable(before, job)
                 && before.status().lock().ledger().equals(ledger)) {
-            // Evaluating a cron expression costs more than everything else here.
+            // Reuse the due time, because evaluating a cron expression costs more than everything else here.
             return new JobStatus(
                     job, lock, before.status().runs(), before.status().due(), missedAt, Optional.empty());
         }

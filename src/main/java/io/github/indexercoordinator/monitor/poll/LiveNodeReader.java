@@ -12,13 +12,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Reads which nodes are up right now. The monitor's list is too old to justify refusing a trigger, because it may lack
- * a node that has just started. Concurrent callers share one read. Thread-safe.
+ * Reads from the stores which nodes are up right now. The list that {@link FleetMonitor} caches is too old to justify
+ * refusing a trigger, because it may lack a node that has just started. Concurrent callers share one read. Thread-safe.
  */
 public final class LiveNodeReader {
     private static final long TIMEOUT_SECONDS = 1;
 
-    /** The timeout of a shared read. A handoff waits no longer than this, and an older read is not worth sharing. */
+    /**
+     * The timeout of a read that callers share. A caller that joined a slower read would get outdated data, and a
+     * handoff does not wait longer than this anyway.
+     */
     private static final long SHARED_SECONDS = 2;
 
     private final Configuration configuration;

@@ -14,9 +14,9 @@ import java.util.function.UnaryOperator;
 /**
  * What the monitor needs to know about the node that it runs on.
  *
- * @param connectionName gives the Redis client name for a role, under the current configuration
- * @param startFault checks why a job's command cannot start on this host; yields an empty text if it can
- * @param retiring the removed jobs whose workers are still running or have undecided triggers
+ * @param connectionName gives the Redis client name for a connection's role, under the current configuration
+ * @param startFault checks why a job's command cannot start on this host; yields an empty string if it can
+ * @param retiring the jobs that a reload has removed, but that are still running or have triggers to handle
  * @param handlers the jobs whose Java handler the node can call now
  */
 public record LocalNode(

@@ -35,7 +35,8 @@ final class RefusedTriggers {
     }
 
     /**
-     * Records a refused trigger with its arrival time, because another node's run may have ended before the refusal.
+     * Records a refused trigger under the time of its arrival, not of its refusal. Another node may have run the job
+     * while the trigger waited for the stores.
      */
     void add(Skipped skip, Instant refusedAt, Duration remember) {
         List<Refusal> refusals = byJob.computeIfAbsent(skip.indexerId(), job -> new ArrayList<>());

@@ -94,7 +94,10 @@ final class RemovedJobReader {
         return !configuration.indexers().containsKey(job.name()) && LockKeys.isJobName(job.name());
     }
 
-    /** The jobs that other nodes have removed, followed by those of nodes that have not reloaded yet. */
+    /**
+     * The jobs that the nodes list as removed, followed by the jobs in their configurations, which are known only while
+     * those differ.
+     */
     private static Stream<RemovedJob> knownTo(Membership nodes) {
         Stream<RemovedJob> listed = Stream.of(nodes.live(), nodes.uncertain(), nodes.gone())
                 .flatMap(List::stream)

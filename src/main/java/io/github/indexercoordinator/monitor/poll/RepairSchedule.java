@@ -11,7 +11,10 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 
-/** Decides when a node repairs the shared records and purges the expired ones. Confined to the monitor's context. */
+/**
+ * Decides when a node repairs the shared records, by copying them to stores that lack them, and when it purges the
+ * expired ones. Confined to the monitor's context.
+ */
 final class RepairSchedule {
     private static final Duration LONGEST_INTERVAL = Duration.ofMinutes(1);
     private static final Duration PURGE_INTERVAL = Duration.ofMinutes(30);
@@ -45,8 +48,9 @@ final class RepairSchedule {
         startedAt = now;
         repair = records.repair().onSuccess(copied -> {
             if (copied) {
-                // A node that cannot reach a store keeps missing it with its writes. If its heartbeat were copied there
-                // only rarely, the node would alternate between live and gone in that store.
+                // Repair more often for a while, because some node may be unable to write to one store. If its
+                // heartbeat were copied there only rarely, the node would alternate between live and gone in that
+                // store.
                 frequentUntil = clock.now().plus(Membership.GONE_AFTER);
             }
         });

@@ -56,7 +56,7 @@ final class SelfReport {
     private List<String> nodesWithAllStores = List.of();
     private boolean inOutage;
 
-    /** The start of the last outage, until it has been compared with the times of each {@code expectSchedule}. */
+    /** The start of the last outage, until it has been checked for missed {@code expectSchedule} times. */
     private Optional<Instant> uncheckedOutage = Optional.empty();
 
     SelfReport(String name, LocalNode node, StoreProbe stores, RemovedJobReader removed) {
@@ -89,7 +89,9 @@ final class SelfReport {
         inOutage = !available;
     }
 
-    /** Sets the nodes to which this node leaves its runs while it cannot reach a store. */
+    /**
+     * Sets the nodes that reach every store. While this node cannot reach one, it lets those nodes start runs first.
+     */
     void setNodesWithAllStores(List<String> names) {
         nodesWithAllStores = names;
     }
@@ -161,7 +163,8 @@ final class SelfReport {
      * node cannot report that it found the stores down.
      */
     private void noteExpectedRun(JobStatus job, Instant outageStart, Instant outageEnd) {
-        // The caller's clock may be ahead of the store's, which dates a run shortly before its own slot.
+        // Adds 30 s, because a run's start can be recorded shortly before its own slot if the calling server's clock is
+        // ahead of the store's.
         Instant covered = Instant.ofEpochMilli(job.runs().startedAtMillis()).plusSeconds(30);
         Timetable.expectedOf(job.settings())
                 .map(times -> times.next(covered.isAfter(outageStart) ? covered : outageStart))

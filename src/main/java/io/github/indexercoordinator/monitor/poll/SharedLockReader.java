@@ -18,7 +18,7 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads the {@link SharedLocks} of a snapshot. Confined to one context. */
+/** Reads the locks of groups and deployments ({@link SharedLocks}) for a snapshot. Confined to one context. */
 final class SharedLockReader {
     private static final Logger LOG = LoggerFactory.getLogger(SharedLockReader.class);
 
@@ -33,8 +33,8 @@ final class SharedLockReader {
     }
 
     /**
-     * Reads the shared locks. Call it after reading the jobs. A free lock is read again at {@code idleMaxAge}, or if a
-     * job may be waiting for it. Never fails.
+     * Reads the shared locks. Call it after reading the jobs. A free lock is reread only if its cached state is older
+     * than {@code idleMaxAge}, or if a job may be waiting for it. Never fails.
      */
     Future<SharedLocks> read(List<JobStatus> jobs, Duration idleMaxAge) {
         List<IndexerSettings> waiting = jobs.stream()
@@ -74,7 +74,8 @@ final class SharedLockReader {
         Deployment read = new Deployment(lock);
         Deployment known = lastDeployment.map(read::after).orElse(read);
         lastDeployment = Optional.of(known);
-        // No worker polls this ledger, so the monitors write back a lost failure, and update a store that is behind.
+        // No job worker maintains the deployment's ledger. It is therefore written back here if the stores have lost
+        // its last failure, or if one store's copy is outdated.
         boolean outdated = !known.newestFailure().equals(read.newestFailure()) || lock.hasOutdatedCopy();
         if (known.lock().holder().isEmpty() && outdated) {
             locks.restore(Deployment.LOCK, known.lock().ledger())

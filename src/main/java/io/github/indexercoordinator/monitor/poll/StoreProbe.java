@@ -23,7 +23,7 @@ import java.util.Optional;
 
 /** Checks which lock stores are usable, and tracks their clock. Confined to one context. */
 final class StoreProbe {
-    /** The lock that a probe reads. No job can have this name, so the read is as cheap as possible. */
+    /** The lock that a probe reads. No job can have this name, so there is no data to return and the read is cheap. */
     private static final String UNUSED_LOCK = "#probe";
 
     private final FleetSources sources;
@@ -92,7 +92,7 @@ final class StoreProbe {
         Optional<String> error = sources.health()
                 .error(member.name())
                 .or(() -> Optional.ofNullable(probe.cause()).map(cause -> String.valueOf(cause.getMessage())));
-        // At the first probe, the store may have been down for any length of time.
+        // If a store is down at the first probe, the start of its outage is unknown.
         Optional<Instant> since = stores.stream()
                 .filter(before -> error.isPresent() && before.name().equals(member.name()))
                 .findFirst()

@@ -48,7 +48,10 @@ final class BlockedRule extends JobRule {
                 .filter(holder -> holder.external() && holder.remainingTtl().isEmpty());
     }
 
-    /** The start of a wait that has lasted too long. Pauses do not count, and enabling the job restarts it. */
+    /**
+     * When the job began to wait, if it has waited too long. Paused time does not count, and enabling the job restarts
+     * the wait.
+     */
     private static Optional<Instant> longWait(JobStatus job, FleetSnapshot fleet) {
         Ledger ledger = job.lock().ledger();
         return pendingSince(job, fleet)
@@ -90,7 +93,7 @@ final class BlockedRule extends JobRule {
     }
 
     private Problem problem(JobStatus job, Holder holder, Instant now) {
-        // GET_LOCK never has an expiry and cannot outlive its session, so it is normal until it delays a run.
+        // A MySQL GET_LOCK never has an expiry, but ends with its session. It is notified only once it delays a run.
         boolean sessionLock = holder.store().equals(MysqlLockStore.NAME);
         boolean delaysRun =
                 job.due().filter(due -> now.isAfter(due.overdueAt())).isPresent();

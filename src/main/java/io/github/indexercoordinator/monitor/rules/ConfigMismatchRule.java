@@ -16,9 +16,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Reports a node whose shared settings differ from those of the majority, or from a file that no node has loaded yet.
- * The problem is critical only if a setting that affects locking differs. A draining node cannot reload, so it is
- * reported only in that case.
+ * Reports a node whose shared settings differ from those of most nodes. When a CLI command checks, it also reports a
+ * local configuration file that no node has loaded yet. The problem is critical only if a setting that affects locking
+ * differs. A draining node cannot reload, so it is not reported if its differences are known to be harmless.
  */
 final class ConfigMismatchRule extends NodeRule {
     /** Configurations are expected to differ during a rolling reload or restart. */
@@ -71,8 +71,8 @@ final class ConfigMismatchRule extends NodeRule {
     }
 
     /**
-     * A node with the most common configuration. The choice does not depend on the reader, so that every node reports
-     * the same subjects. In a tie, the node that was configured first wins.
+     * A node with the most common configuration. The choice does not depend on who evaluates the rule, so that every
+     * node reports the same subjects. In a tie, the node that was configured first wins.
      */
     private static Optional<Member> majority(List<Member> nodes) {
         return nodes.stream()

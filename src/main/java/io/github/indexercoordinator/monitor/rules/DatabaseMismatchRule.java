@@ -11,7 +11,9 @@ import io.github.indexercoordinator.monitor.fleet.snapshot.StoreStatus;
 import java.net.InetAddress;
 import java.util.List;
 
-/** Nodes share a Redis namespace but use different MySQL or Redis databases, which usually means two shops. */
+/**
+ * Reports nodes that share a Redis namespace but use different MySQL or Redis databases, which usually means two shops.
+ */
 public final class DatabaseMismatchRule extends NodeRule {
 
     @Override
@@ -52,7 +54,8 @@ public final class DatabaseMismatchRule extends NodeRule {
         if (!fleet.stores().stream().allMatch(StoreStatus::isUp)) {
             findings.unknownForAll();
         }
-        // After a MySQL failover, nodes report the new server one after the other.
+        // After a MySQL failover, the nodes report the new server one after the other, so a recent difference is
+        // displayed but not notified.
         boolean changing = nodes.reports().stream()
                 .anyMatch(report ->
                         report.configuredAt().plus(Membership.GONE_AFTER).isAfter(fleet.at()));

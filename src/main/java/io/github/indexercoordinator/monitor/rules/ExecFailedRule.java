@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
-/** The last {@code exec --all} failed or died, so the application may be half upgraded. */
+/** Reports that the last {@code exec --all} failed or died, so that the application may be half upgraded. */
 final class ExecFailedRule implements HealthRule {
     /** The subject of every problem of {@code exec --all}. */
     static final String SUBJECT = "deployment";

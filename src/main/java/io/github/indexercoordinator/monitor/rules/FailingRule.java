@@ -71,15 +71,18 @@ final class FailingRule implements HealthRule {
         }
     }
 
-    /** A draining node starts no retry, and neither does a successor that lacks the job. */
+    /**
+     * Whether the job's last run gets no retry during a rollout: this draining node starts none, and the newer nodes
+     * lack the job.
+     */
     private static boolean isLastAttempt(JobStatus job, Succession succession) {
         return succession.isLastRunOfRemoved(job.name())
                 && job.lock().currentRun().isEmpty();
     }
 
     /**
-     * Whether the stores have lost a retry that only the reader remembers, although a node has had time to write it
-     * back.
+     * Whether the stores have lost a pending retry that this node still remembers, and no node has written it back in
+     * time.
      */
     private static boolean isRetryLost(JobStatus job, Instant now) {
         LockStatus lock = job.lock();
@@ -95,7 +98,10 @@ final class FailingRule implements HealthRule {
                 && lock.isMissingInStores(stored -> Retry.outstanding(stored).isPresent());
     }
 
-    /** Whether the node's next heartbeat is still needed to show if it can start the command at all. */
+    /**
+     * Whether the failure is too recent for the failed node's heartbeat to say if that node can start the command at
+     * all.
+     */
     private static boolean awaitsStartCheck(RunStats.NodeFailure failure, Instant now) {
         return !failure.detail().isEmpty()
                 && failure.at().plus(Membership.HEARTBEAT.multipliedBy(2)).isAfter(now);
@@ -131,7 +137,7 @@ final class FailingRule implements HealthRule {
                 .withFailures(count);
     }
 
-    /** The exit code and duration of the job's last run, if that was a failed {@code exec} on this node. */
+    /** The exit code and duration of the job's last run, if that was a failed {@code exec} on the given node. */
     private static String execResult(JobStatus job, String node) {
         RunStats runs = job.runs();
         Duration duration = MeasuredDuration.ofLastRun(job.lock().ledger())
@@ -172,7 +178,7 @@ final class FailingRule implements HealthRule {
                 .filter(member -> member.name().equals(failure.node()))
                 .findFirst();
         boolean removed = node.isEmpty() && !fleet.liveNodes().isEmpty();
-        // An exec brings its own command, so it needs no handler.
+        // An exec supplies its own command, so its node needs no Java handler for the job.
         NodeProfile profile = failure.byExec() ? NodeProfile.unknown(failure.node()) : fleet.profileOf(failure.node());
         if (removed || !profile.mayRun(job.settings())) {
             return false;

@@ -14,14 +14,16 @@ import java.util.function.Function;
  * The result of applying the health rules to one snapshot.
  *
  * @param problems the most severe first
- * @param unknownKinds kinds that could not be evaluated for any subject
+ * @param unknownKinds kinds of which some problems may be missing, whatever their subject
  * @param unknown individual problems that could not be evaluated
- * @param quorumLost whether the observer can use no lock store, or only a minority of the Redlock servers
+ * @param quorumLost whether the evaluating node or command can use no lock store, or only a minority of the Redlock
+ *     servers
  * @param heartbeatSkipped whether a heartbeat was unreadable, so that the problems that its node reports are unknown
- * @param occurrences recent events that each deserve a message, whether or not they are still among the problems
+ * @param occurrences recent one-time events that must each be notified, whether or not they are still among the
+ *     problems
  * @param resolutions explains why an earlier problem {@linkplain #isResolved is resolved}
  * @param cancelledBy names the operator who ended an earlier problem by cancelling its run
- * @param succession the responsibilities that the observer hands over to newer nodes
+ * @param succession the responsibilities that the evaluating node hands over to newer nodes
  * @param mayBeSplit whether some nodes may be using only Redis, and some only MySQL
  */
 public record HealthReport(
@@ -56,14 +58,14 @@ public record HealthReport(
     }
 
     /**
-     * Whether this is a quiet {@code restart-required}. Such a problem is never notified, and must not keep the
-     * notification about a reverted {@code env.php} open.
+     * Whether this is the quiet {@code restart-required} that follows a reload. It is never notified, so it must not
+     * keep a notified {@code restart-required} open after {@code env.php} has been reverted.
      */
     private static boolean isExpectedRestart(Problem problem) {
         return problem.is(ProblemKind.RESTART_REQUIRED) && problem.quiet();
     }
 
-    /** Returns a copy with different problems, for a reader that presents some of them differently. */
+    /** Returns a copy with different problems. */
     public HealthReport withProblems(List<Problem> changed) {
         return new HealthReport(
                 at,
@@ -79,7 +81,7 @@ public record HealthReport(
                 mayBeSplit);
     }
 
-    /** Returns a copy with different resolutions, for a reader that knows more about why some problems have ended. */
+    /** Returns a copy with different resolutions, for a caller that knows more about why some problems have ended. */
     public HealthReport withResolutions(Function<Problem, Resolution> changed) {
         return new HealthReport(
                 at,

@@ -16,7 +16,10 @@ public interface HealthRule {
     interface Findings {
         void report(Problem problem);
 
-        /** Reports an event that deserves a message even if its problem is over. Its {@code since} identifies it. */
+        /**
+         * Reports a one-time event that must be notified even if its problem is already over. Its {@code since}
+         * distinguishes it from earlier events with the same key.
+         */
         void occurred(Problem problem);
 
         /** Reports that the rule cannot determine whether this subject has the problem. */

@@ -20,7 +20,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The only place that decides what is wrong in the fleet. */
+/**
+ * Finds the fleet's problems. It applies every {@link HealthRule} to a snapshot, and adds the problems that nodes
+ * report in their heartbeats. The <em>reader</em> is the node or CLI command that took the snapshot.
+ */
 public final class HealthRules {
     /** Problems of equal severity are listed in this order, so causes come before their effects. */
     private static final List<HealthRule> ALL = List.of(
@@ -77,7 +80,10 @@ public final class HealthRules {
         return problem.is(ProblemKind.OVERLAP) || problem.is(ProblemKind.NODE_CRASHED);
     }
 
-    /** Whether the problem can be the reason why another one of its subject counts as {@link Resolution#REPLACED}. */
+    /**
+     * Whether this kind of problem can replace an earlier problem of the same subject, as {@code failing} replaces
+     * {@code hung}. The earlier problem then ends as {@link Resolution#REPLACED}.
+     */
     public static boolean canReplaceAnother(Problem problem) {
         return Resolutions.isSuccessor(problem);
     }
@@ -136,7 +142,10 @@ public final class HealthRules {
                 .toList();
     }
 
-    /** Without a differing node's settings, the reader does not know which jobs exist only there. */
+    /**
+     * Whether a node has a different configuration while some published settings are unreadable. The reader then cannot
+     * tell which jobs exist only on that node.
+     */
     private static boolean lacksSettingsOfOtherNodes(FleetSnapshot fleet) {
         return !fleet.skippedNames(SettingsExchange.KIND).isEmpty()
                 && fleet.liveNodes().stream()

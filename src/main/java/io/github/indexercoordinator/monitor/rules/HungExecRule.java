@@ -14,7 +14,7 @@ import io.github.indexercoordinator.monitor.fleet.snapshot.SharedLocks;
 import java.time.Duration;
 import java.time.Instant;
 
-/** An {@code exec} of several jobs, of a group or of all jobs has held its locks for an hour. */
+/** Reports an {@code exec} of several jobs, of a group or of all jobs that has held its locks for an hour. */
 final class HungExecRule implements HealthRule {
     private static final Duration LIMIT = Duration.ofHours(1);
 

@@ -35,7 +35,7 @@ final class HungRule extends JobRule {
                         || job.lock().holder().filter(Holder::hasEnded).isPresent())) {
             return;
         }
-        // The heartbeats of a cancelled run are not tracked.
+        // A cancelled run skips this check, because its heartbeats are not tracked.
         if (job.lock().revokedBy().isEmpty()
                 && job.signOfLife().filter(SignOfLife::alive).isEmpty()) {
             // The holder is probably dead. That is reported as node-gone, and a takeover follows.

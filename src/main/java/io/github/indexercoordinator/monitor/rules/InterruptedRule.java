@@ -53,7 +53,7 @@ final class InterruptedRule extends JobRule {
         if (job.lock().currentRun().isPresent() || RunAdvice.startsUnaided(job.settings(), job.lock())) {
             return "A later run is pending or in progress, so wait for its result before you run the job again";
         }
-        // The interrupted run has used its slot, so the unchanged line would be skipped until the next one.
+        // The interrupted run has used its slot, so the unchanged crontab line would be skipped until the next slot.
         return "To run the job again: "
                 + (run.byExec() ? "run its crontab line without --slot" : "indexer-coordinator trigger " + job.name());
     }

@@ -7,7 +7,7 @@ import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.monitor.fleet.snapshot.JobStatus;
 
-/** A run left work in the background, and that work was killed. */
+/** Reports a run whose child processes were killed because they were still running after {@code waitForChildren}. */
 final class KilledChildrenRule extends JobRule {
     @Override
     public ProblemKind kind() {

@@ -6,7 +6,7 @@ import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.monitor.fleet.snapshot.JobStatus;
 
-/** A store holds job state that this version cannot read in full. */
+/** Reports a store that holds job state that this version cannot read in full. */
 final class LedgerFaultRule extends JobRule {
     @Override
     public ProblemKind kind() {

@@ -8,7 +8,7 @@ import io.github.indexercoordinator.monitor.fleet.snapshot.JobStatus;
 import java.time.Duration;
 import java.time.Instant;
 
-/** A job has been paused for so long that the pause may have been forgotten. */
+/** Reports a job that has been paused for so long that the pause may have been forgotten. */
 final class LongPauseRule extends JobRule {
     private static final Duration LONG = Duration.ofDays(1);
 

@@ -50,7 +50,8 @@ public final class MissedRunRule extends JobRule {
             return;
         }
         if (calls.isPresent()) {
-            findings.unknown(job.name()); // A new call that only waits does not make up for a missed one.
+            // An exec --slot call that is still waiting does not make up for an earlier one that never started.
+            findings.unknown(job.name());
         }
         DroppedTrigger.outstanding(job.lock().ledger())
                 .ifPresentOrElse(
@@ -59,8 +60,8 @@ public final class MissedRunRule extends JobRule {
     }
 
     /**
-     * Whether the waiting {@code exec --slot} calls have disappeared. They cannot renew their record during an outage,
-     * so they get extra time after it.
+     * Whether the {@code exec --slot} calls that were waiting to start have disappeared. They keep renewing a record in
+     * the ledger, which is impossible during a store outage, so they get extra time after one.
      */
     private static boolean areGone(WaitingCalls calls, JobStatus job, FleetSnapshot fleet) {
         boolean justRecovered = fleet.nodes()
@@ -106,13 +107,13 @@ public final class MissedRunRule extends JobRule {
 
     private void checkOutage(JobStatus job, FleetSnapshot fleet, Findings findings) {
         if (!fleet.canStart(job.settings())) {
-            // The outage is reported instead. The result is unknown, because a missed run may remain and the nodes'
-            // reports are hidden.
+            // The outage is reported instead. The result is unknown, because the heartbeats that list missed runs may
+            // be unreadable.
             findings.unknown(job.name());
             return;
         }
         Instant missed = lastMissedInOutage(job, fleet);
-        // A call that was already waiting outlasts the outage, so its run is late but not missed.
+        // An exec --slot call that was already waiting survives the outage, so its run is late but not missed.
         Instant endOfMinute = missed.plusSeconds(60);
         if (!isOutstanding(job, missed, fleet.at())
                 || job.lock().currentRun().isPresent()
@@ -139,8 +140,8 @@ public final class MissedRunRule extends JobRule {
     }
 
     /**
-     * When the last node recovered from the outage that dropped the trigger. A later outage counts only for a node that
-     * was not affected by this one.
+     * When the last node recovered from the outage that dropped the trigger. Each node contributes its first recovery
+     * after {@code missed}, which is from a later outage if this one did not affect it.
      */
     private static Instant endOfOutage(Instant missed, FleetSnapshot fleet) {
         return knownNodes(fleet).stream()
@@ -151,8 +152,8 @@ public final class MissedRunRule extends JobRule {
     }
 
     /**
-     * Whether an outage has dropped a trigger that is still outstanding, or may be holding back a slot. This also
-     * applies if the job is listed as overdue instead.
+     * Whether a store outage has dropped a trigger that no run has made up for, or may be delaying a schedule slot.
+     * This also applies if the job is listed as overdue instead.
      */
     public static boolean hasMissedRunInOutage(String job, FleetSnapshot fleet) {
         return fleet.jobs().stream()
@@ -197,9 +198,10 @@ public final class MissedRunRule extends JobRule {
     }
 
     /**
-     * Whether a dropped trigger has not been made up for by a later start, end or cancellation. A run that was in
-     * progress during the outage counts only once it has ended, because the store may still show a run that had ended
-     * earlier. Such a run never counts if the trigger would have been queued.
+     * Whether a dropped trigger still counts as missed: it is recent, and no later start, end or cancellation has made
+     * up for it. A run that was in progress during the outage makes up for it only once its end is recorded, because it
+     * may in fact have ended before the trigger. With {@code whenBusy: queue}, only a later start or cancellation
+     * counts.
      */
     public static boolean isOutstanding(JobStatus job, Instant missed, Instant now) {
         boolean queues = job.settings().whenBusy() == WhenBusy.QUEUE;

@@ -32,7 +32,7 @@ final class NoEligibleNodeRule extends NodeRule {
             if (nodes.live().isEmpty() || includes(nodes.uncertain(), settings)) {
                 findings.unknown(job.name());
             } else {
-                // A crash is already reported as node-gone, and a start or restart should notify no one.
+                // A crash is already reported as node-gone, and a normal start or restart should cause no notification.
                 boolean quiet = includes(nodes.gone(), settings)
                         || nodes.isStarting(fleet.at())
                         || nodes.justStopped(fleet.at()).stream()

@@ -8,8 +8,8 @@ import io.github.indexercoordinator.monitor.fleet.members.Membership;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
 
 /**
- * Reports that no node is running. An unreadable heartbeat does not count as a running node, because such a node would
- * replace it within seconds.
+ * Reports that no node is running. An unreadable heartbeat does not count as a running node, because a running node
+ * would overwrite it within seconds.
  */
 final class NoNodesRule extends NodeRule {
     @Override

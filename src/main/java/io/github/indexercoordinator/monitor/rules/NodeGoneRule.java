@@ -23,7 +23,8 @@ final class NodeGoneRule extends NodeRule {
             return;
         }
         for (Member node : nodes.gone()) {
-            // A version 0.1 node is listed as soon as its connection drops, and may just be reconnecting.
+            // A version 0.1 node counts as gone as soon as its connection drops. It may just be reconnecting, so the
+            // notification waits.
             boolean recent = node.seenAt().plus(Membership.GONE_AFTER).isAfter(fleet.at());
             String check = node.isEmbedded()
                     ? "Check the Java application on " + node.name()

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A rule about the fleet's nodes. Its result is unknown for uncertain nodes, and for all unreported subjects if the
- * membership is incomplete.
+ * A rule about the fleet's nodes. Its result is unknown for a node whose heartbeat is unreadable, or late after a store
+ * outage. If nodes may be missing from the snapshot, it is also unknown for every subject without a reported problem.
  */
 abstract class NodeRule implements HealthRule {
     @Override

@@ -9,7 +9,7 @@ import io.github.indexercoordinator.monitor.fleet.members.Membership;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
 import java.util.stream.Collectors;
 
-/** A version 0.1 node is running, and would ignore a job's {@code onInterrupt: fail} or {@code nodes}. */
+/** Reports a running version 0.1 node that would ignore a job's {@code onInterrupt: fail} or {@code nodes}. */
 final class OldNodeRule extends NodeRule {
     @Override
     public ProblemKind kind() {

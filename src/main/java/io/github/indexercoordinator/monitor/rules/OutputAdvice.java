@@ -26,8 +26,8 @@ public final class OutputAdvice {
     }
 
     /**
-     * Rewrites a remedy for a terminal on the given node's server, omitting the referral to that node. Notifications
-     * and JSON keep the referral, because they can be read anywhere.
+     * Rewrites a remedy for a terminal on the given node's server, omitting the advice to go to that node.
+     * Notifications and JSON keep that advice, because they can be read anywhere.
      */
     public static String forReaderOn(String node, String remedy) {
         String referral = referralTo(node);

@@ -20,9 +20,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** No run started when {@code schedule}, {@code expectEvery} or {@code expectSchedule} called for one. */
+/**
+ * Reports a job that did not start when {@code schedule}, {@code expectEvery} or {@code expectSchedule} called for a
+ * run.
+ */
 final class OverdueRule extends JobRule {
-    /** After an outage a job may wait for its next regular trigger, but no longer than this. */
+    /**
+     * After a store outage, a job is not overdue until its next regular trigger has had time to start it, but at most
+     * for this long.
+     */
     private static final Duration MAX_RECOVERY = Duration.ofMinutes(15);
 
     @Override
@@ -117,7 +123,8 @@ final class OverdueRule extends JobRule {
     }
 
     /**
-     * A deployment extends the deadline as a pause does. A job that it holds back for an hour is reported as blocked.
+     * Whether the job is within its deadline once the last deployment's time is excluded, as paused time is. If a
+     * deployment delays a pending run for an hour, {@link BlockedRule} reports that instead.
      */
     private static boolean isDelayedByDeployment(JobStatus job, DueTime due, FleetSnapshot fleet) {
         return !job.readAt()

@@ -6,7 +6,7 @@ import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.monitor.fleet.snapshot.JobStatus;
 
-/** A job's {@code ping} URL keeps failing, so its external monitor would not notice a dead fleet. */
+/** Reports a job whose {@code ping} URL keeps failing, so that its external monitor would not notice a dead fleet. */
 final class PingFailedRule extends JobRule {
 
     @Override

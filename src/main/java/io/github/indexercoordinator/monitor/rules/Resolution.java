@@ -6,7 +6,7 @@ import java.util.Locale;
 public enum Resolution {
     /** There is evidence that the problem's subject works again. */
     RECOVERED,
-    /** The problem's job, node, run or expectation no longer exists. */
+    /** The problem's job, node or run no longer exists, or the setting that caused the problem has changed. */
     REMOVED,
     /** The problem has turned into a different problem. */
     REPLACED,

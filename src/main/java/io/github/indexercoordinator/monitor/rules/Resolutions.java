@@ -48,7 +48,7 @@ record Resolutions(FleetSnapshot fleet, List<Problem> current) {
                 .isPresent()) {
             return Resolution.EXPIRED;
         }
-        // This version cannot know the evidence for a newer node's kind.
+        // For a kind that only a newer version knows, this version cannot check whether it has recovered.
         return ProblemKind.ofLabel(ended.kind()).map(kind -> of(kind, ended)).orElse(Resolution.EXPIRED);
     }
 
@@ -133,7 +133,10 @@ record Resolutions(FleetSnapshot fleet, List<Problem> current) {
                 : Resolution.REMOVED;
     }
 
-    /** A ledger that lacks a problem proves nothing while one of its copies cannot be read. */
+    /**
+     * Returns {@code UNKNOWN} instead of {@code REMOVED} or {@code EXPIRED} while a store cannot be read, because its
+     * copy of the ledger may still have the problem.
+     */
     private static Resolution unlessStoreIsMissing(LockStatus lock, Resolution resolution) {
         boolean merelyAbsent = resolution == Resolution.REMOVED || resolution == Resolution.EXPIRED;
         return merelyAbsent && !lock.storeErrors().isEmpty() ? Resolution.UNKNOWN : resolution;
@@ -147,7 +150,10 @@ record Resolutions(FleetSnapshot fleet, List<Problem> current) {
         return evidence ? Resolution.RECOVERED : Resolution.EXPIRED;
     }
 
-    /** Resolves a {@code magento-cron} problem. Nodes list it until they see a success, except in the cases below. */
+    /**
+     * Resolves a {@code magento-cron} problem. It has recovered, unless its monitoring was turned off, or it has moved
+     * into or out of the summary problem for the cron jobs that are not listed individually.
+     */
     private Resolution ofMagentoCron(Problem ended) {
         Optional<MagentoSettings> settings = fleet.configuration().magento().filter(MagentoSettings::monitorCron);
         if (settings.isEmpty()) {
@@ -160,7 +166,8 @@ record Resolutions(FleetSnapshot fleet, List<Problem> current) {
             if (current.stream().anyMatch(Resolutions::isOfCronJob)) {
                 return Resolution.REPLACED;
             }
-            // The problem does not name all of its jobs, so they may have been ignored.
+            // The summary problem does not name all of its cron jobs, so it may have ended because ignoreCronJobs now
+            // lists them.
             return recoveredOrRemoved(settings.get().ignoreCronJobs().isEmpty());
         }
         if (settings.get().ignoresCronJob(ended.subject())) {
@@ -172,7 +179,8 @@ record Resolutions(FleetSnapshot fleet, List<Problem> current) {
     }
 
     /**
-     * Whether the problem concerns individual Magento cron jobs. Only the problems of cron as a whole have no expiry.
+     * Whether the problem concerns individual Magento cron jobs, and not cron as a whole. Only the former have an
+     * expiry.
      */
     private static boolean isOfCronJob(Problem problem) {
         return problem.is(ProblemKind.MAGENTO_CRON)
@@ -198,7 +206,8 @@ record Resolutions(FleetSnapshot fleet, List<Problem> current) {
         if (onOneNode.isPresent()) { // The job has not succeeded on that node since.
             return ofFailureOn(onOneNode.get().node(), job);
         }
-        if (ended.is(ProblemKind.FAILING)) { // Only a later success clears a failure, unless a store has lost it.
+        // A failure disappears either through a later success, or because the stores have lost it.
+        if (ended.is(ProblemKind.FAILING)) {
             return recoveredOrExpired(job.runs().endedAtMillis() > sinceMillis(ended));
         }
         return recoveredOrRemoved(hasSucceededSince(ended, job));

@@ -6,7 +6,7 @@ import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.monitor.fleet.snapshot.JobStatus;
 
-/** MySQL holds a pending run that was copied from a different database, and that no node will start. */
+/** Reports a pending run in MySQL that was copied from a different database, and that no node will start. */
 final class RestoredRunRule extends JobRule {
     @Override
     public ProblemKind kind() {
@@ -16,7 +16,8 @@ final class RestoredRunRule extends JobRule {
     @Override
     void check(JobStatus job, FleetSnapshot fleet, Findings findings) {
         if (!job.lock().storeErrors().isEmpty()) {
-            findings.unknown(job.name()); // Only MySQL has the marker.
+            // Only MySQL records that a run was copied, and it may be the store that did not respond.
+            findings.unknown(job.name());
         }
         RestoredLedger.pendingIn(job.lock().ledger())
                 .ifPresent(

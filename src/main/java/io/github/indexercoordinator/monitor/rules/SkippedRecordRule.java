@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** A store holds shared records that are oversized or malformed. There is one problem for each kind of record. */
+/** Reports shared records that are oversized or malformed. There is one problem for each kind of record. */
 public final class SkippedRecordRule implements HealthRule {
 
     @Override

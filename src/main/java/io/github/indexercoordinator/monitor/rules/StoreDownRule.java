@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A lock store is unreachable or refuses writes. Critical if that keeps jobs from starting, or lets them run twice. */
+/**
+ * Reports a lock store that is unreachable or refuses writes. The problem is critical if that keeps jobs from starting,
+ * or lets them run twice. The <em>reader</em> is the node or CLI command that evaluates the rule.
+ */
 public final class StoreDownRule implements HealthRule {
 
     /**
@@ -128,7 +131,7 @@ public final class StoreDownRule implements HealthRule {
                 Optional.of(reported.remedy().replace(DETAILS, "")));
     }
 
-    /** Detects a split from a reader that reaches both stores, and so receives the heartbeats of both sides. */
+    /** Detects a split when the reader reaches both stores, and so receives the heartbeats of both sides. */
     private static Optional<Problem> splitSeenFromOutside(StoreStatus store, FleetSnapshot fleet) {
         List<Member> cutOff = canSplit(fleet) ? withOnly(store, fleet) : List.of();
         return fleet.liveNodes().stream()
@@ -166,7 +169,7 @@ public final class StoreDownRule implements HealthRule {
                 .toList();
     }
 
-    /** The live nodes that report that they lack the other store. */
+    /** The live nodes that may be using only this store, because they report the other one as down. */
     private static List<Member> withOnly(StoreStatus store, FleetSnapshot fleet) {
         return fleet.liveNodes().stream()
                 .filter(node -> fleet.stores().stream()
@@ -206,7 +209,8 @@ public final class StoreDownRule implements HealthRule {
     }
 
     /**
-     * The problems that a node publishes through its remaining stores, for readers that can reach the others.
+     * The {@code store-down} problems that a node publishes in its heartbeat through the stores that it still reaches.
+     * They tell other nodes and commands about outages that affect only this node.
      *
      * @param withAllStores the nodes whose last heartbeat reports every store as up
      */
@@ -226,14 +230,20 @@ public final class StoreDownRule implements HealthRule {
         return problems;
     }
 
-    /** Whether a node with Redis and optional MySQL can still store its triggers without this store. */
+    /**
+     * Whether a node that cannot reach {@code missing} can queue its triggers in the other store, so that fully
+     * connected nodes can run them. This requires that both MySQL and the missing store are optional.
+     */
     private static boolean allowsHeadStart(StoreStatus missing, List<StoreStatus> stores) {
         return !missing.required()
                 && stores.stream().anyMatch(store -> store.isMysql() && !store.required())
                 && stores.stream().anyMatch(StoreStatus::isUp);
     }
 
-    /** A node's first probe has no start time, and may fail only because the node is still connecting. */
+    /**
+     * Whether an outage is too recent to notify. One that a node's first probe has found has no start time, and may
+     * only mean that the node is still connecting.
+     */
     private static boolean isUnconfirmed(StoreStatus store, Instant now) {
         return store.since()
                 .map(since -> now.isBefore(since.plus(CONFIRMATION)))

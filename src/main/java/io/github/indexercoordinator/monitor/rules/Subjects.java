@@ -31,7 +31,10 @@ public final class Subjects {
         return lock.equals(Deployment.LOCK) ? ExecFailedRule.SUBJECT : lock;
     }
 
-    /** Describes what else a silence of this job would mute; empty if no other subject has the job's name. */
+    /**
+     * Describes what else a silence of this job would mute, such as a node with the same name. Empty if there is
+     * nothing else.
+     */
     public static Optional<String> sharedWithJob(String name, FleetSnapshot fleet) {
         if (!fleet.configuration().indexers().containsKey(name)) {
             return Optional.empty();

@@ -57,7 +57,7 @@ final class TooFewNodesRule extends NodeRule {
         findings.report(since.map(problem::withSince).orElse(problem));
     }
 
-    /** False if the problem was found before a change of {@code minNodes}. */
+    /** Whether {@code minNodes} still has the value that it had when the problem was found. */
     static boolean hasSameMinimum(Problem problem, FleetSnapshot fleet) {
         return problem.summary().contains(ofMinimum(fleet));
     }

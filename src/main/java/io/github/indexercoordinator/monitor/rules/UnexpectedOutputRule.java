@@ -6,7 +6,7 @@ import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.monitor.fleet.snapshot.JobStatus;
 
-/** A job with {@code warnOnOutput} succeeded, but printed something. */
+/** Reports a job with {@code warnOnOutput} that succeeded, but produced output. */
 final class UnexpectedOutputRule extends JobRule {
     @Override
     public ProblemKind kind() {
@@ -32,7 +32,8 @@ final class UnexpectedOutputRule extends JobRule {
             if (!run.cleared()) {
                 findings.report(problem);
             }
-            // The next run of a frequent job may resolve it before a message is due.
+            // Also reported as a one-time event, because the next run of a frequent job may resolve the problem before
+            // a message is due.
             if (run.since().plus(HealthReport.RECENT).isAfter(fleet.at())) {
                 findings.occurred(problem);
             }

@@ -15,7 +15,8 @@ import java.util.Optional;
 public record JobOutputs(History history) {
     /**
      * By job, the output of the last failed run if the job is failing, otherwise that of its newest run. Nothing is
-     * read for a list of all jobs, which would become too long. Never fails.
+     * read if no job is named, or if several are named and they are all the jobs, because the text would become too
+     * long. Never fails.
      *
      * @param whole the report before the named jobs were selected
      */
@@ -24,7 +25,8 @@ public record JobOutputs(History history) {
         Map<String, OutputPart> outputs = new HashMap<>();
         Future<?> done = Future.succeededFuture();
         if (!named.isEmpty() && (jobs.size() == 1 || jobs.size() < whole.jobs().size())) {
-            for (JobReport job : jobs) { // A node serves one request at a time.
+            // The jobs are read one at a time, because a node limits its concurrent output requests.
+            for (JobReport job : jobs) {
                 done = done.transform(previous -> of(job))
                         .onSuccess(output -> output.ifPresent(known -> outputs.put(job.name(), known)));
             }
@@ -43,7 +45,7 @@ public record JobOutputs(History history) {
                 : Future.succeededFuture(Optional.empty());
     }
 
-    /** The run's id and node are empty if an earlier release recorded the failure. */
+    /** Reads a run's last lines. The run's id and node are empty if an earlier release recorded the failure. */
     private Future<Optional<OutputPart>> read(String job, String runId, String node) {
         RunReference run = RunReference.of(job, runId);
         return history.tail(node.isEmpty() ? run : run.on(node), 0).map(Optional::of);

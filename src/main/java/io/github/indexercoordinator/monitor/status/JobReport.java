@@ -56,7 +56,7 @@ record JobReport(JsonFields fields) {
     }
 
     RunKind lastRunKind() {
-        // A trigger of an older release may have a source that looks like that of an exec.
+        // Trust lastRunKind first, because the source of a trigger from an older release can look like that of an exec.
         return fields.text("lastRunKind").equals(RunKind.JOB.label())
                 ? RunKind.JOB
                 : RunKind.of(lastRun().map(run -> RunKind.sourceIn(run.json())).orElse(""));

@@ -19,7 +19,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Help.Ansi.Style;
 
-/** Formats the jobs of a report. A deployment holds every lock, so the jobs are shown as they would be without it. */
+/**
+ * Formats the jobs of a report as a table. A deployment holds every job's lock, so the table ignores that holder and
+ * shows each job's own state.
+ */
 final class JobTable {
     private final List<JobReport> jobs;
     private final Instant now;
@@ -60,7 +63,7 @@ final class JobTable {
         return table.wrappedLines();
     }
 
-    /** The next scheduled run, or with a tilde, the next expected one. */
+    /** The time of the next scheduled run. Without one, the time at which a run is expected, prefixed with a tilde. */
     private Optional<String> next(JobReport job) {
         return job.fields()
                 .instant("nextScheduledAt")
@@ -89,7 +92,7 @@ final class JobTable {
             return "unknown"; // The node cannot release the lock of its last run while the stores are down.
         }
         if (!outlook.isDeploying(job)) {
-            // An older node sets the flag only for a cancelled run.
+            // An older node sets "stopping" only for a cancelled run, so the other cases are derived here.
             boolean stopping =
                     job.fields().flag("stopping") || job.maintenanceSession().isPresent() || job.isLeftToExpire();
             return stopping ? "stopping" : job.fields().text("state");

@@ -20,8 +20,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Builds the report of a version 0.1 node without lock stores, which serves none itself. Only each job's last run is
- * known, so repeated failures count as one.
+ * Builds the status report for a version 0.1 node without lock stores, because that version has no status route. Only
+ * each job's last run is known, so repeated failures count as one.
  *
  * @param answer the node's response to {@code GET /api/locks}
  */
@@ -98,7 +98,7 @@ record LegacyStatus(Configuration configuration, JsonFields answer) {
                 "",
                 0,
                 RunInfo.Failures.NONE);
-        // The response does not have the process id of an ended run's token.
+        // The response has no owner token for an ended run, so one is built with the process id 0.
         String token = lock.flag("held") ? lock.text("holderOwner") : info.node() + ":0:" + run.text("runId");
         LastRun started = new LastRun(run.number("fence"), token, 1, info);
         RunOutcome outcome = RunOutcome.decode(run.text("outcome"), run.text("detail"));

@@ -9,7 +9,10 @@ import java.util.regex.Pattern;
 final class LineWrap {
     static final int WIDTH = 100;
 
-    /** Breaking here keeps a clause, a command after its colon, and a bracketed note on one line. */
+    /**
+     * The preferred places for a line break. They keep a clause, a command after its colon, or a bracketed note on one
+     * line.
+     */
     private static final Pattern CLAUSE_END = Pattern.compile("(?<=[;:.]) | (?=\\[)");
 
     private static final int MIN_CLAUSE_LENGTH = 12;

@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Builds a node's report from its {@link FleetMonitor}. If no store responds for a job, the state known to the node's
- * own worker is used, so that its running jobs are shown during an outage. Thread-safe.
+ * Builds a node's status report from its {@link FleetMonitor}. If no store responds for a job, the state known to that
+ * job's worker on this node is used, so that the node's running jobs are shown during an outage. Thread-safe.
  */
 public final class NodeStatus {
     /** How long a report waits for an optional part. */
@@ -98,7 +98,7 @@ public final class NodeStatus {
         return part.timeout(MAX_WAIT_MS, TimeUnit.MILLISECONDS);
     }
 
-    /** Reads output as the node does, so its own runs are found without a store. */
+    /** The reader of job output. It uses the node's own history, so it finds the node's runs without a store. */
     public JobOutputs outputs() {
         return outputs;
     }

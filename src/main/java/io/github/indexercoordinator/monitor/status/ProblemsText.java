@@ -59,7 +59,7 @@ record ProblemsText(StatusReport report, Map<String, OutputPart> outputs, boolea
         return new Cell(problem.severity().label(), problem.isSilenced() ? Style.faint : style);
     }
 
-    /** The remedy, after the silence if there is one. */
+    /** The problem's remedy, preceded by a description of its silence if it has one. */
     static String nextStep(Problem problem, Instant now) {
         return problem.notes()
                         .silence()

@@ -62,7 +62,7 @@ public record RemoteStatus(Configuration configuration, Function<String, Future<
         local.objects("indexers").forEach(job -> workers.put(job.text("indexer"), job));
         for (JobReport job : report.jobs()) {
             if (!job.isCurrent()) {
-                // Such a node reports any earlier pause as lasting for decades.
+                // A node before version 0.3 reports any earlier pause as lasting for decades, so the pause is dropped.
                 job.fields().json().putNull("paused");
                 Optional.ofNullable(workers.get(job.name()))
                         .filter(worker -> !worker.text("runId").isEmpty())

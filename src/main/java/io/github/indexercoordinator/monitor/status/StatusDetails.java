@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The parts of a report that no health rule needs, and that a {@link FleetSnapshot} therefore lacks. */
+/** The parts of a status report that no health rule needs, and that a {@link FleetSnapshot} therefore lacks. */
 public interface StatusDetails {
     /** By job, the skipped triggers of the last 24 hours on all nodes. Empty if they are unknown. Never fails. */
     Future<Optional<Map<String, Long>>> skips(Instant now);

@@ -40,11 +40,11 @@ final class StatusJson {
 
     private final JobJson settings;
 
-    /** See {@link StatusDetails}. */
+    /** The skip counts and named socket locks, as {@link StatusDetails} returns them. */
     record Extras(Optional<Map<String, Long>> skips, List<LockStatus> programs) {
         static final Extras UNKNOWN = new Extras(Optional.empty(), List.of());
 
-        /** Does not wait for stores that are known to be down. */
+        /** Reads the extras. Returns {@link #UNKNOWN} at once if no store responded for the snapshot. */
         static Future<Extras> read(StatusDetails details, FleetSnapshot fleet) {
             if (fleet.isUnreadable()) {
                 return Future.succeededFuture(UNKNOWN);
@@ -113,7 +113,10 @@ final class StatusJson {
         return new StatusReport.Outlook(expected, holderOf(Deployment.LOCK));
     }
 
-    /** A deployment holds the reservation while it waits for running jobs. */
+    /**
+     * The server of a deployment that is still waiting for running jobs. It holds the fleet's reservation, but not yet
+     * the deployment lock.
+     */
     private Optional<String> deploymentWaitingOn() {
         return holderOf(Reservation.FLEET)
                 .filter(reservation -> holderOf(Deployment.LOCK).isEmpty())

@@ -88,15 +88,15 @@ public final class StatusReport {
         return jobs().stream().map(JobReport::name).toList();
     }
 
-    /** Whether this node is among the running ones. */
+    /** Whether the named node is among the running ones. */
     public boolean listsNode(String name) {
         return fields.objects("nodes").stream()
                 .anyMatch(node -> node.text("node").equals(name));
     }
 
     /**
-     * Adds the problems of nodes that are connected to a different store server. They replace {@code no-nodes}, whose
-     * remedy would start a second copy of each job.
+     * Adds the problems of nodes that are still connected to a store's previous server. They replace {@code no-nodes},
+     * whose remedy (start a node) would run each job twice.
      */
     public StatusReport withMovedStores(List<Problem> moved) {
         if (moved.isEmpty()) {
@@ -164,7 +164,7 @@ public final class StatusReport {
         jobs().forEach(job -> byName.put(job.name(), job.fields().json()));
         Set<String> hidden = new HashSet<>(byName.keySet());
         named.forEach(hidden::remove);
-        // A job may share its name with a store or a node.
+        // A hidden job may share its name with a store or a node, whose problems must stay.
         fields.objects("stores").forEach(store -> hidden.remove(store.text("store")));
         fields.objects("nodes").forEach(node -> hidden.remove(node.text("node")));
         fields.object("gone").ifPresent(gone -> hidden.removeAll(gone.json().fieldNames()));

@@ -49,8 +49,8 @@ public record ViewBacklog(
     }
 
     /**
-     * Records that another process holds an application lock. This explains the busy mark, so
-     * {@link Fault#WORKING_ALONE} is removed.
+     * Records that another process holds an application lock. This explains why the indexer or view is marked as busy,
+     * so {@link Fault#WORKING_ALONE} is removed.
      */
     public ViewBacklog explainedBy(ForeignLock held) {
         return new ViewBacklog(changes, more, faults, estimate, Optional.of(held)).without(Fault.WORKING_ALONE);
@@ -81,7 +81,7 @@ public record ViewBacklog(
                 "mview_state.version_id is ahead of the changelog, so changes are skipped",
                 "To reset the version: indexer-coordinator reindex INDEXER"),
         /**
-         * The number of changes exceeds the counting limit. This is reported only if it persists, because a large
+         * There are more changes than the coordinator counts. This is reported only if it persists, because a large
          * import also causes it briefly.
          */
         FAR_BEHIND(
@@ -94,8 +94,8 @@ public record ViewBacklog(
                 "changes are pending, but none has been indexed for 10 minutes",
                 "Check what index_cron is doing: indexer-coordinator logs index_cron"),
         /**
-         * The view is marked as busy, but no run holds its lock. A mark left behind by one of the coordinator's own
-         * runs is repaired within two of the checks that run once a minute.
+         * The view is marked as busy, but no run holds its lock. It is reported only after three checks, because a busy
+         * status that one of the coordinator's own runs left behind is repaired within two.
          */
         WORKING_ALONE(
                 3,

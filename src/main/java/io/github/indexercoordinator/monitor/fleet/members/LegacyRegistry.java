@@ -73,6 +73,8 @@ record LegacyRegistry(FleetSources sources) {
 
     /**
      * Finds the version 0.1 nodes. If CLIENT LIST is unavailable, liveness depends only on the timestamps. Never fails.
+     *
+     * @param names identifies this fleet in the name of a connection
      */
     Future<List<Membership.Sighting>> nodes(Map<String, Instant> timestamps, String names, Instant now) {
         return send(Request.cmd(Command.CLIENT).arg("LIST")).transform(list -> {

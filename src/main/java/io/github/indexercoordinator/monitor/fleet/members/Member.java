@@ -6,12 +6,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A node of the fleet. Texts that are unknown are empty.
+ * A node of the fleet. A string is empty if its value is unknown.
  *
- * @param configuration the hash of its shared settings
+ * @param configuration the hash of its shared settings, which should be the same on all nodes
  * @param database identifies the MySQL database that it uses
  * @param seenAt the time of its last heartbeat, by a store's clock
- * @param report empty for a version 0.1 node, whose heartbeat is only a timestamp
+ * @param report empty for a version 0.1 node, whose heartbeat is only a timestamp, and if the heartbeat is unreadable
  */
 public record Member(
         String name,
@@ -21,7 +21,7 @@ public record Member(
         String database,
         Instant seenAt,
         Optional<NodeReport> report) {
-    /** Whether the node runs version 0.1. */
+    /** Whether the node runs version 0.1. Also true if its heartbeat is unreadable. */
     public boolean legacy() {
         return report.isEmpty();
     }

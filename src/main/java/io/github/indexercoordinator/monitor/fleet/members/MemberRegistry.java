@@ -18,7 +18,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The nodes' heartbeats in the shared records, merged with the registry of version 0.1. Confined to one context. */
+/**
+ * Writes and reads the nodes' heartbeats, which are shared records in the lock stores. Also finds version 0.1
+ * ("legacy") nodes, which write only a timestamp to Redis. Confined to one context.
+ */
 public final class MemberRegistry {
     public static final String KIND = "node";
 
@@ -43,7 +46,10 @@ public final class MemberRegistry {
         records.validate(KIND, MemberRegistry::isValid);
     }
 
-    /** Writes a node's heartbeat. The legacy timestamp follows, so it is never newer than the record. */
+    /**
+     * Writes a node's heartbeat record, and then its legacy timestamp. A timestamp that was newer than the record would
+     * be mistaken for a downgrade to version 0.1.
+     */
     public Future<?> publish(Member node, String connectionName) {
         JsonObject json = node.report()
                 .orElseThrow()
@@ -71,7 +77,10 @@ public final class MemberRegistry {
                         hasLeft(record) ? Optional.empty() : Optional.of(member(record)), record.age())));
     }
 
-    /** Marks a node as having left. The mark also overrides a legacy timestamp that could not be removed. */
+    /**
+     * Replaces a node's heartbeat with a record that says that the node has left. That record also overrides a legacy
+     * timestamp that could not be removed.
+     */
     public Future<?> remove(String name, Instant now) {
         JsonObject mark = JsonObject.of("left", true, "at", now.toString());
         return legacy.remove(name).compose(removed -> records.put(KIND, name, mark, Membership.REMEMBERED));
@@ -107,8 +116,8 @@ public final class MemberRegistry {
     }
 
     /**
-     * Replaces each stale record with the newest version read so far. A recent record is always used, because versions
-     * can decrease if a store's clock is set back.
+     * Replaces each record that is too old to count as live with the highest version read so far. A recent record is
+     * always used, because versions can decrease if a store's clock is set back.
      */
     private List<SharedRecord> newestOf(List<SharedRecord> stored, Instant now) {
         newest.values()
@@ -125,8 +134,8 @@ public final class MemberRegistry {
     }
 
     /**
-     * The nodes with a heartbeat record. Also removes them from {@code legacyOnly}, unless they were downgraded to
-     * version 0.1.
+     * The nodes with a heartbeat record. Also removes them from {@code legacyOnly}. A node whose legacy timestamp is
+     * newer than its record was downgraded to version 0.1, so it stays there and is not returned.
      */
     private List<Membership.Sighting> sightings(List<SharedRecord> heartbeats, Map<String, Instant> legacyOnly) {
         List<Membership.Sighting> found = new ArrayList<>();
@@ -148,8 +157,8 @@ public final class MemberRegistry {
     }
 
     /**
-     * The remembered nodes whose record has disappeared. A node that stops cleanly leaves a mark, so a missing record
-     * does not show that the node has recovered or was retired.
+     * The remembered nodes whose record has disappeared. They stay listed, because a node that stops cleanly leaves a
+     * record that says so: a missing record only means that a store lost it.
      */
     private List<Membership.Sighting> lostHeartbeats(
             SharedRecords.Contents stored, Set<String> legacyNodes, Instant now) {

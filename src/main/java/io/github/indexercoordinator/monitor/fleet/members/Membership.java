@@ -11,13 +11,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The fleet's nodes. Each list is sorted by name. A node that stopped cleanly or was forgotten is in none of the lists.
+ * The fleet's nodes. Each list is sorted by name. A node that stopped cleanly, or that an operator removed with the
+ * {@code forget} command, is in none of the lists.
  *
  * @param gone nodes whose heartbeats have stopped
  * @param uncertain nodes that have not had time to send a heartbeat since a store outage, or whose heartbeat is
  *     unreadable
  * @param complete false if nodes may be missing because Redis, where version 0.1 nodes register, is down
- * @param settings the shared settings by configuration hash; only read when the hashes differ
+ * @param settings the digests of the shared settings, by configuration hash; only read when the nodes' hashes differ
  * @param stopped by node name, when the node stopped cleanly or was forgotten
  */
 public record Membership(
@@ -39,7 +40,7 @@ public record Membership(
     /** A node, and whether its last sign of life is recent enough. */
     public record Sighting(Member node, boolean live) {}
 
-    /** Sorts nodes into the three lists. */
+    /** Classifies the nodes as live, gone or uncertain. */
     public static Membership of(List<Sighting> sightings, Instant now, boolean complete) {
         Map<Boolean, List<Member>> byLiveness = sightings.stream()
                 .filter(seen -> seen.live() || seen.node().seenAt().isAfter(now.minus(REMEMBERED)))
@@ -63,7 +64,7 @@ public record Membership(
         return new Membership(live, gone, uncertain, complete, settings, times);
     }
 
-    /** The nodes that stopped cleanly a moment ago and may be restarting. */
+    /** The nodes that stopped cleanly within the last {@link #GONE_AFTER}, and so may be restarting. */
     public List<String> justStopped(Instant now) {
         return stopped.entrySet().stream()
                 .filter(node -> node.getValue().plus(GONE_AFTER).isAfter(now))
@@ -76,7 +77,7 @@ public record Membership(
         return reports().stream().map(NodeReport::startedAt).min(Comparator.naturalOrder());
     }
 
-    /** Whether all live nodes started a moment ago, so that others may be about to join. */
+    /** Whether all live nodes started within the last {@link #GONE_AFTER}, so that others may be about to join. */
     public boolean isStarting(Instant now) {
         return firstStart().filter(start -> start.plus(GONE_AFTER).isAfter(now)).isPresent();
     }
@@ -100,7 +101,8 @@ public record Membership(
         if (self.isEmpty()) {
             return false;
         }
-        // A node that lacks a store leaves its runs to the nodes that have all of them.
+        // A node that cannot reach a store leaves runs to the nodes that reach all stores, so it does not count if the
+        // named node is one of those.
         List<String> connected = withAllStores();
         return live.stream()
                 .filter(node -> node.startedAt().isAfter(self.get().startedAt()))
@@ -109,7 +111,8 @@ public record Membership(
     }
 
     /**
-     * Whether a node may run a job. False if that node's configuration lacks the job or differs in {@code enabled}.
+     * Whether a node may run a job. False if its configuration is known to lack the job, or to differ from the reader's
+     * in {@code enabled}.
      *
      * @param reader the node whose configuration {@code job} comes from
      */
@@ -143,7 +146,10 @@ public record Membership(
         return reports().stream().anyMatch(report -> report.outageOf(store).isPresent());
     }
 
-    /** The end of the last store outage; empty if it affected only some nodes. */
+    /**
+     * The end of the last store outage that a live node reports. Empty if there was none, or if some node kept working
+     * through it.
+     */
     public Optional<Instant> recoveredAt() {
         return reports().stream()
                 .flatMap(report -> report.recoveredAt().stream())

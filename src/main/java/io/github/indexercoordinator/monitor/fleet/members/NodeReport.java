@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * @param kinds the kinds of problems that it checks itself
  * @param unknownKinds the kinds that it cannot evaluate now, or whose problems did not fit into the heartbeat
  * @param missed by job, when it last dropped a trigger during a store outage
- * @param startFaults by job, why the command cannot start on this node; an empty text means that the fault was fixed
+ * @param startFaults by job, why the command cannot start on this node; an empty string means that the fault was fixed
  * @param removedJobs the jobs that a reload has removed from this node, and that may still be running on any node
  * @param handlers the jobs whose Java handler it can call
  */
@@ -52,13 +52,16 @@ public record NodeReport(
     /** The space that the handlers use is deducted from the space for problems. */
     private static final int MAX_HANDLER_BYTES = 4_000;
 
-    /** Whether the node reports every lock store as up. An outage counts even before it is confirmed. */
+    /** Whether the node reports every lock store as up. A single failed probe makes this false. */
     public boolean reachesAllStores() {
         return !unknownKinds.contains(ProblemKind.STORE_DOWN.label())
                 && problems.stream().noneMatch(problem -> problem.is(ProblemKind.STORE_DOWN));
     }
 
-    /** The node's problem with this lock store; quiet until the outage is confirmed. */
+    /**
+     * The node's {@code store-down} problem for this lock store, if any. It is quiet (only displayed) until a later
+     * probe confirms the outage.
+     */
     public Optional<Problem> outageOf(String store) {
         Problem.Key key = new Problem.Key(ProblemKind.STORE_DOWN, store);
         return problems.stream().filter(problem -> problem.key().equals(key)).findFirst();

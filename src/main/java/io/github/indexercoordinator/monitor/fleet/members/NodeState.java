@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 public enum NodeState {
     /** The node's version does not report its state. */
     UNKNOWN,
-    /** The node lacks a required lock store or its trigger subscription, or it is not live. */
+    /** The node fails its readiness check, for example because a required lock store is down. */
     UNREADY,
     READY,
     /** The node is ready, but has reached {@code maxRuns}. */

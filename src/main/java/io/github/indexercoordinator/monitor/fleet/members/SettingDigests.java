@@ -28,7 +28,8 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * A short digest of each shared setting. Nodes publish these instead of the values, which may contain secrets.
+ * A short digest of each shared setting, which is one that should be the same on all nodes. Nodes compare these digests
+ * instead of the values, which may contain secrets.
  *
  * @param byKey digests by full key, such as {@code indexers.feed.ttl}
  */
@@ -138,7 +139,10 @@ public record SettingDigests(Map<String, String> byKey) {
         return key.substring(0, key.lastIndexOf('.'));
     }
 
-    /** Encodes the digests as compressed JSON in Base64. Thousands of jobs repeat the same few keys and digests. */
+    /**
+     * Encodes the digests as compressed JSON in Base64. Compression pays off because thousands of jobs can repeat the
+     * same few keys and digests.
+     */
     public String encode() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (GZIPOutputStream zip = new GZIPOutputStream(bytes)) {

@@ -11,7 +11,10 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** Publishes a node's {@link SettingDigests}, and fetches those of nodes that differ. Confined to one context. */
+/**
+ * Publishes a node's {@link SettingDigests}, and fetches those of nodes with a different configuration. Confined to one
+ * context.
+ */
 public final class SettingsExchange {
     public static final String KIND = "settings";
     private static final int PART_LENGTH = 14_000;
@@ -27,7 +30,8 @@ public final class SettingsExchange {
     }
 
     /**
-     * Stores the digests in as many records as needed. The records are named after the node, which limits their number.
+     * Stores the digests in as many records as needed. The records are named after the node, so a new configuration
+     * overwrites them instead of adding more.
      */
     public Future<?> publish(Configuration configuration) {
         String text = SettingDigests.of(configuration).encode();
@@ -48,7 +52,8 @@ public final class SettingsExchange {
     public Future<Membership> addTo(Membership nodes, Configuration own) {
         Set<String> hashes = new HashSet<>(Set.of(own.hash()));
         nodes.live().forEach(node -> hashes.add(node.configuration()));
-        // A draining node keeps deferring to a successor whose heartbeat is late after a store outage.
+        // Keeps the digests of nodes whose heartbeat is late after a store outage. A draining node needs them to keep
+        // leaving work to such a node (see Succession).
         nodes.uncertain().stream()
                 .map(Member::configuration)
                 .filter(byHash::containsKey)

@@ -7,12 +7,14 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The responsibilities that a draining node hands over to its successors. A successor is ready, is not draining, and
- * has a newer, different configuration. The jobs are compared with those of the newest successor.
+ * The notifications, schedules and health checks that a node leaves to its successors while a new configuration is
+ * rolled out. A successor is a ready node that was configured later. The job sets compare a draining node's
+ * configuration with that of the newest successor whose configuration differs.
  *
- * @param nextSenders the nodes that should take over this node's notification targets, if they have them too
+ * @param nextSenders the nodes that should take over sending to this node's notification targets, if they have the same
+ *     targets
  * @param removed the jobs that the successor lacks
- * @param rescheduled the removed jobs, and those whose schedule the successor has changed or disabled
+ * @param rescheduled the removed jobs, and those whose schedule or {@code enabled} setting the successor has changed
  * @param expectedDifferently the rescheduled jobs, and those that the successor expects at other times or on other
  *     nodes
  * @param ranHere the jobs that last ran on the draining node
@@ -31,7 +33,7 @@ public record Succession(
                     SCHEDULE.stream(), Stream.of("expectEvery", "expectSchedule", "after", "nodes"))
             .toList();
 
-    /** Keeps the names within the size limit of a record. */
+    /** Keeps {@code nextSenders} within the size limit of a shared record. */
     private static final int MAX_NEXT_SENDERS = 30;
 
     /**
@@ -49,7 +51,8 @@ public record Succession(
                 .filter(node -> !node.configuration().equals(hash))
                 .toList();
         if (successors.isEmpty()) {
-            // The hash omits minNodes and notify, so the newer nodes may still send different messages.
+            // The hash omits minNodes and notify, so newer nodes with the same hash may still send different
+            // notifications.
             return ofTargetsOnly(newer, ranHere);
         }
         SettingDigests own = nodes.settings().get(hash);
@@ -100,7 +103,10 @@ public record Succession(
         return nodes.stream().limit(MAX_NEXT_SENDERS).map(Member::name).toList();
     }
 
-    /** Whether only the draining node can notify the result of the job's last run. */
+    /**
+     * Whether the job last ran on this node and the successor lacks it, so that this node must notify that run's
+     * result.
+     */
     public boolean isLastRunOfRemoved(String job) {
         return removed.contains(job) && ranHere.contains(job);
     }

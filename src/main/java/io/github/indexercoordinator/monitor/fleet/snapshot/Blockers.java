@@ -65,7 +65,10 @@ public record Blockers(FleetSnapshot fleet) {
                 .collect(Collectors.joining(", ", "", more + " (maxRuns: " + limit + ")")));
     }
 
-    /** Describes the holder of a lock. A run is recorded in only one of its locks, so all locks are searched for it. */
+    /**
+     * Describes the holder of a lock. A run can hold several locks but is recorded in the ledger of only one, so all
+     * locks are searched for it.
+     */
     public String describe(Holder holder) {
         if (holder.revoked()) {
             return "a cancelled run that is stopping";

@@ -37,9 +37,9 @@ public record DueTime(Instant at, Duration interval, Duration grace) {
     }
 
     /**
-     * Computes when a job's next run is due. Empty if no setting makes the job expect runs, or there is no time to
-     * count from. A pause stops the count without resetting it. A disabled job expects no runs, and enabling it
-     * restarts the count.
+     * Computes when a job's next run is due. The time is counted from the latest of its last start, schedule change,
+     * cancellation and enabling. Paused time is not counted. Empty if the job is disabled or expects no runs, if
+     * {@code expectation} describes a different schedule, or if there is no time to count from.
      */
     public static Optional<DueTime> of(
             IndexerSettings job, RunStats runs, Ledger ledger, Optional<Expectation> expectation) {
@@ -89,7 +89,8 @@ public record DueTime(Instant at, Duration interval, Duration grace) {
                     .excusing(pauses);
         }
         Timetable schedule = Timetable.slotsOf(job).orElseThrow();
-        // The node's clock may be ahead of the store's, which dates a run shortly before its own slot.
+        // Skips 30 s, because a run's start can be recorded shortly before its own slot if the node's clock is ahead of
+        // the store's.
         Instant slot = schedule.next(from.plusSeconds(30));
         Duration interval = Duration.between(slot, schedule.next(slot));
         return new DueTime(slot, interval, Timetable.graceFor(interval)).excusing(pauses);

@@ -10,7 +10,7 @@ import java.time.Instant;
  * overdue across restarts, and keeps a new schedule from making a job overdue at once.
  *
  * @param cadence the setting, as text
- * @param changed whether earlier runs took place under a different setting
+ * @param changed whether earlier runs may have taken place under a different setting
  */
 public record Expectation(String cadence, Instant since, boolean changed) {
     /** The job's {@code expectEvery} or schedule as text; empty if no runs are expected. */

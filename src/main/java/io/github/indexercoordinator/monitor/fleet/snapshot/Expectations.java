@@ -18,7 +18,10 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps each job's {@link Expectation} in the shared records. Confined to one context. */
+/**
+ * Stores each job's {@link Expectation} (since when it has had its current schedule) in the shared records. Confined to
+ * one context.
+ */
 public final class Expectations {
     private static final Logger LOG = LoggerFactory.getLogger(Expectations.class);
     public static final String KIND = "expected";
@@ -68,14 +71,16 @@ public final class Expectations {
         Set<String> obsolete = new HashSet<>(byJob.keySet());
         for (JobStatus job : jobs) {
             String cadence = Expectation.cadenceOf(job.settings());
-            // Replacing an unreadable record would restart the count, and so resolve an overdue job.
+            // An unreadable record is kept. Replacing it would move the due time, and wrongly resolve an overdue
+            // problem.
             if (cadence.isEmpty() || unreadable.contains(job.name())) {
                 continue;
             }
             obsolete.remove(job.name());
             Optional<Expectation> stored = of(job.name());
             if (stored.filter(known -> known.describes(job.settings())).isEmpty()) {
-                // Version 0.1 kept no such record, so only its runs may have taken place under the same cadence.
+                // Version 0.1 stored neither expectations nor run statistics. Only after an upgrade from it can earlier
+                // runs without a stored expectation be assumed to have had the same schedule.
                 boolean changed = reloaded
                         || stored.isPresent()
                         || RunStats.stored(job.lock().ledger()).isPresent();

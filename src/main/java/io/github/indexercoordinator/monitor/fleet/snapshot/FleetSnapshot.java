@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The state of the fleet as one node or command read it.
+ * The state of the fleet at one moment. The <em>reader</em> is the node or CLI command that read it.
  *
  * @param at by a lock store's clock
  * @param configuration the reader's configuration
@@ -35,7 +35,7 @@ import java.util.stream.Stream;
  * @param observer the reading node's own report, which is available without a store; empty for a command
  * @param skipped the shared records that the reader could not read
  * @param silences by subject; some may have ended since they were read
- * @param removed jobs that are running but no longer configured; they are displayed, but no health rule judges them
+ * @param removed jobs that are running but no longer configured; they are displayed, but not checked for problems
  */
 public record FleetSnapshot(
         Instant at,
@@ -74,7 +74,7 @@ public record FleetSnapshot(
         return Stream.concat(jobs.stream(), removed.stream());
     }
 
-    /** Whether a copy of this node's heartbeat was unreadable. */
+    /** Whether a store's copy of the named node's heartbeat was unreadable. */
     public boolean hasSkippedHeartbeat(String node) {
         return skippedNames(MemberRegistry.KIND).contains(node);
     }
@@ -96,7 +96,10 @@ public record FleetSnapshot(
         return canLock() && !waitsForMysql(job);
     }
 
-    /** Whether the job {@linkplain Configuration#requiresMysqlLease requires MySQL}, and none of its nodes has it. */
+    /**
+     * Whether the job {@linkplain Configuration#requiresMysqlLease requires MySQL}, and MySQL is down for every node
+     * that may run the job.
+     */
     public boolean waitsForMysql(IndexerSettings job) {
         if (!configuration.requiresMysqlLease(job.id())) {
             return false;
@@ -113,7 +116,7 @@ public record FleetSnapshot(
     }
 
     private boolean lacksMysql(Member node) {
-        // The reader knows its own state better than its last heartbeat does.
+        // For the reading node, the current store status is more recent than its last heartbeat.
         boolean isReader = observer.isPresent() && node.name().equals(configuration.node());
         return node.report()
                 .filter(report -> !isReader)
@@ -122,8 +125,9 @@ public record FleetSnapshot(
     }
 
     /**
-     * The jobs with a queued run whose event may have been lost because a node cannot reach Redis. Includes only jobs
-     * that the reading node could start now, and is empty unless that node reaches every store.
+     * The jobs with a queued run that the other nodes may not know about, because the node that queued it cannot
+     * publish events to Redis. Includes only jobs that the reading node could start now, and is empty unless that node
+     * reaches every store.
      */
     public List<String> queuedWithoutEvent() {
         if (!stores.stream().allMatch(StoreStatus::isUp)
@@ -151,7 +155,7 @@ public record FleetSnapshot(
         return stores.stream().noneMatch(StoreStatus::isUp) && jobs.stream().noneMatch(JobStatus::isCurrent);
     }
 
-    /** The sources that could not be read completely: {@code jobs}, {@code nodes}. */
+    /** Which of {@code "jobs"} and {@code "nodes"} could not be read completely. */
     public List<String> missing() {
         List<String> missing = new ArrayList<>();
         if (!jobs.stream().allMatch(JobStatus::isCurrent)) {

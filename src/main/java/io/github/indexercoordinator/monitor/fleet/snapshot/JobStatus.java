@@ -15,7 +15,7 @@ import java.util.Optional;
  *
  * @param lock its lock and ledger. If no store responded, this has no holders and contains the last known ledger.
  * @param runs statistics of its recent runs
- * @param due when its next run is expected; empty without {@code schedule} and {@code expectEvery}
+ * @param due when its next run is expected; empty if no run is expected or the time is unknown
  * @param missedAt the time of the latest trigger in the history that was dropped during a store outage
  * @param readError why the last read failed
  */

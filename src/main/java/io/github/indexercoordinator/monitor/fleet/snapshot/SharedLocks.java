@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 public record SharedLocks(Map<String, LockStatus> byName) {
     public static final SharedLocks UNKNOWN = new SharedLocks(Map.of());
 
-    /** The names to read for these jobs. */
+    /** The names of the deployment's locks, and of the locks of these jobs' groups. */
     public static List<String> namesFor(Collection<IndexerSettings> jobs) {
         Stream<String> groups =
                 jobs.stream().flatMap(job -> job.groups().stream()).distinct().map(IndexerSettings::lockName);

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A holder's liveness, derived from the lock's remaining TTL, which each heartbeat resets.
+ * The liveness of a lock's holder, derived from the lock's remaining TTL, which each heartbeat resets.
  *
- * @param renewedAgo the time since the last heartbeat or the grant
+ * @param renewedAgo the time since the last heartbeat, or since the lock was acquired
  * @param alive false after three missed heartbeats, or sooner with a short TTL
  */
 public record SignOfLife(Duration renewedAgo, boolean alive) {

@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Whether the reader can use a lock store.
+ * Whether a lock store is usable for the node or command that checked it.
  *
  * @param since when it went down, if that is known
  * @param error why it is unusable; empty if it is up

@@ -37,11 +37,12 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /**
- * Reads what a node's {@link RunRecorder} has written. It has only that node's job runs, so it is never complete. It
- * reads on a thread of its own, and fails if the disk does not respond in time. Thread-safe.
+ * Reads the runs that a node's {@link RunRecorder} has written to disk. It lacks the runs of other nodes, so its pages
+ * are never marked as complete. It reads on a thread of its own, and fails if the disk does not respond in time.
+ * Thread-safe.
  */
 public final class DiskHistory implements History {
-    /** Shorter than the time that another node waits for the response. */
+    /** Shorter than the time for which another node waits when it requests output from this one. */
     private static final Duration TIMEOUT = Duration.ofSeconds(4);
 
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(2);
@@ -96,7 +97,10 @@ public final class DiskHistory implements History {
         });
     }
 
-    /** The directories to search. As in Redis, frequent runs are included only if the query names their job. */
+    /**
+     * The directories to search. As in Redis, the frequent runs that Magento changelogs trigger are included only if
+     * the query names their job.
+     */
     private List<RunDirectory> directories(Optional<String> job) throws IOException {
         return job.isPresent()
                 ? List.of(RunDirectory.of(root, job.get(), false), RunDirectory.of(root, job.get(), true))
@@ -136,7 +140,10 @@ public final class DiskHistory implements History {
         return newest.lines;
     }
 
-    /** Collects the lines for one page. Once it has enough, it narrows the period, so older segments are not read. */
+    /**
+     * Collects the lines for one page. Once it has enough, it narrows the period, so that older segment files are not
+     * read.
+     */
     private static final class NewestLines {
         final Set<RecordLine> lines = new HashSet<>();
         final long until;
@@ -208,10 +215,13 @@ public final class DiskHistory implements History {
                 : MissingOutput.notHere();
     }
 
-    /** Looks for output files first, because short output requires a search of the segments. */
+    /**
+     * Finds a run's output. It looks for separate output files first, because short output is stored among the events,
+     * and finding it there requires reading the segment files.
+     */
     private StoredOutput find(RunReference run, long position, List<Omission> known) throws IOException, MissingOutput {
         for (RunDirectory directory : directoriesOf(run.job(), run.id())) {
-            // The summary is read first: if it exists, the parts read afterwards are final.
+            // The summary is read first. It is written last, so if it exists, the list of parts is complete.
             Optional<OutputSummary> summary = OutputSummary.parse(RunDirectory.text(directory.summary(run.id())));
             List<RunDirectory.Part> parts = directory.parts(run.id());
             if (!parts.isEmpty()) {
@@ -219,8 +229,8 @@ public final class DiskHistory implements History {
             }
         }
         if (position > 0 && run.node().isEmpty()) {
-            // Every node receives the polls of a client that follows a run, and must not search its segments on each
-            // poll.
+            // A client that follows a run on an unknown node polls every node. Searching the segment files on each poll
+            // would be too expensive.
             throw MissingOutput.notHere();
         }
         List<RecordLine> lines = linesOfRun(run.job(), run.id());

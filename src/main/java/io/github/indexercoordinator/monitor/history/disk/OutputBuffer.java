@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Holds a run's output until it is written. When it is full, it drops the oldest output that follows the first block,
- * so that the job never waits and both ends remain. Thread-safe.
+ * Holds a run's output in blocks until it is written to disk. When it is full, it drops the second-oldest block, so
+ * that the job never waits and both the start and the end of the output remain. Thread-safe.
  */
 final class OutputBuffer {
     private static final int BLOCK_BYTES = 32 << 10;
@@ -24,7 +24,7 @@ final class OutputBuffer {
     private long lines;
     private boolean closed;
 
-    /** Whole lines, starting at this byte of the output. */
+    /** Whole lines of output. {@code start} is their byte offset in the run's output. */
     @SuppressWarnings("ArrayRecordComponent") // Blocks are never compared.
     record Block(long start, byte[] bytes) {
         long end() {
@@ -74,7 +74,7 @@ final class OutputBuffer {
         bufferedByAll.addAndGet(change);
     }
 
-    /** Removes the oldest block, if it starts before this byte. */
+    /** Removes and returns the oldest block, if it starts before the byte offset {@code before}. */
     synchronized Optional<Block> take(long before) {
         if (blocks.isEmpty()) {
             seal();

@@ -10,8 +10,8 @@ import java.util.Optional;
  * Describes the output of a run that has ended.
  *
  * @param bytes the size of the whole output, including what was not stored
- * @param text the whole output if it is short; otherwise it has files of its own
- * @param omissions why parts of it were not stored
+ * @param text the whole output if it is short; empty if the output is in separate files
+ * @param omissions why parts of the output were not stored
  */
 record OutputSummary(long bytes, long lines, Optional<String> text, List<Omission> omissions) {
     String json() {

@@ -18,13 +18,13 @@ import java.util.function.Consumer;
  */
 final class OutputWriter {
 
-    /** Output up to this size is stored in the run's record. */
+    /** Output up to this size is stored inline, next to the run's events, and needs no files of its own. */
     private static final int MAX_INLINE_BYTES = 16 << 10;
     /** Limits the number of files per run, because every gap in the output starts a new file. */
     private static final int MAX_PARTS = 16;
     /**
-     * Limits one run to this fraction of {@code output.maxSize}, so that a job's current run, newest run and newest
-     * failure leave room for other jobs.
+     * One run may use at most {@code output.maxSize} divided by this number, so that a job's current run, newest run
+     * and newest failure leave room for other jobs.
      */
     private static final int RUNS_IN_MAX_SIZE = 4;
 
@@ -35,7 +35,7 @@ final class OutputWriter {
     private final String limitName;
     private final Consumer<Omission> omissions;
     private final List<RunDirectory.Part> parts = new ArrayList<>();
-    /** The output so far, while it is short enough for the record. */
+    /** The output so far, while it is short enough to be stored inline. */
     private Optional<ByteArrayOutputStream> inline = Optional.of(new ByteArrayOutputStream());
 
     private long received;
@@ -137,14 +137,14 @@ final class OutputWriter {
         return end + 1 - from;
     }
 
-    /** The whole output, if it is short enough for the record. */
+    /** The whole output, if it is short enough to be stored inline. */
     Optional<String> inlineText() {
         return inline.map(text -> text.toString(UTF_8));
     }
 
     /**
-     * Writes the summary file, or deletes the files of short output. Call this after the summary is in the run's
-     * record.
+     * Writes the summary file or, if the output is stored inline, deletes its files. Call this only after the summary
+     * has been stored with the run's events.
      */
     void finish(OutputSummary summary) throws IOException {
         if (summary.text().isEmpty()) {

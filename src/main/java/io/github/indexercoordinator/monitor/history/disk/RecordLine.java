@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * One line of a run's record: {@code MILLIS RUN TYPE JSON}. A reader selects lines without parsing their JSON, and
- * ignores types that it does not know.
+ * One line of a file that stores runs' events and output summaries: {@code MILLIS RUN TYPE JSON}. A reader can select
+ * lines without parsing their JSON, and ignores types that it does not know.
  */
 record RecordLine(long millis, String runId, String type, String json) {
     /** The JSON is an event, as it was published. */

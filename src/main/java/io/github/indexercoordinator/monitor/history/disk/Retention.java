@@ -16,7 +16,8 @@ import java.util.Set;
 import java.util.function.ToLongFunction;
 
 /**
- * Tracks the files of all jobs, and chooses which to delete. Pure logic; not thread-safe.
+ * Tracks the run files of all jobs (see {@link RunDirectory}), and chooses which to delete. Does no I/O; not
+ * thread-safe.
  *
  * <p>A job's newest run, its newest failure and its current run are <em>pinned</em>, and do not expire. When the limit
  * on space or files is reached, the job with the most unpinned data loses its oldest data. If pinned data takes more
@@ -25,7 +26,8 @@ import java.util.function.ToLongFunction;
 final class Retention {
     private static final long BLOCK_BYTES = 4096;
     /**
-     * One job's frequent runs may use one part in this many of the space. This also bounds the search for such a run.
+     * One job's frequent runs (those that Magento changelogs trigger) may use the size limit divided by this number.
+     * This also bounds the search for such a run.
      */
     private static final int FREQUENT_SHARE = 10;
 
@@ -45,7 +47,10 @@ final class Retention {
         }
     }
 
-    /** Files that are deleted together: a segment, a copy of the newest run or failure, or the files of one output. */
+    /**
+     * Files that are deleted together: one segment of run events, one copy of the newest run or failure, or all files
+     * of one run's output.
+     */
     private static final class Item {
         final Map<Path, Long> files = new HashMap<>();
         final Usage usage = new Usage();
@@ -127,8 +132,8 @@ final class Retention {
     }
 
     /**
-     * Pins a copy ({@code newest-run} or {@code newest-failure}) and its run's output, in place of the copy's previous
-     * run.
+     * Pins a copy ({@code newest-run} or {@code newest-failure}) and the output of its run. This replaces the pin on
+     * the run that the copy held before.
      */
     void pin(RunDirectory directory, String copy, String runId) {
         job(directory).newest.put(copy, runId);
@@ -142,7 +147,7 @@ final class Retention {
         job(directory).running.remove(runId);
     }
 
-    /** The files that are older than {@code output.keep}. */
+    /** The unpinned files that are older than {@code output.keep}. */
     List<Path> expired(Instant now) {
         Instant oldest = now.minus(keep);
         List<Path> files = new ArrayList<>();
@@ -170,7 +175,10 @@ final class Retention {
                 : List.of();
     }
 
-    /** The next files to delete while {@link #full}. Empty if running jobs are the cause, and must store less. */
+    /**
+     * The next files to delete while {@link #full}. Empty if the space is taken by runs in progress, whose output is
+     * not deleted.
+     */
     List<Path> victims() {
         boolean outOfFiles = total.files >= maxFiles;
         ToLongFunction<Usage> measure = outOfFiles ? usage -> usage.files : usage -> usage.bytes;

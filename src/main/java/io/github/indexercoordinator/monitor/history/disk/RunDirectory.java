@@ -24,13 +24,12 @@ import java.util.regex.Pattern;
 
 /**
  * The files of one job's runs. Methods block.
- *
  * <ul>
- *   <li>{@code MILLIS.runs}: a segment of {@link RecordLine}s, named after its first one. Short output is part of it,
- *       so that a frequent job needs few files.
- *   <li>{@code RUN.OFFSET.out}: a part of a longer output, starting at this byte of the whole.
- *   <li>{@code RUN.end}: the {@link OutputSummary} of such an output, once the run has ended.
- *   <li>{@code newest-run}, {@code newest-failure}: copies of one run's lines, which outlast the segments.
+ *   <li>{@code MILLIS.runs}: a <em>segment</em>, which is a series of {@link RecordLine}s. {@code MILLIS} is the time
+ *       of its first line. Short output is stored here too, so that a frequent job needs few files.
+ *   <li>{@code RUN.OFFSET.out}: a <em>part</em> of a longer output, starting at byte {@code OFFSET} of that output.
+ *   <li>{@code RUN.end}: the {@link OutputSummary} of a longer output, once the run has ended.
+ *   <li>{@code newest-run}, {@code newest-failure}: <em>copies</em> of one run's lines, which outlast the segments.
  * </ul>
  */
 record RunDirectory(Path path) {
@@ -77,7 +76,7 @@ record RunDirectory(Path path) {
         return name.toString();
     }
 
-    /** Whether a node could have issued this id. No other id may become part of a file name. */
+    /** Whether the id has the format of a run id. No other id may become part of a file name. */
     static boolean isRunId(String id) {
         return RUN_ID.matcher(id).matches();
     }
@@ -128,7 +127,7 @@ record RunDirectory(Path path) {
         return file(runId + ".end");
     }
 
-    /** The start of each segment, newest first. */
+    /** The start time of each segment in epoch milliseconds, newest first. */
     List<Long> segments() throws IOException {
         return names().stream()
                 .map(SEGMENT::matcher)

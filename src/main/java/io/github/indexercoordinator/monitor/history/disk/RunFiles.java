@@ -31,7 +31,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** Writes and deletes a node's run files within the limits. Methods block, and are used from a single thread. */
+/**
+ * Writes and deletes a node's run files (see {@link RunDirectory}) within the limits on size, age and number. Methods
+ * block, and are used from a single thread.
+ */
 final class RunFiles {
     private static final FileAttribute<?> PRIVATE_FILE =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
@@ -72,7 +75,7 @@ final class RunFiles {
         }
     }
 
-    /** Builds the inventory from the files' attributes, without reading any segment or output. */
+    /** Registers the existing files with {@link Retention} on first use, without reading any segment or output. */
     private void load() throws IOException {
         if (loaded) {
             return;
@@ -115,8 +118,8 @@ final class RunFiles {
     }
 
     /**
-     * Appends to the job's current segment. A restart or a failed write starts a new segment, because the last line of
-     * the old one may be incomplete.
+     * Appends to the job's current segment, which is the file that collects its runs' events. A restart or a failed
+     * write starts a new segment, because the last line of the old one may be incomplete.
      */
     void record(RunDirectory directory, List<RecordLine> lines) throws IOException {
         long millis = lines.get(0).millis();
@@ -139,7 +142,10 @@ final class RunFiles {
                 || age > Math.min(MAX_SEGMENT_AGE.toMillis(), settings.keep().toMillis() / 10);
     }
 
-    /** Makes these lines of one run the job's newest run or newest failure. */
+    /**
+     * Atomically replaces the file {@code copy} ({@code newest-run} or {@code newest-failure}) with these lines of one
+     * run.
+     */
     void keepAs(RunDirectory directory, String copy, List<RecordLine> lines) throws IOException {
         Path file = directory.file(copy);
         Path draft = directory.file(copy + "-draft");

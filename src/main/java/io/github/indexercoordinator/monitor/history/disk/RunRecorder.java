@@ -58,8 +58,8 @@ public final class RunRecorder implements EventPublisher, RunOutputs.Archive {
     private static final Duration WRITE_DELAY = Duration.ofMillis(100);
 
     /**
-     * The minimum interval between copies to a job's {@code newest-run} file. Replacing a file costs more than all
-     * appends of a run, so a job that runs more often skips some copies.
+     * The minimum interval between two runs that are copied to a job's {@code newest-run} file. Replacing that file
+     * costs more than all other writes of a run, so some runs of a more frequent job are not copied.
      */
     private static final Duration COPY_INTERVAL = Duration.ofSeconds(1);
 
@@ -79,8 +79,8 @@ public final class RunRecorder implements EventPublisher, RunOutputs.Archive {
     private final AtomicLong sequence = new AtomicLong();
     private final Map<String, Recording> recordings = new ConcurrentHashMap<>();
     /**
-     * The jobs whose newest run was copied within the interval. Only the writer thread uses this and
-     * {@code awaitingCopy}.
+     * The jobs whose {@code newest-run} file was replaced within the current {@link #COPY_INTERVAL}. Only the writer
+     * thread uses this and {@code awaitingCopy}.
      */
     private final Set<RunDirectory> copied = new HashSet<>();
 
@@ -295,7 +295,8 @@ public final class RunRecorder implements EventPublisher, RunOutputs.Archive {
         final OutputBuffer buffer = new OutputBuffer(buffered);
         final Queue<RecordLine> events = new ConcurrentLinkedQueue<>();
         /**
-         * Why the files lack output that reached the buffer. Short output is stored completely despite these omissions.
+         * Why the output files lack output that reached the buffer. These reasons do not apply to short output, which
+         * is stored whole in the run's summary.
          */
         final Set<Omission> omissions = new CopyOnWriteArraySet<>();
         /** Why output never reached the buffer. */
@@ -319,7 +320,7 @@ public final class RunRecorder implements EventPublisher, RunOutputs.Archive {
         }
 
         void write() {
-            // The end flag is read first, so that nothing can arrive after the pass that is treated as the last one.
+            // The end flag is read before the buffers, so that the last call cannot miss events or output.
             boolean over = ended.get();
             Optional<Long> finalSize = buffer.closed() ? Optional.of(buffer.bytes()) : Optional.empty();
             int recorded = lines.size();
@@ -341,8 +342,7 @@ public final class RunRecorder implements EventPublisher, RunOutputs.Archive {
         }
 
         /**
-         * Writes only the output that was buffered at the start, so that a job that prints continuously cannot delay
-         * others.
+         * Writes only the output that is already buffered, so that a job that prints continuously cannot delay others.
          */
         private void writeOutput(Optional<Long> finalSize) {
             long until = buffer.bytes();
@@ -353,8 +353,8 @@ public final class RunRecorder implements EventPublisher, RunOutputs.Archive {
         }
 
         /**
-         * Updates the {@code newest-run} copy now or later. Readers prefer the copy, so a run that is already in it is
-         * always updated immediately.
+         * Copies this run to the {@code newest-run} file, now or after {@link #COPY_INTERVAL}. If the file already
+         * holds this run, it is updated at once, because readers would otherwise get the outdated lines.
          */
         private void copyOrDefer() {
             if (inCopy || !copied.contains(directory)) {

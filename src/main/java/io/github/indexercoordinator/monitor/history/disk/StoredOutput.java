@@ -85,7 +85,7 @@ record StoredOutput(Optional<OutputSummary> summary, List<RunDirectory.Part> par
      * read to count the lines.
      */
     OutputPart tail(long afterLine) throws IOException {
-        // Reading twice the tail's size keeps the truncated first line out of the tail.
+        // The read may start in the middle of a line. Reading twice the tail's size keeps that line out of the result.
         long start = summary.isPresent() ? Math.max(0, size() - 2L * Limits.OUTPUT_BYTES) : 0;
         OutputTail tail = new OutputTail(Limits.OUTPUT_BYTES);
         long read = 0;

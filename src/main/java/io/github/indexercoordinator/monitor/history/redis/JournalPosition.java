@@ -7,11 +7,13 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * A position in the history streams, packed into one {@link EventId}. All streams number their entries by the
- * same clock, so a position is a millisecond and each stream's progress within it.
+ * A read position in the three Redis history streams, which can be packed into one {@link EventId}. All streams number
+ * their entries by the same clock, so a position is a millisecond and each stream's progress within it.
  */
 record JournalPosition(long millis, List<Progress> streams) {
-    /** The number of streams: runs, skips and frequent runs, in this order. */
+    /**
+     * The number of streams. In order, they hold runs, skips, and the frequent runs that Magento changelogs trigger.
+     */
     private static final int STREAMS = 3;
 
     private static final long RADIX = 100_000;

@@ -16,11 +16,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /**
- * Reports to one Redis server what a node knows about lost events. From this evidence, {@code completeness.lua} decides
- * for every reader whether the history is complete.
+ * Reports to one Redis server that events of this node may have been lost. From these reports, {@code completeness.lua}
+ * decides for every reader whether the history is complete.
  *
  * <p>A node that cannot reach Redis cannot report. It therefore registers when it starts, and deregisters only after
- * its last event. If it is disconnected or killed, the registration that it leaves behind is the evidence. Thread-safe.
+ * its last event. If it is disconnected or killed, its stale registration shows that events may be missing.
+ * Thread-safe.
  */
 public final class LossReporter {
     private static final RedisScript REPORT = RedisScript.ofResource("/lua/history-report.lua");
@@ -69,8 +70,8 @@ public final class LossReporter {
     }
 
     /**
-     * Notes that the server is down. Before the first report this proves nothing: the nodes of a new fleet may start
-     * before Redis does, and their events are still buffered.
+     * Notes that the server is down. Before the first successful report this is not a loss: the nodes of a new fleet
+     * may start before Redis does, and their events are still buffered.
      */
     public void observeDown() {
         if (stage.get() == Stage.JOINED) {
@@ -86,9 +87,10 @@ public final class LossReporter {
         }
     }
 
-    /** Notes whether any node's heartbeat, possibly read from MySQL, reports that the node cannot reach this server. */
+    /** Notes whether any node's heartbeat, possibly read from MySQL, reports that this Redis server is unreachable. */
     public synchronized void observeFleet(boolean anyNodeIsCutOff) {
-        // The node may have run jobs between the previous observation and its stop.
+        // Also counts a loss when that report has just disappeared: the disconnected node may have run jobs and stopped
+        // since the previous call.
         if (anyNodeIsCutOff || otherNodeWasCutOff) {
             observeLoss();
         }
@@ -96,8 +98,8 @@ public final class LossReporter {
     }
 
     /**
-     * Reports a run from before this node's start. This distinguishes a server that lost its data from that of a new
-     * fleet.
+     * Reports a run from before this node's start. This distinguishes a Redis server that lost its data from the empty
+     * server of a new fleet.
      */
     public Future<?> reportEarlierRun(Instant at) {
         earlierRun = Optional.of(at);
@@ -118,7 +120,10 @@ public final class LossReporter {
         return System.nanoTime() - lastReportNanos < INTERVAL.toNanos() ? flush() : report();
     }
 
-    /** Deregisters, after the node's last event. If Redis is down, the registration stays as evidence. */
+    /**
+     * Deregisters, after the node's last event. If Redis is down, the registration stays and shows that events may be
+     * missing.
+     */
     public Future<?> leave() {
         boolean registered = stage.getAndSet(Stage.LEFT) != Stage.NEW;
         return registered && link.isUp() ? send("leave") : Future.succeededFuture();

@@ -31,8 +31,8 @@ import java.util.concurrent.TimeUnit;
 public record OutputRelay(Vertx vertx, List<RedisLink> servers, EventNames names, Duration chunkTimeout)
         implements History {
     /**
-     * Each request has the run's id in {@code TAIL}, {@code CHUNK} or {@code EVENTS}. Release 0.2 supports only the
-     * first.
+     * The request field that holds the run's id is {@code TAIL}, {@code CHUNK} or {@code EVENTS}, depending on what is
+     * requested. Release 0.2 supports only {@code TAIL}.
      */
     static final String TAIL = "output";
 
@@ -135,8 +135,8 @@ public record OutputRelay(Vertx vertx, List<RedisLink> servers, EventNames names
         }
 
         /**
-         * Publishes the request to every usable server, and repeats it at intervals. A node subscribes to only one of
-         * the servers, and ignores requests while it is busy with others.
+         * Publishes the request to every usable server, because a node subscribes to only one of them. The request is
+         * repeated at intervals, because a node ignores it while busy with other requests.
          */
         private Future<?> publishIfDue(List<RedisLink> usable) {
             if (waitedMs < repeatAtMs) {

@@ -36,8 +36,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The history on one Redis server: the event streams, the hourly counts of skips and the output tails of failed runs.
- * Streams are read in batches, so that the server stays free for heartbeats.
+ * The history on one Redis server: the event streams, the hourly counts of skips and the last output lines of failed
+ * runs. Streams are read in batches, so that the server stays free for heartbeats.
  *
  * @param redis sends a command; should not use the locks' connection, because the responses are large
  * @param retention how the streams are trimmed
@@ -64,7 +64,8 @@ public record RedisHistory(
         if (query.skips()) {
             streams.add(names.skips());
         }
-        // Frequent runs are read only for a single job, because they would fill a page that is meant to show all jobs.
+        // The frequent runs that Magento changelogs trigger are read only for a single job, because they would fill a
+        // page that is meant to show all jobs.
         query.indexer().ifPresent(job -> streams.add(FrequentRuns.stream(names.stream(), job)));
         String needle = query.runId()
                 .filter(PLAIN.asMatchPredicate())
@@ -85,8 +86,8 @@ public record RedisHistory(
     }
 
     /**
-     * The time from which the history must be complete. A query without a start time needs only one page of the newest
-     * events, within {@code history.keep}.
+     * The time from which no event may be missing for this page to count as complete. If the query has no start time,
+     * that is the page's oldest event or, on the last page, {@code history.keep} ago.
      */
     private Instant neededSince(Page page) {
         if (page.since().isAfter(Instant.EPOCH)) {
@@ -141,8 +142,8 @@ public record RedisHistory(
     }
 
     /**
-     * Redis has only the last lines of runs that did not succeed. Their line numbers are unknown. An empty id selects
-     * the newest of these runs.
+     * Returns the last lines of a run that did not succeed; Redis has no other output. Fails if {@code afterLine} is
+     * above 0, because the line numbers are unknown. An empty run id selects the newest stored run.
      */
     @Override
     public Future<OutputPart> tail(RunReference run, long afterLine) {
@@ -155,7 +156,10 @@ public record RedisHistory(
                         .orElseGet(() -> Future.failedFuture(MissingOutput.notHere())));
     }
 
-    /** Redis sums the counters, so the reply is small even if an earlier release wrote many counters for the hour. */
+    /**
+     * A script in Redis sums the hour's counters, so the reply is small even if an earlier release wrote very many of
+     * them.
+     */
     @Override
     public Future<SkipCounts> skipCounts(Instant hour, int maxDetails) {
         Request request = Request.cmd(Command.EVAL)
@@ -206,7 +210,10 @@ public record RedisHistory(
             this.reader = reader;
         }
 
-        /** Completes with the start of the period, or with a later time if the stream is too long to read. */
+        /**
+         * Reads backwards from the stream id {@code newest}. Completes with the start of the period or, if the stream
+         * is too long to read, with the time from which it was read.
+         */
         Future<Instant> from(String newest) {
             return read(newest, MAX_PIECES);
         }
@@ -265,8 +272,8 @@ public record RedisHistory(
     }
 
     /**
-     * Whether an event has few enough parts to keep. Thousands of events are held at once, and deeply nested JSON would
-     * take fifty times its length in memory. Real events contain only strings, numbers and lists of strings.
+     * Whether an event has few enough JSON values to keep. Thousands of events are held at once, and deeply nested JSON
+     * would take fifty times its length in memory. Real events contain only strings, numbers and lists of strings.
      */
     private static boolean small(JsonObject event) {
         return event.getMap().values().stream().mapToInt(RedisHistory::parts).sum() <= Limits.EVENT_PARTS;

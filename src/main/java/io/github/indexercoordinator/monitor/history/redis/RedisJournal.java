@@ -57,7 +57,10 @@ public final class RedisJournal implements EventJournal {
         this.maxLength = maxLength;
     }
 
-    /** The completeness marker, followed by the streams in the order of a {@link JournalPosition}. */
+    /**
+     * The Redis keys to read: the key that records gaps in the history, followed by the streams in the order of a
+     * {@link JournalPosition}.
+     */
     static List<String> keys(EventNames names, Optional<String> frequentJob) {
         List<String> keys = new ArrayList<>(List.of(names.completeness(), names.stream(), names.skips()));
         frequentJob.ifPresent(job -> keys.add(FrequentRuns.stream(names.stream(), job)));
@@ -110,12 +113,13 @@ public final class RedisJournal implements EventJournal {
         }
         long last = window.get(1).toLong();
         boolean more = window.get(2).toBoolean();
-        // A position in the future comes from a different clock, for example that of a former primary.
+        // A requested position in the future comes from a different clock, for example that of a former Redis primary.
+        // It is reported as a gap.
         long lostUntil =
                 requested.millis() > last ? requested.millis() : window.get(3).toLong();
         Optional<Instant> gap =
                 requested.millis() <= lostUntil ? Optional.of(Instant.ofEpochMilli(lostUntil)) : Optional.empty();
-        // Moving past the loss keeps the next read from reporting it again.
+        // Moving the position past the gap keeps the next read from reporting that gap again.
         long next = more ? last + 1 : Math.max(position.millis(), Math.min(lostUntil + 1, last));
         EventId end = position.at(next).id();
         return new Batch(gap, events, end, more);

@@ -114,7 +114,7 @@ public record RedisOutputs(Function<Request, Future<@Nullable Response>> redis, 
         }
     }
 
-    /** Stores the end of a failed run's masked output. */
+    /** Stores the last lines of a failed run's output. The caller must already have masked its secrets. */
     public Future<?> write(Released released, String text, EventJson json) {
         String stream = names.outputs(released.indexerId());
         Request add = Request.cmd(Command.XADD)

@@ -33,7 +33,10 @@ public final class RelayResponder {
     private final History own;
     private final List<RedisLink> servers;
     private final EventNames names;
-    /** The ids of recently accepted requests. A request is repeated and arrives through several servers. */
+    /**
+     * The ids of recently accepted requests, used to ignore duplicates. A client repeats its request, and sends it
+     * through every Redis server.
+     */
     private final Set<String> accepted = new LinkedHashSet<>();
 
     private int active;
@@ -64,8 +67,8 @@ public final class RelayResponder {
     }
 
     /**
-     * Whether to explain why output is missing. Release 0.2, whose requests name no job, would mistake the explanation
-     * for an empty output.
+     * Whether to explain why output is missing, although the request is not addressed to this node. Release 0.2, whose
+     * requests name no job, would mistake the explanation for an empty output.
      */
     private static boolean knowsWhy(JsonObject request, Throwable cause) {
         return request.containsKey("job")
