@@ -155,16 +155,16 @@ public final class EmbeddedNode {
 
     /**
      * Requests a run on the fleet. Each call has its own trigger id, so {@code minInterval} does not apply. If the job
-     * is running, its {@code whenBusy} setting decides.
+     * is running, its {@code whenBusy} setting determines the result.
      *
      * <p>After {@code skipped} with the reason {@code unavailable}, the job may still run, so a second call can cause a
      * second run. To retry safely, send the event's {@code triggerId} as the id of a trigger on the event bus.
      *
-     * <p>In a burst, a trigger waits for its turn. If the job then needs over 25 seconds to decide, the reply has only
-     * {@code indexer} and {@code error}, and the trigger stays pending. Triggers beyond the limits for undecided
-     * triggers get {@code trigger-rejected}, so await the replies during a burst. Each source of triggers has its own
-     * limits, and this method shares those of the event bus. A {@code queued} trigger does not count.
-     *
+     * <p>In a burst, a trigger waits for its turn. If the decision then takes more than 25 seconds, the reply has only
+     * {@code indexer} and {@code error}, and the trigger stays pending. The number of undecided triggers is limited,
+     * and further triggers get {@code trigger-rejected}, so await the replies during a burst. Each source of triggers
+     * has its own limits, and this method shares those of the event bus. A {@code queued} trigger does not count toward
+     * them.
      * @param name the job's name
      * @return the {@code lock-won}, {@code queued}, {@code skipped} or {@code trigger-rejected} event, without waiting
      *     for the run; fails with an {@link IllegalStateException} after {@link #close}
@@ -214,20 +214,20 @@ public final class EmbeddedNode {
      * Stops the node, and closes the {@code Vertx} instance only if the node created it. Jobs that outlast {@code
      * stop.wait} are interrupted.
      *
-     * <p>May be called more than once. {@link Vertx#close} also stops the node, but it can close the clients of
-     * running jobs first. A job that fails while Vert.x or the JVM is shutting down counts as interrupted, and its
-     * exception stays in the output. At any other time, including during this method, an exception fails the run.
+     * <p>May be called more than once. {@link Vertx#close} also stops the node, but it can close the clients of running
+     * jobs first. A job that fails while Vert.x or the JVM is shutting down counts as interrupted, and its exception
+     * stays in the output. At any other time, including during this method, an exception fails the run.
      *
      * <p>A node does not call a job's handler again until an abandoned call has finished. A new node in the same JVM
      * does not know about that call.
      *
-     * <p>Once the node has closed, none of its threads is left, apart from one that is stuck: in a handler that ignores
-     * its interruption, on a hung mount, or on the output of a leftover process. One thread of Netty lasts a second
-     * longer.
+     * <p>The nodes of a JVM share threads. Once the last node has closed, these threads have exited, except for any
+     * that are stuck in a handler that ignores its interruption, on a hung mount, or on the output of a leftover
+     * process. One Netty thread exits a second later.
      *
-     * <p>If an event loop has ended, as after an {@code OutOfMemoryError}, this method and {@link #stop} can fail with
-     * a {@code RejectedExecutionException}. Exit the process then, instead of starting another node in it.
-     *
+     * <p>If an event loop has terminated, for example after an {@code OutOfMemoryError}, this method and {@link #stop}
+     * can fail with a {@code RejectedExecutionException}. In that case, exit the process instead of starting another
+     * node in it.
      * @return completes when all jobs have exited and their locks are released. A handler that is still running {@code
      *     killGrace} after its interruption is not waited for, and its lock is left to expire.
      */

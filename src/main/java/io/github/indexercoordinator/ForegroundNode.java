@@ -248,8 +248,7 @@ final class ForegroundNode implements NodeRunner {
         try {
             return configured.present() ? configured : file.readOrCreate(new SecureRandom());
         } catch (IOException e) {
-            // A full disk may be temporary. systemd restarts the node after this exit code, but not after a
-            // configuration error.
+            // A full disk may be temporary, so this is not reported as a configuration error.
             throw new CommandFailure(
                     ExitCode.INTERNAL,
                     "http.token is not set, and a token cannot be created in " + file.path() + ": "

@@ -33,7 +33,7 @@ final class HandlerLauncher implements HandlerHost {
     private final BootClock clock;
     private final Map<String, HandlerRun> running = new ConcurrentHashMap<>();
 
-    // Only a BlockingJob reuses these. A JobHandler is promised a thread of its own.
+    // Only a BlockingJob reuses contexts and threads. Each run of a JobHandler gets a new thread.
     private final Map<String, ContextInternal> blockingContexts = new ConcurrentHashMap<>();
     private final Executor blockingThreads = DaemonThreads.pool("handler");
 
@@ -83,7 +83,8 @@ final class HandlerLauncher implements HandlerHost {
         String job = requireNonNull(command.environment().get(CommandEnvironment.JOB));
         try {
             return startHandler(job, command, first, output);
-        } catch (Error beforeTheCall) { // Such as a lack of threads. Nothing runs, so the lock can be released.
+        // For example, no thread could be created. The handler was not called, so the lock can be released.
+        } catch (Error beforeTheCall) {
             running.remove(job);
             throw CommandStartException.mishap("run " + command.runId() + " was not started: " + beforeTheCall);
         }

@@ -49,7 +49,10 @@ final class HandlerRun implements HandlerProcess, JobContext {
 
     private volatile GuardTerm term;
 
-    /** @param callbacks runs a task on the calling thread, within the handler's Vert.x context */
+    /**
+     * Creates a run without calling its handler.
+     * @param callbacks runs a task on the calling thread, within the handler's Vert.x context
+     */
     HandlerRun(GuardedCommand command, GuardTerm first, Consumer<String> output, BootClock clock, Executor callbacks) {
         this.callbacks = callbacks;
         this.command = command;

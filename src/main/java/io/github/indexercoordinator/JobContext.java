@@ -27,8 +27,7 @@ public interface JobContext {
     long fencingToken();
 
     /**
-     * Counts retries, and repeats after an interruption.
-     *
+     * The number of this attempt. It increases with each retry, and with each restart of an interrupted run.
      * @return 1 for the first attempt
      */
     int attempt();
