@@ -29,8 +29,8 @@ import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 
 /**
- * Loads the classes that commands and nodes need, so that the launcher can record them for its class archive. It
- * connects to no server: the classes of the store clients are loaded by name.
+ * Loads the classes that commands and nodes need, so that the launcher script can record them for the JVM's class data
+ * sharing archive. It connects to no server: the classes of the store clients are loaded by name.
  */
 public final class ClassArchiveWarmup {
     private static final Pattern PRELOADED = Pattern.compile("""
@@ -103,7 +103,7 @@ public final class ClassArchiveWarmup {
         try {
             Class.forName(name, /* initialize= */ false, ClassArchiveWarmup.class.getClassLoader());
         } catch (ClassNotFoundException | LinkageError ignored) {
-            // It depends on an optional library that the jar does not include.
+            // The class depends on an optional library that the jar does not include.
         }
     }
 }

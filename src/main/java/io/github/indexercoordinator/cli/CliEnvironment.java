@@ -11,9 +11,8 @@ public record CliEnvironment(BootClock clock, Map<String, String> environment, L
     @FunctionalInterface
     public interface Launchers {
         /**
-         * May block briefly while it checks the host's tools.
-         *
-         * @throws CommandStartException if this host lacks what a guard needs
+         * Creates the launcher. May block briefly while it checks the host's tools.
+         * @throws CommandStartException if this host lacks a program that the guard needs
          */
         CommandLauncher create() throws CommandStartException;
     }

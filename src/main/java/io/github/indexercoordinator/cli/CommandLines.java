@@ -36,7 +36,8 @@ public final class CommandLines {
     private CommandLines() {}
 
     /**
-     * Creates the command line with all commands. Its {@code execute} method returns the exit code and never throws.
+     * Creates the command line with all commands. Its {@code execute} method returns the exit code, even if a command
+     * throws an exception.
      */
     public static CommandLine create(ConfigurationSource source, NodeRunner nodes, CliEnvironment host) {
         CoordinatorCommand root = new CoordinatorCommand(source, host);

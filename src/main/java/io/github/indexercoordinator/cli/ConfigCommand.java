@@ -123,7 +123,7 @@ final class ConfigCommand extends Subcommand {
         if (bytes.length > Limits.CONFIGURATION_BYTES) {
             throw new IOException("the input is larger than 1 MiB; is it a crontab?");
         }
-        // Invalid bytes are often only in a comment. A damaged entry is not imported.
+        // Invalid bytes are often only in a comment, so decode leniently. An entry that contains them is not imported.
         return FileContent.decodeLeniently(bytes);
     }
 

@@ -332,7 +332,7 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
             throws CommandFailure, InterruptedException {
         LockTarget target = all ? LockTarget.ofAll(configuration) : LockTarget.of(configuration, names);
         RunKind kind = all ? RunKind.DEPLOYMENT : LockTarget.execKind(configuration, names);
-        // A resume waits one TTL at most: by then the guard has killed the command.
+        // With --resume, wait one TTL at most, because the guard has killed the command by then.
         Duration waitTimeout = resumed == null ? waitTimeout() : target.terms().ttl();
         Optional<RecoveryWait> recovery = recoveryWait(configuration);
         if (resumed == null && recovery.isPresent()) {

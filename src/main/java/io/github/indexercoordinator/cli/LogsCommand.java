@@ -73,7 +73,10 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
      */
     private boolean followsExecs;
 
-    /** Whether the run's node could not be reached. Its lock then does not prove that it is still running. */
+    /**
+     * Whether the run's node could not be reached. In that case, a held lock does not prove that the run is still
+     * active.
+     */
     private boolean unreachable;
 
     private Supplier<Future<FleetSnapshot>> fleet = () -> Future.failedFuture("not connected");
@@ -357,7 +360,8 @@ final class LogsCommand extends Subcommand implements Callable<Integer> {
                 + (records.runs().isEmpty()
                         ? ""
                         : " It was only locked by a socket client or an exec of several jobs."));
-        // An outage was reported already. Even a complete history reaches back only as far as history.keep.
+        // An outage has already been reported. Even without an outage, the history covers only the period of
+        // history.keep.
         if (records.page().outage().isEmpty()) {
             records.page().warning(TimeText::absolute).ifPresent(this::note);
         }

@@ -27,8 +27,9 @@ final class MagentoAccess {
     }
 
     /**
-     * Throws if {@code env.php} computes database settings that are incomplete for this user. An installation without
-     * the operators' group only gets a warning, because its scripts may rely on the command continuing.
+     * Throws if {@code env.php} computes database settings that are incomplete for this user. If the configuration file
+     * does not belong to the {@link OperatorGroup}, the command only prints a warning, because existing scripts may
+     * rely on it to continue.
      */
     static void requireAllStores(Configuration configuration) throws ConfigurationException {
         if (!Warning.in(configuration, Kind.NO_DATABASE).isEmpty()

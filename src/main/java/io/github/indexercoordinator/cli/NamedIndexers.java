@@ -83,7 +83,10 @@ final class NamedIndexers {
         return named.stream().distinct().toList();
     }
 
-    /** Throws as {@link #check} does, unless the name is that of a removed job whose run is still in progress. */
+    /**
+     * Returns the name if the job is configured, or if it was removed while its run is still in progress. Otherwise
+     * throws like {@link #check}.
+     */
     static String stoppable(String name, Configuration configuration, BootClock clock) throws Exception {
         if (!configuration.indexers().containsKey(name) && StoreConnections.hasSharedStore(configuration)) {
             try (StoreSession session = StoreSession.open(configuration, clock)) {

@@ -29,7 +29,10 @@ record NodeActions(Subcommand command, Configuration configuration) {
         send(HttpMethod.PUT, jobs, job -> "/api/pauses/" + job + operator(), body.toBuffer(), this::print);
     }
 
-    /** @param results receives the node's response for each job */
+    /**
+     * Resumes the jobs.
+     * @param results receives the node's response for each job
+     */
     void resume(List<String> jobs, Optional<String> reason, Consumer<JsonFields> results) throws Exception {
         String query = reason.map(text -> "?reason=" + NodeClient.encode(text)).orElse("");
         send(HttpMethod.DELETE, jobs, job -> "/api/pauses/" + job + query, Buffer.buffer(), results);
@@ -59,7 +62,8 @@ record NodeActions(Subcommand command, Configuration configuration) {
         try (CommandLoop loop = new CommandLoop()) {
             NodeClient node = loop.await(
                     () -> Future.succeededFuture(new NodeClient(loop.vertx(), target, configuration.fleet())));
-            // A node of an earlier release would ignore the options, and so end a pause that should remain.
+            // An older node would ignore keepLonger and the reason of a resume, and could end a pause that should
+            // remain.
             if (!loop.await(() -> node.get("/api/openapi.json")).encode().contains("\"keepLonger\"")) {
                 throw new CommandFailure(
                         ExitCode.UNAVAILABLE,

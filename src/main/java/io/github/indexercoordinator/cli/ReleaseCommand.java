@@ -111,7 +111,10 @@ final class ReleaseCommand extends Subcommand implements Callable<Integer> {
         return List.copyOf(holders.values());
     }
 
-    /** Finds the job locks that these holders hold for removed jobs. {@link Revoker} finds only configured jobs. */
+    /**
+     * Returns the locks of removed jobs that have the same owner as one of these holders. {@link Revoker} finds only
+     * configured jobs.
+     */
     private static Future<List<Holder>> removedJobsOf(
             List<Holder> holders, Configuration configuration, Servers servers) {
         FleetReader reader = new FleetReader(configuration, FleetSources.of(servers.stores()));

@@ -32,7 +32,10 @@ public final class CommandLoop implements AutoCloseable {
         this(0);
     }
 
-    /** @param connectionLoops additional event loops for store connections */
+    /**
+     * Starts a minimal Vert.x instance with extra event loops.
+     * @param connectionLoops the number of additional event loops for store connections
+     */
     public CommandLoop(int connectionLoops) {
         // Use the JVM's resolver, because Vert.x's resolver queries the network even for names in /etc/hosts.
         System.setProperty("vertx.disableDnsResolver", "true");
@@ -77,7 +80,8 @@ public final class CommandLoop implements AutoCloseable {
 
     @Override
     public void close() {
-        // Blocking work, such as the TLS setup of a reconnect, can end after the loop that awaits its result.
+        // Blocking work, such as the TLS setup of a reconnect, can finish after its event loop has shut down. Ignore
+        // the resulting RejectedExecutionException.
         Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> thread.getName().startsWith("vert.x-"))
                 .forEach(thread -> thread.setUncaughtExceptionHandler(CommandLoop::ignoreLateResult));

@@ -31,7 +31,10 @@ public final class EventFeed implements RedisSubscription.Listener {
     private final Promise<Void> firstSubscription = Promise.promise();
     private final RedisSubscription subscription;
 
-    /** @param notes receives messages for the user about lost connections and ignored events */
+    /**
+     * Starts the subscription.
+     * @param notes receives messages for the user about lost connections and ignored events
+     */
     private EventFeed(
             Vertx vertx, RedisServer redis, EventNames names, Consumer<JsonObject> events, Consumer<String> notes) {
         tag = names.tag();
@@ -60,7 +63,7 @@ public final class EventFeed implements RedisSubscription.Listener {
         for (int i = 1; i < servers; i++) {
             opened = opened.recover(down -> attempt.get());
         }
-        // The caller must not continue on the context of a subscription that may be closed.
+        // Return to the caller's context, because a subscription's context is closed when the subscription fails.
         return Future.fromCompletionStage(opened.toCompletionStage(), vertx.getOrCreateContext());
     }
 

@@ -1,6 +1,9 @@
 package io.github.indexercoordinator.cli.client;
 
-/** The exit codes of the commands. They follow BSD's {@code sysexits.h}, except that 124 comes from {@code timeout}. */
+/**
+ * The exit codes of the commands. Codes 64 to 78 are based on BSD's {@code sysexits.h}, and 124 comes from {@code
+ * timeout}.
+ */
 public enum ExitCode {
     DONE(0),
     RUN_FAILED(1),

@@ -13,8 +13,9 @@ import java.util.stream.Stream;
 
 /**
  * Asks a node whether the host name of a lock store has moved to a different server. A command cannot read that from
- * the stores, because it connects to the new server while the node writes to the old one. The node also reports a name
- * whose lookup times out only there, because commands wait longer for DNS.
+ * the stores, because it connects to the new server while the node writes to the old one.
+ *
+ * <p>The node also reports DNS lookups that time out. A command may not notice these, because it waits longer for DNS.
  */
 public final class MovedStoreQuery {
     /** A frozen node must not delay a monitoring check for long. */

@@ -24,7 +24,7 @@ import java.util.function.Function;
 
 /** The HTTP client with which CLI commands call a node. */
 public final class NodeClient {
-    // Exceeds the node's timeout for a trigger decision, which takes longer than other responses.
+    // Must be longer than the time that a node waits for a trigger decision before it responds.
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(15);
 
     private final NodeTarget node;
@@ -32,7 +32,10 @@ public final class NodeClient {
 
     private final HttpClient client;
 
-    /** @param fleet the {@link Configuration#fleet()} that the node must belong to */
+    /**
+     * Creates a client for one node.
+     * @param fleet the {@link Configuration#fleet()} that the node must belong to
+     */
     public NodeClient(Vertx vertx, NodeTarget node, String fleet) {
         this.node = node;
         this.fleet = fleet;
@@ -102,7 +105,10 @@ public final class NodeClient {
         return method.equals(HttpMethod.GET) && answer.challenge().isPresent();
     }
 
-    /** @param challenge the node's authentication challenge, if it sent one */
+    /**
+     * A node's HTTP response.
+     * @param challenge the node's authentication challenge, if it sent one
+     */
     private record Answer(int status, Optional<String> challenge, Buffer content) {
         static Future<Answer> of(HttpClientResponse response) {
             Optional<String> challenge = response.headers().getAll("WWW-Authenticate").stream()

@@ -6,13 +6,19 @@ import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.Optional;
 
-/** A node's HTTP response that says why it has not confirmed a trigger. Nodes before 1.2 send only text. */
+/**
+ * A node's HTTP response that gives the reason why the node has not confirmed a trigger. Nodes before 1.2 give the
+ * reason only as text, which results in a {@link CommandFailure} instead.
+ */
 public final class TriggerRefusal extends Exception {
     private static final long serialVersionUID = 1L;
 
     private final transient JsonObject error;
 
-    /** @param error the problem details, with a {@code reason} */
+    /**
+     * Creates the exception from a node's response.
+     * @param error the problem details, with a {@code reason}
+     */
     public TriggerRefusal(String message, JsonObject error) {
         super(message);
         this.error = error;

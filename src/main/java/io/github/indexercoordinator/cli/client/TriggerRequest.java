@@ -23,10 +23,10 @@ public record TriggerRequest(
     private static final String SOURCE = "cli";
 
     /**
-     * A call that the nodes keep during a store outage, and then decide as of the time at which it was made.
-     *
+     * The time of a {@code trigger --slot} call. During a store outage, the nodes keep the trigger. They later evaluate
+     * it as if it had been processed at that time.
      * @param at when the call was made, by the boot clock
-     * @param waitsForStore false if the launcher waits instead, and this process only passes the call on
+     * @param waitsForStore false if the launcher script waits instead, and this process only forwards the call
      */
     public record Call(Duration at, boolean waitsForStore) {}
 
@@ -60,7 +60,7 @@ public record TriggerRequest(
         return new TriggerRequest(indexers, id, waitTimeout, onlyInvalid, Optional.of(slotCall));
     }
 
-    /** Whether this process repeats the request for as long as a node lets it wait for a lock store. */
+    /** Whether this process repeats the request while a node keeps the trigger waiting for a lock store. */
     public boolean waitsForStore() {
         return call.filter(Call::waitsForStore).isPresent();
     }

@@ -28,6 +28,7 @@ public final class ExecConnections implements AutoCloseable {
     private boolean hasWaited;
 
     /**
+     * Creates the object without connecting. The first try opens the connections.
      * @param firstConnectionWait how long the call waits for its first connection; zero if it does not wait
      * @param isGracePeriod whether that wait is the grace period of a slot, and not the value of {@code --wait}
      */
@@ -66,8 +67,8 @@ public final class ExecConnections implements AutoCloseable {
 
     /**
      * Records the result of a try's first connection attempts. A call that has waited for Redis during its grace period
-     * can reach it before the holders of any lost locks do. It must therefore treat a recently started server as
-     * restarted.
+     * can connect before other holders have restored any locks that Redis has lost. The call must therefore treat a
+     * recently started server as restarted.
      */
     void noteFirstAttempts(boolean connected) {
         hasWaited |= !connected;

@@ -59,7 +59,7 @@ public final class ExecSession implements Exec.Workload {
     /** The exit code for a command that could not be started. */
     public static final int NOT_STARTED = 127;
 
-    /** How long the last ping may delay the exit. */
+    /** How long the final request to the job's {@code ping} URL may delay the exit. */
     private static final Duration PING_TIMEOUT = Duration.ofSeconds(30);
 
     private static final Duration CONNECTION_POLL_INTERVAL = Duration.ofMillis(100);
@@ -187,8 +187,8 @@ public final class ExecSession implements Exec.Workload {
     }
 
     /**
-     * Whether the call may wait through an outage that has lasted since the call started. May be called from any
-     * thread.
+     * Whether the call may keep waiting for its first connection. False if the call does not wait, or if the stores
+     * have failed permanently, for example by refusing the login. May be called from any thread.
      */
     boolean mayAwaitFirstConnection() {
         return connections.awaitsFirstConnection()
@@ -255,7 +255,10 @@ public final class ExecSession implements Exec.Workload {
         return signalled;
     }
 
-    /** The exit code of a command that has ended, or of a wait that a signal has cancelled. */
+    /**
+     * Returns the exit code of a command that has ended, or of a wait that a signal has cancelled.
+     * @throws CommandFailure if the lock stores were unavailable
+     */
     public int exitCode(Result result) throws CommandFailure {
         if (result instanceof Result.Ended ended) {
             return ended.leaseLost() ? ExitCode.LOCK_LOST.value() : ended.exitCode();
@@ -343,8 +346,8 @@ public final class ExecSession implements Exec.Workload {
     }
 
     /**
-     * Stores the captured output if that has not happened yet. This applies to a command that was stopped, and to one
-     * whose release has outlasted a store outage.
+     * Stores the captured output if that has not happened yet. This applies if the command was stopped, or if a store
+     * outage has delayed the release of its locks.
      */
     private Future<?> storeOutputLate() {
         if (upload.isEmpty() || outputStored) {
@@ -402,7 +405,7 @@ public final class ExecSession implements Exec.Workload {
     @Override
     public void exited(GuardedProcess.Ending ending) {
         if (order.resumes()) {
-            return; // the socket client reports these itself
+            return; // The socket client prints the following warnings itself.
         }
         if (!ending.byItself() && !lossReported) {
             alarms.accept(messages.about("the guard process was terminated, so the command was stopped"));

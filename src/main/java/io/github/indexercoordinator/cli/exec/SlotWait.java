@@ -42,21 +42,26 @@ public final class SlotWait {
     private final Consumer<String> errors;
     private String lastReason = "";
     private boolean hasConnected;
-    /** Since when the stores have answered every try, by the boot clock; null if the last try found them down. */
+    /**
+     * The boot clock time since which the stores have responded to every try. Zero if no try has found them down, and
+     * null if the last try has.
+     */
     private @Nullable Duration answeredSince = Duration.ZERO;
 
     private @Nullable ExecSession lastSession;
 
     /**
      * How long a call waits, counted from the time at which it was made.
-     *
-     * @param storeGrace replaces {@code timeout} until a lock store first responds; empty if {@code patience} also
+     * @param storeGrace replaces {@code timeout} until a lock store first responds; empty if {@code timeout} also
      *     limits that wait
      * @param gaveUpCode the exit code if a lock is still held when the wait ends
      */
     public record Limits(Duration timeout, Optional<Duration> storeGrace, int gaveUpCode) {}
 
-    /** @param hints receives what {@code -q} suppresses */
+    /**
+     * Creates the wait for one call.
+     * @param hints receives the messages that {@code -q} suppresses
+     */
     public SlotWait(
             CommandLoop loop, BootClock clock, ExecMessages messages, Consumer<String> hints, Consumer<String> errors) {
         this.loop = loop;
@@ -116,7 +121,11 @@ public final class SlotWait {
         return limits.storeGrace().orElse(limits.timeout());
     }
 
-    /** @param nodeRefuses whether the local node grants no lock after a restart of Redis, which may be down again */
+    /**
+     * Returns the call for the next try.
+     * @param nodeRefuses whether the local node refuses new locks because Redis has restarted. Redis may be down again
+     *     by now.
+     */
     private SlotCall nextTry(SlotCall call, Limits limits, boolean nodeRefuses) {
         if (nodeRefuses) {
             return call.late(Duration.ZERO); // This try is never granted, and only shows whether the stores respond.
@@ -135,7 +144,7 @@ public final class SlotWait {
         } else if (answeredSince == null) {
             answeredSince = clock.now();
         }
-        // This does not count as a connection, so the grace period applies again if the stores fail.
+        // This result does not set hasConnected, so the grace period applies again if the stores fail.
         if (result instanceof Result.AwaitsOtherServers) {
             waitsFor(messages.awaitsOtherServers());
             return OptionalInt.empty();
@@ -151,8 +160,8 @@ public final class SlotWait {
             (cancelled ? errors : hints).accept(reason);
             return OptionalInt.of((cancelled ? ExitCode.LOCK_LOST : ExitCode.DONE).value());
         }
-        // Keep waiting if a store is recovering, because that ends by itself. A call that is already waiting also waits
-        // through an outage.
+        // Keep waiting if a store is recovering from a restart, because the recovery ends by itself. Also wait through
+        // an outage if the call has connected before, or may wait for its first connection.
         if (result instanceof Result.Unanswered unanswered) {
             hasConnected |= unanswered.reason().isPresent();
             if (hasConnected || session.mayAwaitFirstConnection()) {

@@ -57,7 +57,7 @@ public final class LogSetup {
     static void forCommand(LoggerContext context) {
         ConsoleAppender<ILoggingEvent> console = console(context, "logfmt", StandardStream.ERR);
         context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.WARN);
-        // A command reports an unreachable store itself, and does not retry forever.
+        // Suppress the warnings about lost connections, because a command reports an unreachable store itself.
         context.getLogger(CONNECTIONS).setLevel(Level.ERROR);
         LoginWarning.collectFrom(context);
         INTERFACE_PROBES.forEach(name -> context.getLogger(name).setLevel(Level.ERROR));

@@ -35,9 +35,7 @@ public final class LoginWarning {
         logger.addAppender(collector);
     }
 
-    /**
-     * Checks whether the lines that the command prints report the refusal, even if its message is wrapped across them.
-     */
+    /** Marks the refusal as reported if these printed lines contain it, even if its message is wrapped across lines. */
     public static void printed(Collection<String> lines) {
         if (refusal.isPresent()
                 && RefusedLogin.isReportedIn(String.join(" ", lines).replaceAll("\\s+", " "))) {

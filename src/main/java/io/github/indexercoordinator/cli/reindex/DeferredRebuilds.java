@@ -16,7 +16,8 @@ import java.util.Set;
  */
 final class DeferredRebuilds {
     /**
-     * How many polls a job waits if no holder is found. This limits how often it runs when only PHP can see the lock.
+     * How many polls a job waits if no holder of the application lock is found. This limits how often the job runs when
+     * the lock is visible only to PHP.
      */
     private static final int POLLS_WITHOUT_HOLDER = 15;
 

@@ -28,7 +28,10 @@ public final class ReindexProgress implements CommandOutput {
     private final Set<String> rebuilt = new HashSet<>();
     private boolean barShown;
 
-    /** @param terminal standard output, if it is a terminal */
+    /**
+     * Creates the progress display for these indexes.
+     * @param terminal standard output, if it is a terminal
+     */
     public ReindexProgress(CommandOutput out, List<String> indexes, BootClock clock, Optional<PrintWriter> terminal) {
         this.out = out;
         this.indexes = indexes;

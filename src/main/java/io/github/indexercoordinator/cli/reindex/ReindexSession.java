@@ -44,7 +44,7 @@ public final class ReindexSession {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
     private static final Duration WAIT_INTERVAL = Duration.ofSeconds(1);
     private static final Duration FOREVER = Duration.ofDays(3650);
-    /** Limits the runs, because the shop can invalidate an index during its rebuild, and may never stop doing so. */
+    /** Limits the runs, because Magento can invalidate an index during each of its rebuilds. */
     private static final int MAX_RUNS_PER_JOB = 3;
     /**
      * The higher limit that applies while overlapping rebuilds are being repaired. Each repair takes a separate run.
@@ -67,7 +67,10 @@ public final class ReindexSession {
     private boolean unreadable;
     private boolean disabled;
 
-    /** @param triggers sends a trigger, and completes with the result for each of its jobs */
+    /**
+     * Creates a session without invalidating anything.
+     * @param triggers sends a trigger, and completes with the result for each of its jobs
+     */
     public ReindexSession(
             StoreSession session,
             ReindexScope scope,
@@ -81,8 +84,8 @@ public final class ReindexSession {
     }
 
     /**
-     * Invalidates the indexes, and returns once the nodes have confirmed the triggers. A job that must wait for
-     * another rebuild is left to the nodes' polls, but only if they are known to trigger it.
+     * Invalidates the indexes, and returns once the nodes have confirmed the triggers. A job that must wait for a
+     * different rebuild is not triggered if the nodes are known to trigger it later, when they poll Magento's indexes.
      */
     public ExitCode start() throws Exception {
         invalidate();
@@ -105,7 +108,7 @@ public final class ReindexSession {
     }
 
     /**
-     * Returns the jobs that are left to the nodes' polls, each with what it waits for. Empty if that is uncertain,
+     * Returns the jobs that the nodes will trigger themselves, each with what it waits for. Empty if that is uncertain,
      * because building an index twice does less harm than not building it.
      */
     private Map<String, String> readJobsLeftToPolls(List<String> due) throws Exception {
@@ -329,7 +332,8 @@ public final class ReindexSession {
                 deferred.add(job);
             }
         });
-        // The next poll of the locks finds a pause, or a run that a node has started meanwhile.
+        // HELD is not a failure here: the run was deferred, or the next poll of the locks finds its cause, such as a
+        // pause or a run that a node has started meanwhile.
         verdicts.values().removeIf(verdict -> verdict.exitCode() == ExitCode.HELD);
         verdicts.keySet().forEach(job -> completedRuns.merge(job, 1, Integer::sum));
         return failureAmong(verdicts);

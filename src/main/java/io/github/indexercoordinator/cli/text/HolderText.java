@@ -39,7 +39,10 @@ public final class HolderText {
         return holder.name().equals(Deployment.LOCK) ? "the lock of exec --all" : holder.name();
     }
 
-    /** Returns a suffix such as {@code ; its run 0123456789abcdef started 18 s ago}; empty if the holder has no run. */
+    /**
+     * Returns a suffix such as {@code ; its run 0123456789abcdef started 18 s ago}; empty if the holder's run is
+     * unknown.
+     */
     public static String run(Holder holder) {
         return holder.runningFor()
                 .map(into ->

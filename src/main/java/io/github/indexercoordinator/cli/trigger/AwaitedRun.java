@@ -8,8 +8,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Identifies the run that answers a trigger and follows it through takeovers and retries. Observations may be missing,
- * repeated or out of order. Pure logic, without clocks or connections; not thread-safe.
+ * Identifies the run that answers a trigger, which is the run whose outcome the caller receives. Follows that run
+ * through takeovers and retries. Observations may be missing, repeated or out of order. Pure logic, without clocks or
+ * connections; not thread-safe.
  */
 final class AwaitedRun {
     private final String triggerId;
@@ -45,7 +46,7 @@ final class AwaitedRun {
         skippedDuring = fence;
     }
 
-    /** Whether the trigger is known to have a run of its own, now or later. */
+    /** Whether the trigger is queued, or a run that answers it has been observed. */
     boolean following() {
         return queued || current != null;
     }
@@ -80,12 +81,12 @@ final class AwaitedRun {
             // winner's.
             return named && run.stage() == Stage.FINAL;
         }
-        // An unrelated later run says nothing about a run whose end was missed.
+        // If the end of the followed run was missed, an unrelated later run must not replace it.
         boolean itsRetry = run.origin() == Origin.RETRY && run.triggerId().equals(current.triggerId());
         return named || current.stage() != Stage.RUNNING || run.origin() == Origin.REPEAT || itsRetry;
     }
 
-    /** Whether this is a later job run than the one being followed. */
+    /** Whether {@code run} is a job run that is newer than the followed run. */
     boolean isBehind(ObservedRun run) {
         return current != null && run.origin() != Origin.OTHER_COMMAND && run.fence() > current.fence();
     }
@@ -105,7 +106,7 @@ final class AwaitedRun {
                 .map(ObservedRun::verdict);
     }
 
-    /** The result if the lock stays free although the run has not completed; empty while the run has yet to start. */
+    /** The result if the lock stays free although the run has not completed; empty if no run has started yet. */
     Optional<Verdict> notRepeated() {
         return Optional.ofNullable(current)
                 .map(run -> run.outcome().isCutShort()

@@ -17,7 +17,10 @@ import java.util.regex.Pattern;
  * @param whyOverHttp why the trigger was sent over HTTP instead of only through Redis
  */
 record HttpFailure(String whyOverHttp, Throwable cause) {
-    /** A node's refusal, without its advice for HTTP clients. Nodes before 1.2 send the cause only as text. */
+    /**
+     * Extracts the cause from a node's refusal, without the advice for HTTP clients. Nodes before 1.2 send the cause
+     * only as text.
+     */
     private static final Pattern NOT_STARTED =
             Pattern.compile("The job (?:was not started|has not started yet): (.+?)\\.(?: See /api|$)");
 
@@ -40,7 +43,10 @@ record HttpFailure(String whyOverHttp, Throwable cause) {
         return cause instanceof CommandFailure failure && failure.exitCode() == ExitCode.USAGE.value();
     }
 
-    /** @param answers what the nodes have answered over Redis */
+    /**
+     * Returns the result of the trigger after this failure.
+     * @param answers the nodes' answers that were received through Redis
+     */
     Verdict verdict(TriggerAnswers answers) {
         if (isRejection()) {
             return Verdict.refusal(ExitCode.USAGE, whyOverHttp + "; " + cause.getMessage());

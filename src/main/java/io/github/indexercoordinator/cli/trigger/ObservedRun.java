@@ -12,10 +12,9 @@ import java.util.Optional;
 
 /**
  * One observation of a run, from an event or from the ledger.
- *
- * @param triggerId empty if it has none
- * @param outcome {@link RunOutcome#NONE} while it runs
- * @param error why it failed, if the ledger says so
+ * @param triggerId empty if the run has no trigger id
+ * @param outcome {@link RunOutcome#NONE} while the run is in progress
+ * @param error why the run failed, if the ledger has recorded that
  */
 record ObservedRun(long fence, String triggerId, Origin origin, Stage stage, RunOutcome outcome, String error) {
     /** Why the lock was taken. */

@@ -92,7 +92,7 @@ final class TriggerAnswers {
         return skips.containsKey(reason);
     }
 
-    /** The result if the trigger was skipped because of a pause or a run that it did not cause. */
+    /** The result if the trigger was skipped because the job is paused or disabled, or because its lock is held. */
     Optional<Verdict> skip() {
         return mostSignificant(SkipReason::deliberate).flatMap(this::verdict);
     }
@@ -134,7 +134,7 @@ final class TriggerAnswers {
         };
     }
 
-    /** Explains {@link SkipReason#UNAVAILABLE}. */
+    /** Returns the message for {@link SkipReason#UNAVAILABLE}. */
     String mayStillRun(String cause) {
         return "not started yet: " + cause + "; the job may still run, so retry with the same id (" + triggerId + ")";
     }

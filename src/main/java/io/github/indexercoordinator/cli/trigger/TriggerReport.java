@@ -45,7 +45,7 @@ public record TriggerReport(CommandOutput command, TriggerRequest request, boole
         }
     }
 
-    /** Prints a result or a warning. Refusals are reported together when the command exits. */
+    /** Prints the result for a job. Refusals are omitted, because they are reported together when the command exits. */
     void decided(String job, Verdict verdict) {
         if (verdict.kind() == Verdict.Kind.REFUSAL) {
             return;

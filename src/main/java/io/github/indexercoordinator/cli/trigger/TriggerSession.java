@@ -66,8 +66,8 @@ public final class TriggerSession {
     }
 
     /**
-     * Completes with the exit code. Fails with a {@link CommandFailure} if no node accepted one of the jobs.
-     *
+     * Completes with the exit code. Fails with a {@link CommandFailure} if the result for any job is a {@linkplain
+     * Verdict.Kind#REFUSAL refusal}.
      * @param callerToken the owner token of the run or {@code exec} that this command is part of
      */
     public Future<ExitCode> run(Optional<String> callerToken) {
@@ -247,7 +247,7 @@ public final class TriggerSession {
         @Override
         public void waitsForStore() {
             report.waitsForStore(job);
-            // Minutes of logins to a MySQL server that hangs could exceed its max_connect_errors.
+            // Disconnect, because minutes of login attempts on a hung MySQL server could exceed its max_connect_errors.
             var unused = transport.close();
         }
 
@@ -256,8 +256,8 @@ public final class TriggerSession {
             Duration once = requireNonNull(configuration.indexers().get(job))
                     .heartbeat()
                     .plus(configuration.redis().commandTimeout());
-            // An older node may wait this long twice. Only a caller that waits for the run anyway allows time for both
-            // waits.
+            // An older node may wait this long twice before it answers. Allow for both waits only if the caller waits
+            // for the run anyway.
             return once.multipliedBy(request.waits() ? 2 : 1).plus(RECOVERY_MARGIN);
         }
     }

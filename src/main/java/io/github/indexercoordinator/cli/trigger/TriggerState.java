@@ -41,7 +41,10 @@ record TriggerState(
         Optional<String> cancelledBy,
         boolean retryPending,
         boolean lost) {
-    /** @param remember how long the nodes treat a trigger id as used */
+    /**
+     * Derives the state from the job's ledger.
+     * @param remember how long the nodes treat a trigger id as used
+     */
     static TriggerState of(LockStatus status, String triggerId, Duration remember) {
         Ledger ledger = status.ledger();
         RunInfo info = ledger.last().info();
@@ -84,7 +87,7 @@ record TriggerState(
 
     private static Optional<ObservedRun> archived(Ledger ledger) {
         return RunStats.endingWith(ledger, ledger.settledFence()).map(stats -> {
-            // The ledger keeps a run's trigger until the next one arrives.
+            // The ledger keeps the trigger id of a completed run until the next trigger arrives.
             boolean named = !ledger.hasPendingRun() && ledger.nextTrigger().atMillis() == stats.startedAtMillis();
             RunOutcome outcome =
                     stats.succeededAtMillis() == stats.endedAtMillis() ? RunOutcome.SUCCEEDED : RunOutcome.FAILED;

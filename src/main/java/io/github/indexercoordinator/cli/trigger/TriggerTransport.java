@@ -37,7 +37,8 @@ final class TriggerTransport {
     private final BootClock clock;
     private final TriggerRequest request;
     private final NodeTarget target;
-    // Opened on first use, because most calls need only one of them and startup dominates a call's time.
+    // The connections are opened on first use, because most calls do not need all of them and startup dominates a
+    // call's duration.
     private @Nullable Servers servers;
     private @Nullable NodeClient node;
     private @Nullable EventFeed feed;
@@ -68,7 +69,9 @@ final class TriggerTransport {
                 .mapEmpty();
     }
 
-    /** Publishes the trigger on every Redis server. Completes with the number of subscribers. */
+    /**
+     * Publishes the trigger on every Redis server. Completes with the largest number of subscribers on any one server.
+     */
     Future<Long> publish() {
         return servers().stores().redis().connected().compose(up -> {
             List<Future<Long>> counts =

@@ -92,7 +92,10 @@ final class TriggerWait {
      */
     private @Nullable Duration storeWaitEnd;
 
-    /** @param listener receives the events that concern this trigger */
+    /**
+     * Creates the wait. It starts with {@link #published} or {@link #askNode}.
+     * @param listener receives the events that concern this trigger
+     */
     TriggerWait(
             String job,
             TriggerRequest request,
@@ -329,7 +332,10 @@ final class TriggerWait {
                 .mapEmpty();
     }
 
-    /** @param state empty if the ledger is unreachable */
+    /**
+     * Decides the result if the answers and the polled state are sufficient.
+     * @param state empty if the ledger is unreachable
+     */
     private void evaluate(Optional<TriggerState> state) {
         if (!confirmed()) {
             evaluateUnconfirmed(state);

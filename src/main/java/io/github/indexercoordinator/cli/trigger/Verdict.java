@@ -11,12 +11,15 @@ public record Verdict(ExitCode exitCode, Kind kind, String message) {
     /** The result of a run that has postponed its rebuild. */
     public static final Verdict DEFERRED = result(ExitCode.HELD, "deferred");
 
-    /** Determines where the message is printed. */
+    /** Determines when and where the message is printed. */
     public enum Kind {
         /** A node's decision, or the outcome of a run. */
         RESULT,
 
-        /** No node accepted the trigger. */
+        /**
+         * No node accepted the trigger, or the command cannot wait for a run. Printed as an error when the command
+         * exits.
+         */
         REFUSAL
     }
 
