@@ -64,13 +64,13 @@ public final class LedgerCache {
             return entry().map(Entry::status).filter(AsyncResult::succeeded).map(AsyncResult::result);
         }
 
-        /** Returns the receiver for the reply to a new request. */
+        /** Registers a new request, and returns the callback that stores its reply. */
         synchronized Consumer<Entry> expectReply() {
             long request = ++requested;
             return reply -> store(request, reply);
         }
 
-        /** Replies to different threads can arrive in any order. */
+        /** Keeps only the reply to the newest request, because replies on different threads can arrive in any order. */
         private synchronized void store(long request, Entry reply) {
             if (request > stored) {
                 stored = request;
@@ -101,7 +101,7 @@ public final class LedgerCache {
     /**
      * Like {@link #read(Collection, Function)}, but runs other work before each batch.
      *
-     * @param beforeBatch work that must not wait until thousands of jobs are read from a slow store
+     * @param beforeBatch urgent work that cannot wait while thousands of jobs are read from a slow store
      */
     public Future<Map<String, Entry>> read(
             Collection<String> names, Function<LockStatus, Duration> maxAge, Supplier<Future<?>> beforeBatch) {

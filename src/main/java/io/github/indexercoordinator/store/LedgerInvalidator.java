@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Removes the entries of a {@link LedgerCache} that an event may have made stale. An event only causes a read, so a
- * forged one cannot falsify the cache. Thread-safe.
+ * Removes the entries of a {@link LedgerCache} that an event may have made stale. An event's content is never cached,
+ * so a forged event can only cause an extra read. Thread-safe.
  *
  * @param jobs supplies the configured jobs by name
  */

@@ -35,8 +35,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The connections to Redis: to no server, to one, or to several with Redlock. A Sentinel group or a cluster counts as
- * one server. Thread-safe.
+ * A process's connections to the configured Redis servers: none, one, or several with Redlock. A Sentinel group or a
+ * cluster counts as one server. Thread-safe.
  */
 public final class RedisConnections {
     private static final Logger LOG = LoggerFactory.getLogger(RedisConnections.class);
@@ -80,8 +80,8 @@ public final class RedisConnections {
         ServerRun process = new ServerRun(
                 addresses.redlock() || settings.waitAfterStart(), eventNames().stream() + ":durable-since");
         if (separateReads.isPresent()) {
-            // Only nodes, which have a separate read connection, log this warning. For a CLI command, cron would mail
-            // it after each call.
+            // Only a node, which has a separate read connection, logs this warning. If a CLI command logged it, cron
+            // would mail it after every call.
             process.outdated()
                     .onSuccess(fault -> LOG.warn("{} ({}); {}", fault, forWrites.title(), RedisVersion.REMEDY));
         }
@@ -166,7 +166,9 @@ public final class RedisConnections {
         return servers.stream().map(Server::reads).toList();
     }
 
-    /** The read connection of the first server that is up, or else of the first one. Empty without Redis. */
+    /**
+     * The read connection of the first server that is up, or of the first server if all are down. Empty without Redis.
+     */
     public Optional<RedisLink> any() {
         List<RedisLink> all = all();
         return all.stream()
@@ -175,7 +177,10 @@ public final class RedisConnections {
                 .or(() -> all.stream().findFirst());
     }
 
-    /** Publishes a {@link RereadNotice}. Never fails: without it, the nodes read the change at their next poll. */
+    /**
+     * Publishes a {@link RereadNotice}. Never fails: if the notice is lost, the nodes read the change at their next
+     * poll.
+     */
     public Future<Void> askNodesToReread() {
         return any().filter(RedisLink::isUp)
                 .map(redis -> redis.send(RereadNotice.publish(eventNames()))
@@ -200,7 +205,7 @@ public final class RedisConnections {
     }
 
     /**
-     * Waits for the first attempt to connect to each server. A server that is down is no error.
+     * Waits for the first attempt to connect to each server. A server that is down is not an error.
      *
      * @return fails with a {@link ConfigurationException} if the servers cannot work as configured
      */

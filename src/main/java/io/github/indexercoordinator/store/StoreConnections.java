@@ -102,7 +102,10 @@ public final class StoreConnections {
                         "connected to MySQL at {}", store.link().address().hostAndPort())));
     }
 
-    /** Connects a node's local socket, with one connection to each Redis server. */
+    /**
+     * Opens the connections that a node's local socket uses. Reads and writes share one connection to each Redis
+     * server.
+     */
     public static StoreConnections ofSocket(Vertx vertx, Configuration configuration, BootClock clock) {
         StoreHealth health = new StoreHealth(InstantSource.system(), StoreHealth.Listener.NONE);
         return new StoreConnections(vertx, configuration, clock, "cli", "cli", health);
@@ -152,7 +155,7 @@ public final class StoreConnections {
 
     /**
      * Wraps the MySQL store for migration and database tagging. Tagging is the outer layer, because the migration must
-     * see a restored ledger as it is stored. Otherwise it would import the old columns again.
+     * see a restored ledger as it is stored. Otherwise the migration would import the old columns again.
      */
     private LockStores.Member mysqlMember(MysqlLockStore store) {
         MysqlSettings settings = configuration.mysql().orElseThrow();
@@ -195,7 +198,7 @@ public final class StoreConnections {
         return new LockOperations(locks);
     }
 
-    /** Recent readings of the jobs' locks and ledgers, for everything that polls many of them. */
+    /** The cache of the jobs' locks and ledgers, for callers that poll many jobs. */
     public LedgerCache ledgers() {
         return ledgers;
     }
@@ -262,7 +265,10 @@ public final class StoreConnections {
         return mysql.map(store -> new MysqlSessions(vertx, store.link(), magentoUser()));
     }
 
-    /** Whether Magento logs in to MySQL as our user, who can then see and kill its sessions without further grants. */
+    /**
+     * Whether Magento and the coordinator log in to MySQL as the same user. The coordinator can then see and kill
+     * Magento's sessions without further grants.
+     */
     public boolean sharesMysqlUserWithMagento() {
         return mysql.filter(store -> store.link().address().user().equals(magentoUser()))
                 .isPresent();
@@ -273,8 +279,8 @@ public final class StoreConnections {
     }
 
     /**
-     * Waits for the first attempt to connect to each store. An earlier request could time out while the JVM still loads
-     * the client's classes.
+     * Waits for the first attempt to connect to each store. A request sent earlier could time out while the JVM is
+     * still loading the client's classes.
      *
      * @return fails if every store is down, or as {@link RedisConnections#checkSetup} does
      */

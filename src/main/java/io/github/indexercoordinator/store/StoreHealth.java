@@ -37,7 +37,7 @@ public final class StoreHealth {
      *
      * @param since when it came up or went down, by the wall clock
      * @param error why it is down; empty if it is up
-     * @param advice what to do, if it stays down until an operator acts
+     * @param advice what an operator should do; present only for a fault or a DNS timeout
      */
     public record Status(boolean isUp, Instant since, Optional<String> error, Optional<String> advice) {}
 
@@ -140,7 +140,9 @@ public final class StoreHealth {
         return status(store).flatMap(Status::error);
     }
 
-    /** Messages that say why no run can start: too few stores are up, or a required one is down. Otherwise empty. */
+    /**
+     * The reasons why no run can start: too few stores are up, or a required store is down. Empty if runs can start.
+     */
     public List<String> whyUnavailable(LockStores stores) {
         return whyUnavailable(stores, this::isDown);
     }
@@ -162,7 +164,10 @@ public final class StoreHealth {
                 .toList();
     }
 
-    /** Whether {@linkplain LinkFailure#isPermanent permanent failures} alone keep every run from starting. */
+    /**
+     * Whether no run can start even if only the stores with a {@linkplain LinkFailure#isPermanent permanent failure}
+     * count as down.
+     */
     public boolean isRefusedBy(LockStores stores) {
         return !whyUnavailable(stores, refusing::contains).isEmpty();
     }

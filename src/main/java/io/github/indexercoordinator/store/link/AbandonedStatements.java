@@ -8,17 +8,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Kills statements that the server still runs after we have closed their connection. No session setting limits a
- * commit that waits for a replica or for disk space, so each reconnect could otherwise leave one more session behind.
+ * Kills statements that the server is still running after the coordinator has closed their connection. No session
+ * setting limits a commit that waits for a replica or for disk space, so each reconnect could otherwise leave one more
+ * session behind.
  *
- * <p>Statements are recognized by a comment. Connection ids would be unsafe: after a server restart, or behind a
+ * <p>Statements are recognized by an SQL comment. Connection ids would be unsafe: after a server restart, or behind a
  * proxy, the same id can belong to one of the shop's sessions.
  */
 final class AbandonedStatements {
     private static final Logger LOG = LoggerFactory.getLogger(AbandonedStatements.class);
 
     /**
-     * How many abandoned statements a new session accepts. A single statement that cannot be killed must not make a
+     * How many abandoned statements a new session tolerates. A single statement that cannot be killed must not make a
      * working server count as down.
      */
     private static final int TOLERATED = 1;
@@ -28,7 +29,7 @@ final class AbandonedStatements {
     private final long overdueSeconds;
 
     AbandonedStatements(MysqlAddress address) {
-        // Successive commands on one host share a connection name, so each cleans up after the previous ones.
+        // Successive CLI commands on one host share a connection name, so each cleans up after its predecessors.
         sameName = "/* indexer-coordinator "
                 + Digest.hex("SHA-256", address.name()).substring(0, 8);
         tag = sameName + " " + Long.toHexString(new SecureRandom().nextLong()) + " */ ";
@@ -41,8 +42,8 @@ final class AbandonedStatements {
     }
 
     /**
-     * Kills the abandoned statements, using a new session. Fails if it has found more than {@link #TOLERATED}, because
-     * the new session could add another.
+     * Kills the abandoned statements, using a new session. Fails if there were more than {@link #TOLERATED}, because
+     * using the new session could leave yet another statement behind.
      */
     Future<Void> kill(MysqlSession session) {
         return find(session).transform(found -> {

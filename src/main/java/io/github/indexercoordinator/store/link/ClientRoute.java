@@ -11,11 +11,12 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * How the server sees one of this node's own sessions, which shows how it sees the other clients on this host. The
- * process list names a client {@code 10.0.0.7:40312}, or {@code web1.example.com:40312} if the server resolves names.
+ * Compares one of this node's MySQL sessions with its entry in the process list, to find out how the server identifies
+ * the other clients on this host. The process list shows a client as {@code 10.0.0.7:40312}, or as {@code
+ * web1.example.com:40312} if the server resolves names.
  *
- * @param listed our session's client in the process list
- * @param local our end of that session; empty for a Unix socket
+ * @param listed the client address that the process list shows for our session
+ * @param local the local address of our session; empty for a Unix socket
  * @param port the port in {@code mysql.uri}
  * @param serverPort the port on which the server listens
  * @param serverName the server's host name
@@ -31,8 +32,8 @@ record ClientRoute(String listed, Optional<InetSocketAddress> local, int port, i
      */
     boolean isDirect(Supplier<Set<TcpConnection>> open) {
         if (local.isEmpty()) {
-            // Our session uses a Unix socket, but jobs use TCP. The route is direct only if this server runs on this
-            // host and listens on the configured port.
+            // Our session uses a Unix socket, but jobs use TCP. Their route is direct only if the MySQL server runs on
+            // this host and listens on the configured port.
             return listed.equals(LOCALHOST) && serverPort == port && serverName.equals(HostName.current());
         }
         InetSocketAddress own = local.get();
@@ -65,7 +66,7 @@ record ClientRoute(String listed, Optional<InetSocketAddress> local, int port, i
                                 other.local().equals(own) && other.remote().getPort() == serverPort);
     }
 
-    /** Whether an entry of the process list is this local client. Means nothing unless the route is direct. */
+    /** Whether a client address in the process list matches this local address. Valid only if the route is direct. */
     boolean shows(String entry, InetSocketAddress client) {
         if (!hasPort(entry, client)) {
             return false;

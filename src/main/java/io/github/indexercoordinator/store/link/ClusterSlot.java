@@ -80,7 +80,7 @@ public record ClusterSlot(List<RedisAddress> nodes, String key) implements Redis
         if (host == null) { // cluster-preferred-endpoint-type is unknown-endpoint
             return asked.atPort(port);
         }
-        // The only server of a cluster does not know its own address, and its port may be forwarded.
+        // A single-node cluster reports an empty host, and the port that it reports may be behind port forwarding.
         return host.toString().isEmpty() ? asked : asked.at(host.toString(), port);
     }
 

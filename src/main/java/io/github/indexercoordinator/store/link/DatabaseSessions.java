@@ -37,9 +37,9 @@ public interface DatabaseSessions {
     }
 
     /**
-     * One session. A connection that reuses the client's port has a different id.
+     * One session. The id distinguishes it from a later connection that reuses the client's port.
      *
-     * @param client its host and port, as the server names them
+     * @param client the client's host and port, as shown in the process list
      */
     record Session(long id, String client) {}
 
@@ -57,12 +57,15 @@ public interface DatabaseSessions {
      */
     Future<Optional<Set<Session>>> identifyClosed(Set<TcpConnection> connections);
 
-    /** Whether {@link #identify} has a result on this host. */
+    /** Whether {@link #identify} can identify sessions from this host. */
     default Future<Boolean> canIdentify() {
         return identify(Set.of()).map(Optional::isPresent);
     }
 
-    /** The visible sessions, and whether each is running a statement. Fails if a replica has answered. */
+    /**
+     * Maps each visible session, except the one that runs this query, to whether it is running a statement. Fails if
+     * the list comes from a read-only server.
+     */
     Future<Map<Session, Boolean>> list();
 
     /** Whether the sessions of other users are visible. */
@@ -85,7 +88,7 @@ public interface DatabaseSessions {
     Future<Remaining> kill(Set<Session> sessions);
 
     /**
-     * What a run may have left on the server. All of its processes have exited.
+     * The sessions that a run may have left on the server after all of its processes have exited.
      *
      * @param unidentified the connections whose sessions may be missing from {@code sessions}
      */

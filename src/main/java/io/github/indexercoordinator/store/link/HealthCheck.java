@@ -9,8 +9,9 @@ import java.util.function.Supplier;
  * Tests whether a server accepts the operations that a connection is used for. Any failure closes the connection,
  * whatever its error code, and the server counts as down until a new connection passes the test.
  *
- * @param routine runs on each new connection and every two seconds, so it must not change anything
- * @param thorough runs after a real operation has failed, to distinguish a failing server from one bad request
+ * @param routine runs on new connections and then about every two seconds, so it must not change anything
+ * @param thorough replaces {@code routine} after a real operation has failed, until it passes. It distinguishes a
+ *     failing server from one bad request.
  * @param <S> the connection type
  */
 public record HealthCheck<S>(Function<S, Future<?>> routine, Function<S, Future<?>> thorough) {
@@ -25,7 +26,7 @@ public record HealthCheck<S>(Function<S, Future<?>> routine, Function<S, Future<
     }
 
     /**
-     * Turns a write check into the check for the same store's read connection. That check fails only if the read
+     * Derives the check for a store's read connection from this write check. The derived check fails only if the read
      * connection's server rejects writes while the write connection's server accepts them, which indicates a failover.
      * Reads therefore continue while no server accepts writes.
      *

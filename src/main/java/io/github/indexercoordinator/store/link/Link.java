@@ -30,11 +30,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection to one server, with health checks and automatic reconnection. It runs on its own event loop and is
- * thread-safe. Futures complete on the caller's context, and fail with a {@link LinkFailure}.
+ * One connection to one server, with health checks and automatic reconnection. It runs on its own event-loop context
+ * and is thread-safe. Futures complete on the caller's context, and fail with a {@link LinkFailure}.
  *
- * <p>A command that is sent during a connection attempt waits for it, up to the command's timeout. After a failed
- * attempt, commands fail immediately until a later attempt succeeds, so that a caller can use a different store.
+ * <p>A command that is sent during the first attempt to connect, or just after the connection was lost, waits up to the
+ * command timeout for the connection. After a failed attempt, commands fail immediately until a later attempt succeeds,
+ * so that a caller can use a different store.
  *
  * @param <S> the protocol's session type
  */
@@ -130,7 +131,7 @@ final class Link<S extends Link.Session> {
 
     /** A connection attempt, and the action that cancels it. */
     record Opening<S extends Session>(Future<S> session, Runnable abandon) {
-        /** The same attempt with one more step. If that step fails, the session is closed. */
+        /** Adds a setup step to this attempt. If the step fails, the session is closed. */
         Opening<S> afterSetup(Function<S, Future<Void>> setup, Function<Throwable, LinkFailure> failure) {
             Future<S> ready =
                     session.compose(opened -> setup.apply(opened).map(opened).recover(cause -> {
@@ -144,8 +145,9 @@ final class Link<S extends Link.Session> {
     /** Opens the connection, and keeps it open until {@link #close()}. */
     Link(Vertx vertx, Server<S> server, RandomGenerator random, LinkListener listener) {
         this.vertx = vertx;
-        // Each connection has its own event loop, so that it never waits while another connection reads. The context is
-        // not tied to Vertx.close(), which would close the connection before the node has released its locks.
+        // A new context takes the next event loop of the pool, so with enough loops no connection waits while another
+        // reads. The context is not tied to Vertx.close(), which would close the connection before the node has
+        // released its locks.
         this.context = ((VertxInternal) vertx)
                 .contextBuilder()
                 .withThreadingModel(ThreadingModel.EVENT_LOOP)
@@ -167,7 +169,7 @@ final class Link<S extends Link.Session> {
         return up;
     }
 
-    /** The server's IP address in the latest session, even if that is lost. Empty for a Unix socket. */
+    /** The server's IP address in the latest session, even if that session is lost. Empty for a Unix socket. */
     Optional<InetAddress> peer() {
         return Optional.ofNullable(latestSession).flatMap(Session::peer);
     }
@@ -223,7 +225,10 @@ final class Link<S extends Link.Session> {
         }
     }
 
-    /** Runs the thorough health check, because an operation has failed, and reconnects if that fails too. */
+    /**
+     * Reports a failed operation. Runs the thorough health check, and reconnects if that check fails too. Does nothing
+     * if the operation was never sent.
+     */
     void verify(Throwable cause) {
         if (server.failure().apply(cause).kind() == Kind.NOT_SENT) {
             return;
@@ -320,8 +325,8 @@ final class Link<S extends Link.Session> {
         session = null;
         up = false;
         opening = Promise.promise();
-        // Only a connection that has lasted resets the backoff. A server that accepts connections and drops them at
-        // once would otherwise cause a tight loop.
+        // Only a connection that outlived the longest backoff resets the backoff. A server that accepts connections and
+        // drops them immediately would otherwise cause a tight loop.
         if (System.nanoTime() - connectedAtNanos > MAX_BACKOFF.toNanos()) {
             backoff.reset();
         }
@@ -375,7 +380,7 @@ final class Link<S extends Link.Session> {
         }
     }
 
-    /** Logs an error that will recur for every such command, once per connection. */
+    /** Logs a command's failure if an operator must fix it. Each distinct message is logged once per session. */
     private void reportFault(LinkFailure cause) {
         if (cause.kind() == Kind.FAULT
                 && up
@@ -415,7 +420,7 @@ final class Link<S extends Link.Session> {
         });
     }
 
-    /** Ends the pause before the next attempt, if there is one. */
+    /** If the next attempt to connect is waiting for its backoff, starts it now. */
     void retryNow() {
         context.runOnContext(hop -> {
             if (vertx.cancelTimer(retryTimer)) {
@@ -456,7 +461,7 @@ final class Link<S extends Link.Session> {
         return ((VertxInternal) vertx).nameResolver().resolve(host);
     }
 
-    /** Like {@link #resolve}, with all of the name's answers. */
+    /** Like {@link #resolve}, but returns all of the host's addresses. */
     static Future<List<InetAddress>> resolveAll(Vertx vertx, String host) {
         Promise<List<InetSocketAddress>> answers = Promise.promise();
         // Vert.x 5.0 lacks the variant that returns a future.

@@ -1,6 +1,6 @@
 package io.github.indexercoordinator.store.link;
 
-/** What an operator can do about a failure of Redis or MySQL. The log, the problems and {@code doctor} all use it. */
+/** Advice to the operator on a failure of Redis or MySQL. It appears in the log, in problems and in {@code doctor}. */
 public enum LinkAdvice {
     REDIS(
             "redis.uris",

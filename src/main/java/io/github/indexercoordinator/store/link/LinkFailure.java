@@ -11,8 +11,8 @@ import java.util.stream.Collectors;
 import javax.net.ssl.SSLException;
 
 /**
- * Why a Redis or MySQL command has no result. {@link #kind} says whether it may have taken effect. The message contains
- * no secret, and there is no stack trace.
+ * The failure of a Redis or MySQL command. {@link #kind} indicates whether the command may have taken effect. The
+ * message contains no secret, and there is no stack trace.
  */
 public final class LinkFailure extends Exception {
     private static final long serialVersionUID = 1L;
@@ -40,7 +40,7 @@ public final class LinkFailure extends Exception {
     /** The connection ended or timed out during the TLS handshake, as it does at a proxy that has no server yet. */
     static final String TLS_INTERRUPTED = "TLS_INTERRUPTED";
 
-    /** Faults that can pass while a site is starting. MySQL's 1049 means that the database does not exist. */
+    /** Faults that can be temporary while a site is starting. MySQL's 1049 means that the database does not exist. */
     private static final Set<String> STARTUP_FAULTS = Set.of(TLS_INTERRUPTED, "FILE", "1049");
 
     private final Kind kind;
@@ -65,7 +65,10 @@ public final class LinkFailure extends Exception {
         return kind;
     }
 
-    /** The error code, such as {@code OOM} or {@code 1205}. Empty if the server was unreachable or did not reply. */
+    /**
+     * The server's error code, such as {@code OOM} or {@code 1205}, or one of the coordinator's own, such as {@code
+     * TLS}. Empty if there is none, as when the server was unreachable or did not reply.
+     */
     public String code() {
         return code;
     }
@@ -80,22 +83,22 @@ public final class LinkFailure extends Exception {
         return kind == Kind.FAULT && !STARTUP_FAULTS.contains(code);
     }
 
-    /** Whether a library on the class path is incompatible. That says nothing about the server. */
+    /** Whether a library on the class path is incompatible. The server itself may be healthy. */
     public boolean isLinkageError() {
         return code.equals(LINKAGE);
     }
 
-    /** Whether the host name of a server could not be resolved. */
+    /** Whether a server's host name could not be resolved. */
     public boolean isUnknownHost() {
         return unknownHost;
     }
 
-    /** Whether DNS did not respond for the name of a server. */
+    /** Whether the DNS lookup of a server's host name timed out. */
     public boolean isLookupTimeout() {
         return String.valueOf(getMessage()).contains(ResolvedHost.TIMED_OUT);
     }
 
-    /** The same failure with more context. */
+    /** Returns a failure with the same code, but with this kind and message. */
     LinkFailure reworded(Kind newKind, String message) {
         return new LinkFailure(newKind, code, message, unknownHost);
     }
@@ -153,7 +156,7 @@ public final class LinkFailure extends Exception {
                 : new LinkFailure(Kind.NOT_SENT, "", String.valueOf(getMessage()), unknownHost);
     }
 
-    /** Adds the server's name to an error that the server itself returned. */
+    /** Adds the server's name to the message, if this failure has an error code. */
     LinkFailure from(String server) {
         return code.isEmpty() ? this : reworded(kind, server + " rejects lock operations: " + getMessage());
     }

@@ -7,7 +7,10 @@ public interface LinkListener {
     /** The connection is ready, for the first time or after an outage. */
     default void up() {}
 
-    /** The connection was lost, or the first attempt has failed. Called once per outage. */
+    /**
+     * The connection was lost, or the first attempt has failed. A connection calls this once per outage, and {@link
+     * LinkPair} calls it again when the cause changes.
+     */
     default void down(LinkFailure cause) {}
 
     /** An attempt to connect has failed. Called for every attempt. */

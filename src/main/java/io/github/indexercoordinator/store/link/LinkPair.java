@@ -4,8 +4,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports a store's two connections as one. The write connection decides, so that lease renewals never wait for the
- * read connection. The store is also down while the read connection cannot be reopened. Thread-safe.
+ * Combines the states of a store's read and write connections. The store is up as soon as the write connection is, so
+ * that lease renewals never wait for the read connection. The store is also reported as down after repeated failures to
+ * reopen the read connection. Thread-safe.
  */
 public final class LinkPair {
     /** One failed attempt is not enough, because it may have started during an outage that is already over. */
@@ -15,7 +16,7 @@ public final class LinkPair {
     private boolean writable;
     private int failedReadAttempts;
 
-    /** Why the write connection is down; null while it is not. */
+    /** Why the write connection is down; null unless it has been reported as down. */
     private @Nullable LinkFailure outage;
 
     /** @param store receives the combined state, and each new cause of an outage */

@@ -11,8 +11,8 @@ import java.net.ProtocolException;
 
 /**
  * Closes a MySQL connection whose server requests a file. A server may answer any query with such a request (LOCAL
- * INFILE), and the Vert.x client has no option to refuse it. The request never reaches the client, which would
- * otherwise reveal the file's size even if it could not open the file.
+ * INFILE), and the Vert.x client has no option to refuse it. The guard withholds the request from the client, which
+ * would otherwise reveal the file's size even if it could not open the file.
  */
 final class LocalInfileGuard extends ChannelInboundHandlerAdapter {
     private static final int HEADER_BYTES = 4;

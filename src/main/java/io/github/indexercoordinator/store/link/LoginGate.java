@@ -22,16 +22,16 @@ import org.jspecify.annotations.Nullable;
  * the server blocks the whole host, including the application on it.
  *
  * <p>From the first unfinished handshake until a login succeeds, only one client, the prober, attempts to log in. It
- * does so every few seconds for a minute, which covers a restart, and then slows down. The intervals depend on the age
- * of the outage, so that any mix of failures causes about 80 handshakes on the first day of an outage. Thread-safe.
+ * tries every few seconds for a minute, which covers a restart, and then slows down. The intervals depend on the age of
+ * the outage, so that any mix of failures causes about 80 handshakes on the first day. Thread-safe.
  */
 final class LoginGate {
     private static final Duration FULL_PACE = Duration.ofMinutes(1);
     private static final Duration FULL_PACE_INTERVAL = Duration.ofSeconds(2);
 
     /**
-     * The interval between probes is a fifth of the outage's age. That leaves time for the connection's own backoff, so
-     * that logins resume within a quarter of the outage's duration.
+     * The interval between probes is at most a fifth of the outage's age. That leaves time for the connection's own
+     * backoff, so that logins resume within a quarter of the outage's duration.
      */
     private static final int INTERVALS_PER_OUTAGE = 5;
 
@@ -45,8 +45,8 @@ final class LoginGate {
     private static final int EXTRA_PROBES_PER_DAY = 10;
 
     /**
-     * How many logins the prober may leave unfinished under {@link #limit}. The lock store's other session adds its
-     * first login, so a waiting CLI command leaves at most four.
+     * How many logins the prober may leave unfinished under {@link #limit}. With the first login of the lock store's
+     * other session, a waiting CLI command leaves at most four.
      */
     private static final int LIMITED_LOGINS = 3;
 
@@ -67,7 +67,10 @@ final class LoginGate {
 
     /** One connection, which repeats its login until it succeeds or calls {@link #leave}. */
     interface Client {
-        /** Skips the pause before the next login, or replaces one that is being kept open. Must not block. */
+        /**
+         * Starts the next login now. Cancels a login that is being kept open for an unresponsive server. Must not
+         * block.
+         */
         void retryNow();
     }
 
@@ -114,7 +117,7 @@ final class LoginGate {
         }
 
         /**
-         * The minimum time between the start of the latest login and the next login, if the latest stays unfinished.
+         * The minimum time from the start of the latest login to the next login, if the latest handshake is unfinished.
          */
         Duration interval() {
             Duration longest = isSlow() ? LONGEST_INTERVAL : FULL_PACE_INTERVAL;
@@ -133,7 +136,7 @@ final class LoginGate {
 
     /**
      * Returns the shared gate for an address. Each combination of server, account and TLS settings has its own gate,
-     * because embedded nodes that differ in these cannot probe for each other.
+     * because a probe with one combination does not show whether a different combination works.
      */
     static LoginGate of(MysqlAddress address) {
         return GATES.computeIfAbsent(
@@ -275,7 +278,7 @@ final class LoginGate {
         return cause.reworded(cause.kind(), message);
     }
 
-    /** A successful login resets the server's count, so all clients may log in again. */
+    /** Records a successful login. It has reset the server's error count, so all clients may log in again. */
     synchronized void succeeded(Client client) {
         waiting.remove(client);
         probing = null;

@@ -29,7 +29,10 @@ import org.jspecify.annotations.Nullable;
 /** A Vert.x client for one connection, whose socket can be closed even while the server is unresponsive. */
 final class MysqlClient {
 
-    /** Enough for a statement about many locks, which would otherwise be prepared again for each use. */
+    /**
+     * The maximum length of cached SQL. It covers statements about many locks, which would otherwise be prepared again
+     * for each use.
+     */
     private static final int LONGEST_CACHED_STATEMENT = 16_384;
 
     /** All clients of a server share its {@code max_prepared_stmt_count}, which is 16,382 by default. */
@@ -58,7 +61,8 @@ final class MysqlClient {
                 () -> connectOptions,
                 new PoolOptions()
                         .setMaxSize(1)
-                        // Later than our own limit: a pool never finishes closing after its timeout has fired.
+                        // Longer than our own login timeout, because a pool never finishes closing after its timeout
+                        // has fired.
                         .setConnectionTimeout(loginMillis + connectMillis)
                         .setConnectionTimeoutUnit(TimeUnit.MILLISECONDS),
                 new NetClientOptions().setTcpKeepAlive(true).setTcpNoDelay(true).setConnectTimeout(connectMillis),
@@ -74,14 +78,20 @@ final class MysqlClient {
                 .map(host -> new FixedServer(options, host.at(address.port()).orElseGet(options::getSocketAddress)));
     }
 
-    /** @param limit extends the time for the login, but not for opening its connection */
+    /**
+     * Creates a client that uses the address's TLS settings.
+     *
+     * @param limit the login timeout, if it exceeds the connect timeout; the timeout for opening the socket is
+     *     unaffected
+     */
     static MysqlClient of(Vertx vertx, MysqlAddress address, Duration limit, MysqlHandshake handshake) {
         return new MysqlClient(vertx, address, limit, handshake, () -> connectOptions(address));
     }
 
     /**
-     * Creates a client that uses TLS if the server offers it, although the address does not ask for TLS. The server is
-     * not verified, but neither is it when an unencrypted login fetches the server's public key.
+     * Creates a client that uses TLS if the server offers it, although the address does not require TLS. The server's
+     * certificate is not verified. That is no weaker than an unencrypted login, which fetches the server's public key
+     * without verification.
      */
     static MysqlClient preferringTls(Vertx vertx, MysqlAddress address) {
         return new MysqlClient(
@@ -138,7 +148,10 @@ final class MysqlClient {
         }
     }
 
-    /** Connects to a given address. It also allows TLS on a Unix socket, where the client would switch it off. */
+    /**
+     * Options that connect to a fixed socket address. They also allow TLS on a Unix socket, where the Vert.x client
+     * would disable it.
+     */
     private static final class FixedServer extends MySQLConnectOptions {
         private final SocketAddress server;
 

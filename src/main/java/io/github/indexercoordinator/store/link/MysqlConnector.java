@@ -41,7 +41,12 @@ final class MysqlConnector implements LoginGate.Client {
     private boolean triedPasswordCache;
     private volatile Future<Void> closing = Future.succeededFuture();
 
-    /** @param statementLimit how long the server may work on one statement */
+    /**
+     * Creates a connector.
+     *
+     * @param statementLimit the server-side time limit for one statement; MySQL, unlike MariaDB, applies it only to
+     *     SELECT
+     */
     MysqlConnector(Vertx vertx, MysqlAddress address, Duration statementLimit, LoginGate gate) {
         this.vertx = vertx;
         this.address = address;
@@ -156,8 +161,9 @@ final class MysqlConnector implements LoginGate.Client {
     }
 
     /**
-     * The client gets the first caching_sha2_password login wrong on a Unix socket, and on a server with a different
-     * default plugin. One login over TLS fills the server's password cache, after which the configured login works.
+     * Retries a login that was denied. The Vert.x client fails the first caching_sha2_password login on a Unix socket,
+     * and on a server with a different default plugin. One login over TLS fills the server's password cache, after
+     * which the configured login works.
      */
     private Future<SqlConnection> retryWithCachedPassword(MysqlClient client, Throwable cause) {
         if (triedPasswordCache
@@ -171,7 +177,8 @@ final class MysqlConnector implements LoginGate.Client {
             close(temporary);
             if (login.cause() instanceof TimeoutException) {
                 triedPasswordCache = false;
-                return Future.failedFuture(login.cause()); // This handshake is unfinished too.
+                // Report the timeout, so that the gate counts this unfinished handshake.
+                return Future.failedFuture(login.cause());
             }
             return login.succeeded() ? client.logIn() : Future.failedFuture(cause);
         });
@@ -211,7 +218,7 @@ final class MysqlConnector implements LoginGate.Client {
         if (version.contains("MariaDB")) {
             return common + ", max_statement_time = " + statementLimit.toMillis() / 1000.0;
         }
-        // MySQL 8 would answer from table statistics that are up to a day old.
+        // By default, MySQL 8 serves information_schema from table statistics that are up to a day old.
         String freshStatistics = version.startsWith("5.") ? "" : ", information_schema_stats_expiry = 0";
         return common + ", max_execution_time = " + statementLimit.toMillis() + freshStatistics;
     }

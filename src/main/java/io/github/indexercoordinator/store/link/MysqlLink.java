@@ -92,7 +92,7 @@ public final class MysqlLink {
         return link.isUp();
     }
 
-    /** The server's IP address in the latest session, even if that is lost. Empty for a Unix socket. */
+    /** The server's IP address in the latest session, even if that session is lost. Empty for a Unix socket. */
     Optional<InetAddress> peer() {
         return link.peer();
     }
@@ -114,7 +114,7 @@ public final class MysqlLink {
         return use(session -> session.run(statements));
     }
 
-    /** Sends one prepared statement that changes data, unless the server is read-only. */
+    /** Sends one prepared statement that changes data. Fails without sending it if the server is read-only. */
     public Future<RowSet<Row>> change(MysqlSession.Statement statement) {
         return use(session -> session.requireWritable().compose(writable -> session.run(statement)));
     }
@@ -132,7 +132,10 @@ public final class MysqlLink {
         return link.use(session -> session.operations().submit(priority, () -> operation.apply(session)));
     }
 
-    /** Tries a login at once, if unfinished handshakes have slowed down this process's attempts with the server. */
+    /**
+     * Requests an immediate login, if unfinished handshakes have slowed down this process's attempts to log in. The
+     * number of such extra logins per day is limited.
+     */
     public void retryLogin() {
         LoginGate.of(address).probeNow();
     }

@@ -16,7 +16,8 @@ import java.util.function.Supplier;
  * not replicated.
  *
  * <p>The probe's logins do not use the node's {@link LoginGate}, where they could delay a session that renews leases.
- * They back off much faster instead, so that the total of unfinished handshakes stays below {@code max_connect_errors}.
+ * Instead, the pause grows steeply after each unfinished handshake, so that the total stays below {@code
+ * max_connect_errors}.
  */
 final class MysqlNameProbe implements NameWatch.Probe {
     private static final Duration FIRST_PAUSE = Duration.ofSeconds(10);

@@ -24,20 +24,24 @@ public final class MysqlReads {
     }
 
     /**
-     * Runs one query. Once it is sent, the server cancels it after the timeout, and the future fails after twice that.
+     * Runs one query. Once it is sent, the server cancels it after the timeout. If the server does not reply, the
+     * future fails after twice the timeout.
      */
     public Future<RowSet<Row>> query(String sql) {
         return use(session -> session.query(sql));
     }
 
-    /** Runs one write, with the same time limits as {@link #query}. Fails if the server is read-only. */
+    /**
+     * Runs one write in a transaction. Fails if the server is read-only. The time limits are those of {@link #query},
+     * except that only MariaDB cancels a write on the server.
+     */
     public Future<RowSet<Row>> change(String sql) {
         return use(session -> session.query("START TRANSACTION READ WRITE")
                 .compose(begun -> session.requireWritable())
                 .compose(writable -> session.query(sql))
                 .compose(changed -> session.query("COMMIT").map(changed))
                 .recover(cause -> {
-                    // Reconnecting rolls back too, but would fail the queries that are waiting.
+                    // Reconnecting would also roll back, but would fail the queries that are waiting.
                     return session.query("ROLLBACK").transform(done -> Future.failedFuture(cause));
                 }));
     }

@@ -106,7 +106,8 @@ public final class MysqlSession extends Link.Session {
 
     /**
      * Fails if the server has {@code read_only} set. The server would still accept the writes of a user with
-     * CONNECTION_ADMIN or SUPER, although they never reach the primary. Succeeds if the value cannot be read.
+     * CONNECTION_ADMIN or SUPER, although they never reach the primary. Succeeds if the server rejects the query for
+     * that variable.
      */
     public Future<Void> requireWritable() {
         return query("SELECT " + READ_ONLY_COLUMN).transform(reply -> {
@@ -118,7 +119,8 @@ public final class MysqlSession extends Link.Session {
     }
 
     /**
-     * Runs a SELECT that has no FROM, and {@link #requireWritable()}, in one round trip. The SELECT may be repeated.
+     * Runs a SELECT that has no FROM clause together with {@link #requireWritable()}, in one round trip. If the
+     * combined statement fails, the SELECT is repeated on its own, so it must be safe to rerun.
      *
      * @param onSelected called when the SELECT has succeeded, even if the server is read-only
      */
@@ -153,7 +155,10 @@ public final class MysqlSession extends Link.Session {
                 .transform(done -> Future.succeededFuture());
     }
 
-    /** On MariaDB, SOFT lets a statement finish if an interruption would damage its table. MySQL skips the comment. */
+    /**
+     * The KILL statement for a session. On MariaDB, SOFT lets a statement finish if an interruption would damage its
+     * table. MySQL ignores SOFT, because it is inside a MariaDB-only comment.
+     */
     static String killStatement(long sessionId) {
         // The parentheses keep a proxy from treating the number as the id of one of its own clients.
         return "KILL /*M! SOFT */ CONNECTION (" + sessionId + ")";

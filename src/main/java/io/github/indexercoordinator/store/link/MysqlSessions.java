@@ -51,7 +51,11 @@ public final class MysqlSessions implements DatabaseSessions {
     private final TcpTable tcp = new TcpTable(Path.of("/proc"));
     private final AtomicBoolean missingPrivilegesLogged = new AtomicBoolean();
 
-    /** @param clients the MySQL user name of those programs; empty if it is unknown */
+    /**
+     * Creates a view of the sessions on the server of {@code link}.
+     *
+     * @param clients the MySQL user as which the other programs log in; empty if it is unknown
+     */
     public MysqlSessions(Vertx vertx, MysqlLink link, String clients) {
         this(vertx, link, clients, ClientRoute::resolve);
     }
@@ -116,7 +120,11 @@ public final class MysqlSessions implements DatabaseSessions {
 
     private record Listing(List<Entry> rows, Optional<InetSocketAddress> local) {}
 
-    /** @param clients called after the list was read, on a thread that may block */
+    /**
+     * Finds the sessions of these local addresses in the process list.
+     *
+     * @param clients called after the process list was read, on a thread that may block
+     */
     private Future<Optional<Set<Session>>> match(Supplier<Set<InetSocketAddress>> clients) {
         return readListing()
                 .compose(list -> vertx.executeBlocking(
@@ -156,7 +164,7 @@ public final class MysqlSessions implements DatabaseSessions {
         String ids = sessions.stream()
                 .map(session -> Long.toString(session.id()))
                 .collect(Collectors.joining(", ", " (", ")"));
-        // One operation, so that a session has as little time as possible to start another statement before its kill.
+        // List and kill in one operation, so that a session has little time to start another statement in between.
         return link.use(own -> ProcessList.including(own, "ID IN" + ids)
                         .map(rows -> rows.stream()
                                 .filter(row -> sessions.contains(row.session()))
@@ -219,8 +227,8 @@ public final class MysqlSessions implements DatabaseSessions {
      * The sessions that still belong to a run that ended some time ago. Since then, the server may have restarted and
      * reused their ids, and other clients may have reused their ports.
      *
-     * @param age at most the time since the run's processes exited
-     * @return empty as for {@link #identify}
+     * @param age a lower bound of the time since the run's processes exited
+     * @return empty if sessions cannot be identified, as with {@link #identify}
      */
     Future<Optional<Set<Session>>> findOrphans(Leftovers run, Duration age) {
         return readListing()

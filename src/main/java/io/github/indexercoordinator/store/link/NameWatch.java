@@ -26,8 +26,8 @@ public final class NameWatch {
     private static final Logger LOG = LoggerFactory.getLogger(NameWatch.class);
 
     /**
-     * How many consecutive checks must pass before a move is cleared. While a DNS change spreads, lookups alternate
-     * between the old and the new address.
+     * How many consecutive checks must pass before a move is cleared while the node is still connected to the old
+     * address. During a DNS change, lookups can alternate between the old and the new address.
      */
     private static final int CHECKS_UNTIL_RESOLVED = 4;
 
@@ -38,9 +38,9 @@ public final class NameWatch {
     private int passedChecks;
 
     /**
-     * A host name that leads to a different server now.
+     * A host name that now resolves to a different server.
      *
-     * @param previous the address that the name no longer has, and to which this node is still connected
+     * @param previous the address that DNS no longer returns, and to which this node is still connected
      */
     public record Move(String host, InetAddress previous) {}
 

@@ -42,7 +42,12 @@ final class OperationQueue {
         }
     }
 
-    /** @param timeout if no operation has succeeded in time for this long, those that have waited this long fail */
+    /**
+     * Creates an empty queue.
+     *
+     * @param timeout an operation that takes this long does not count as progress. After this long without a success
+     *     that counts, the operations that have waited at least this long fail.
+     */
     OperationQueue(Executor context, LongSupplier nanoTime, Duration timeout, String timeoutMessage) {
         this.context = context;
         this.nanoTime = nanoTime;
@@ -86,7 +91,7 @@ final class OperationQueue {
             long startedAt = nanoTime.getAsLong();
             next.start().onComplete(done -> {
                 failOverdue(done, startedAt);
-                // Without the hop, many operations that complete immediately would overflow the stack.
+                // Calling startNext directly would overflow the stack if many operations complete immediately.
                 context.execute(this::startNext);
             });
         }

@@ -48,7 +48,7 @@ public final class PacedAccepts extends NioTransport {
         public void channelRead(ChannelHandlerContext server, Object connection) {
             server.fireChannelRead(connection);
             Channel accepted = (Channel) connection;
-            if (accepted.isOpen()) { // Otherwise the server is being closed.
+            if (accepted.isOpen()) { // It is already closed if the server is shutting down.
                 ChannelConfig accepts = server.channel().config().setAutoRead(false);
                 unhandled.incrementAndGet();
                 accepted.eventLoop().execute(() -> {

@@ -12,7 +12,7 @@ import java.util.Set;
 /**
  * Reads a server's sessions. The table in {@code information_schema} is preferred, because the server can filter it,
  * and a proxy cannot send parts of one query to different servers. MySQL 9 fails to fill that table while any statement
- * contains a four-byte character, such as an emoji. {@code SHOW PROCESSLIST} replaces it then.
+ * contains a four-byte character, such as an emoji. {@code SHOW PROCESSLIST} is the fallback for that case.
  */
 final class ProcessList {
     private static final String CANNOT_CONVERT = "3854";
@@ -26,7 +26,10 @@ final class ProcessList {
     private static final String IDENTITY =
             OWN_ID + ", CONCAT(@@global.read_only) IN ('0', 'OFF') AS writable, @@port AS port, @@hostname AS name";
 
-    /** Only MariaDB runs the text in the comment, here as in {@link MysqlSession#killStatement}. */
+    /**
+     * Only MariaDB executes the SQL comment, so {@code soft_kill} is 1 where {@link MysqlSession#killStatement} is
+     * soft.
+     */
     private static final String FEATURES = OWN_ID + ", 0 /*M! + 1 */ AS soft_kill";
 
     /** @param server a row with columns that describe the server, and with the id of our own session */

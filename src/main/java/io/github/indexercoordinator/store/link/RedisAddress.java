@@ -51,7 +51,7 @@ public record RedisAddress(
         return at(old.user(), old.password(), host, port);
     }
 
-    /** A different port on the same host. A Unix socket has no port, and stays as it is. */
+    /** Returns the address of a different port on the same host. The address of a Unix socket is returned unchanged. */
     RedisAddress atPort(int port) {
         return isUnixSocket(parse(uri)) ? this : at(ServerUri.parse(uri).host(), port);
     }
@@ -78,7 +78,10 @@ public record RedisAddress(
         return ResolvedHost.lookUp(vertx, ServerUri.parse(uri).host(), ConnectionSettings.connectLimit(timeout));
     }
 
-    /** The Vert.x client rejects host names with underscores. For those, this is the same server by its IP address. */
+    /**
+     * The same server by its IP address, if its host name contains an underscore, which the Vert.x client rejects.
+     * Otherwise empty.
+     */
     Optional<RedisAddress> substitute(ResolvedHost host) {
         if (isUnixSocket(parse(uri)) || parse(uri).getHost() != null) {
             return Optional.empty();

@@ -39,8 +39,8 @@ public final class RedisLink {
     }
 
     /**
-     * Opens a lock store's connection, which is up only while it passes a health check. {@code run} inspects the server
-     * on each new connection, to detect restarts.
+     * Opens a lock store's connection, which is up only while it passes a health check. The {@link ServerRun} inspects
+     * the server on each new connection, to detect restarts.
      */
     public RedisLink(
             Vertx vertx,
@@ -124,7 +124,7 @@ public final class RedisLink {
         return newest == null ? "" : newest.hostAndPort();
     }
 
-    /** The server's IP address in the latest connection, even if that is lost. Empty for a Unix socket. */
+    /** The server's IP address in the latest connection, even if that connection is lost. Empty for a Unix socket. */
     Optional<InetAddress> peer() {
         return link.peer();
     }
@@ -144,7 +144,7 @@ public final class RedisLink {
         return link.use(session -> session.askWhileSubscribed(request));
     }
 
-    /** Sends a command that the caller can do without. If the ACL denies it, the future fails but nothing is logged. */
+    /** Sends a command that is not essential. If the ACL denies it, the future fails but nothing is logged. */
     public Future<@Nullable Response> sendOptional(Request request) {
         return link.use(session -> session.send(request)
                 .recover(cause -> Future.failedFuture(

@@ -32,11 +32,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection to a Redis primary. Each reply must arrive within the timeout of the previous one. A timeout closes
+ * One connection to a Redis primary. A command's timeout starts when the previous command is answered. A timeout closes
  * the connection, because later replies are blocked too. The connection is also closed when the server is demoted to a
  * replica, because Redis would keep its clients connected. Used only on the connection's context.
  *
- * <p>Replies on a subscribed connection have no deadline, because messages can delay them. That connection is closed
+ * <p>Replies on a subscribed connection have no deadline, because messages can delay them. Such a connection is closed
  * when it has received no bytes for two keep-alive intervals plus the timeout.
  */
 final class RedisSession extends Link.Session {
@@ -110,8 +110,8 @@ final class RedisSession extends Link.Session {
                         .onComplete(asked -> session.lose(LinkFailure.notSent("the session is no longer needed"))));
     }
 
-    // The handshake succeeds even if a required password is missing or the server is loading, so a reply is needed.
-    // PING is short: Redis silently disconnects an unauthenticated client that sends a longer command.
+    // Sends a PING, because the handshake succeeds even if a required password is missing or the server is loading. The
+    // command must be short: Redis disconnects an unauthenticated client that sends a long one.
     private static Future<RedisConnection> requirePing(RedisConnection connection) {
         return connection.send(Request.cmd(Command.PING)).map(connection);
     }
@@ -122,7 +122,7 @@ final class RedisSession extends Link.Session {
             return failure;
         }
         LinkFailure.Kind kind = failure.code().isEmpty() ? LinkFailure.Kind.NOT_SENT : failure.kind();
-        // A server without TLS takes the handshake for an incomplete command, and waits for the rest.
+        // A server without TLS treats the handshake as an incomplete command, and waits for the rest.
         Throwable root = FailureText.rootCause(cause);
         boolean mayLackTls = address.encrypted()
                 && (root instanceof TimeoutException || root instanceof SslHandshakeTimeoutException);
@@ -195,7 +195,7 @@ final class RedisSession extends Link.Session {
     }
 
     private void loseIfFatal(LinkFailure failure) {
-        // A command can fail on a closed connection before its handlers are called, and they may never be.
+        // A command can fail on a closed connection before the end or exception handler is called, if either ever is.
         if (failure.code().isEmpty() || DEMOTED.contains(failure.code())) {
             lose(failure);
         }
@@ -260,7 +260,7 @@ final class RedisSession extends Link.Session {
 
     private void receivedError(Throwable error) {
         LinkFailure failure = RedisErrors.of(error);
-        // The error may be the reply to one of these requests, which must then not receive a later request's number.
+        // The error may be the reply to one of these requests, which would then receive the reply to a later request.
         while (!awaitedNumbers.isEmpty()) {
             awaitedNumbers.removeFirst().fail(failure);
         }

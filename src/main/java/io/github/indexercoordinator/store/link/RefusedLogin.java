@@ -5,8 +5,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Describes a login that MySQL has refused. All connections of a process get the same error, so they log it
- * only for debugging. A node reports it as the store's outage, and a command prints it once.
+ * Describes a login that MySQL has refused. All connections of a process get the same error, so they log it at debug
+ * level. A node reports the error as the store's outage, and a CLI command prints it once.
  */
 public final class RefusedLogin {
     /** The code for an authentication method that the client or the server lacks. */

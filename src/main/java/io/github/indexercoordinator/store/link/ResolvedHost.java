@@ -17,15 +17,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * The address of a host, for one connection. Looking it up in advance distinguishes a DNS timeout from a slow server.
- * TLS gets the name without its final dot.
+ * The resolved address of a host, for one connection. Looking it up in advance distinguishes a DNS timeout from a slow
+ * server. TLS verifies the host name without its trailing dot.
  */
 public final class ResolvedHost {
     /** For an IP address or a Unix socket. */
     static final ResolvedHost AS_WRITTEN = new ResolvedHost(Optional.empty());
 
     /**
-     * The text in every error about a DNS timeout. CLI commands search a node's problem for it to recognize this cause.
+     * The text in every error about a DNS timeout. CLI commands recognize that cause by finding this text in the
+     * summary of a node's problem.
      */
     public static final String TIMED_OUT = "the DNS lookup timed out";
 
@@ -35,7 +36,7 @@ public final class ResolvedHost {
         this.address = address;
     }
 
-    /** Resolves a host. The limit does not interrupt the JVM's blocking resolver, which commands use. */
+    /** Resolves a host. The limit does not interrupt the JVM's blocking resolver, which CLI commands use. */
     public static Future<ResolvedHost> lookUp(Vertx vertx, String host, Duration limit) {
         if (host.contains(":") || NetUtil.isValidIpV4Address(host)) {
             return Future.succeededFuture(AS_WRITTEN);

@@ -52,8 +52,8 @@ public final class ServerRun {
     }
 
     /**
-     * Makes a server start before the first connection count as a restart, as {@code waitAfterStart} does. Unlike with
-     * that setting, a server that forbids INFO stays usable.
+     * Makes a server start before the first connection count as a restart, as {@code waitAfterStart} does. In contrast
+     * to that setting, this leaves a server usable if it forbids INFO.
      */
     public synchronized void countEarlierStart() {
         countsEarlierStart = true;

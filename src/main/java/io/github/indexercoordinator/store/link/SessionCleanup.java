@@ -27,8 +27,8 @@ final class SessionCleanup {
 
     private static final Logger LOG = LoggerFactory.getLogger(SessionCleanup.class);
     /**
-     * How often the sessions may be unidentifiable before the cleanup gives up. Just after a partition, a failed name
-     * lookup can make a direct route appear to go through a proxy.
+     * The cleanup gives up after this many attempts that could not identify sessions. Just after a partition, a failed
+     * name lookup can make a direct route appear to go through a proxy.
      */
     private static final int MAX_INCONCLUSIVE_ANSWERS = 12;
 
@@ -74,7 +74,7 @@ final class SessionCleanup {
         });
     }
 
-    /** Returns whether a further attempt would be pointless. */
+    /** Kills the sessions that were found, and returns whether the cleanup is finished. */
     private Future<Boolean> kill(Optional<Set<Session>> found) {
         if (found.isEmpty()) {
             inconclusiveAnswers++;

@@ -13,7 +13,10 @@ final class TableMaintenance {
     /** The server runs the text in such a comment, depending on its version. */
     private static final Pattern EXECUTABLE_COMMENT = Pattern.compile("/\\*M?!\\d*");
 
-    /** Other statements rebuild indexes too, such as a SELECT that starts an automatic repair. */
+    /**
+     * The process list's states of an index rebuild. Statements that {@link #STATEMENT} does not match can cause a
+     * rebuild too, such as a SELECT that starts an automatic repair.
+     */
     private static final Pattern STATE = Pattern.compile("Repair |Sorting index", FLAGS);
 
     private TableMaintenance() {}

@@ -31,9 +31,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides which certificates outbound TLS trusts: a connection's own {@code ca}, else an explicit {@code
- * javax.net.ssl.trustStore}, else those of both the JVM and the operating system. The bundled runtime would otherwise
- * miss the host's private CAs and updates.
+ * Selects the certificates that outbound TLS trusts. A connection's own {@code ca} takes precedence, followed by an
+ * explicit {@code javax.net.ssl.trustStore}. Without either, the certificates of both the JVM and the operating system
+ * are trusted, because the bundled runtime lacks the host's private CAs and updates.
  */
 public final class TrustedCertificates implements TrustOptions {
     private static final Logger LOG = LoggerFactory.getLogger(TrustedCertificates.class);
@@ -55,7 +55,10 @@ public final class TrustedCertificates implements TrustOptions {
         this.bundles = bundles;
     }
 
-    /** For a client without a {@code ca}. Vert.x loads the certificates on a worker thread when it first needs them. */
+    /**
+     * The trust options for a client without a {@code ca}. Vert.x loads the certificates on a worker thread when it
+     * first needs them.
+     */
     public static TrustOptions standard() {
         return new TrustedCertificates(System.getenv(), SYSTEM_BUNDLES);
     }
@@ -127,7 +130,9 @@ public final class TrustedCertificates implements TrustOptions {
         return named.isEmpty() ? bundles.stream().filter(Files::isReadable).findFirst() : Optional.of(Path.of(named));
     }
 
-    /** A damaged bundle must not break the connections that other certificates can verify. */
+    /**
+     * Reads a bundle's valid certificates. A damaged bundle must not break connections that other certificates verify.
+     */
     private static List<Certificate> read(Path bundle) {
         try {
             return PEM.matcher(new String(FileContent.read(bundle), UTF_8))

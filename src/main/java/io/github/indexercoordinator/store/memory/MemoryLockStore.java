@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * Locks and ledgers in this process's memory, for a node without lock stores. They exclude no other process. May be
- * used from any thread.
+ * Locks and ledgers in this process's memory, for a node without lock stores. These locks have no effect on other
+ * processes. May be used from any thread.
  */
 public final class MemoryLockStore implements LockStore {
     /** The store's name. */

@@ -14,10 +14,10 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What one store holds about a job in format 1. Absent texts are empty and absent numbers are 0.
+ * A job's state in one store in format 1. Absent texts are empty and absent numbers are 0.
  *
  * @param counter the highest fencing token issued, which may not have led to a run
- * @param pendingFence a run with at least this fencing token answers the pending trigger
+ * @param pendingFence the lowest fencing token of a run that satisfies the pending trigger
  */
 public record Format1Job(long counter, Run run, long pendingFence, Request pending, Pause pause) {
     private static final Set<String> UNFINISHED_OUTCOMES = Set.of("", "interrupted", "lock-lost");
@@ -25,7 +25,7 @@ public record Format1Job(long counter, Run run, long pendingFence, Request pendi
     /**
      * The last run.
      *
-     * @param trigger its id and source, and the run's start time
+     * @param trigger the trigger's id and source, with the run's start time
      * @param abandoned how many earlier attempts died with their node
      * @param endedAt milliseconds since 1970
      */
@@ -62,13 +62,13 @@ public record Format1Job(long counter, Run run, long pendingFence, Request pendi
     }
 
     /**
-     * The same state as a ledger.
+     * Converts this state to a ledger.
      *
      * @param clock the store's time, in microseconds since 1970
      * @param usedIds when the run for each trigger id completed, in microseconds, by {@link TriggerRequest#key}
      */
     Ledger toLedger(long clock, Map<String, Long> usedIds) {
-        // New fencing tokens follow the clock, so the counter matters only where it is ahead.
+        // New fencing tokens are derived from the clock, so the counter matters only if it is ahead of the clock.
         long fence = counter > clock ? Math.max(counter, run.fence()) : run.fence();
         long settled = run.needsRepeat() ? run.fence() - 1 : run.fence();
         long wanted = run.needsRepeat() ? fence : settled;

@@ -20,7 +20,9 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Format 1 in MySQL: further columns in the lock table, and a second table of used trigger ids. Thread-safe. */
+/**
+ * Reads format 1 from MySQL: the old columns of the lock table, and a second table of used trigger ids. Thread-safe.
+ */
 public final class Format1Mysql implements Format1Source {
     private static final Logger LOG = LoggerFactory.getLogger(Format1Mysql.class);
     private static final String DUPLICATE_COLUMN = "1060";
@@ -61,7 +63,7 @@ public final class Format1Mysql implements Format1Source {
                     "the lock table has format 1 and this user may not alter it; run as an administrator: " + alter
                             + ";"));
         }
-        // A duplicate column means that another session was faster.
+        // A duplicate column means that another session has already added the columns.
         return hasCode(cause, DUPLICATE_COLUMN) ? Future.succeededFuture() : Future.failedFuture(cause);
     }
 

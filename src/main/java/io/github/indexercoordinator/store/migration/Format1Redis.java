@@ -135,7 +135,7 @@ public final class Format1Redis implements Format1Source {
                 });
     }
 
-    /** Like the nodes of format 1, treats a malformed value as absent. */
+    /** Parses a JSON object. A malformed value counts as absent, as it does for the nodes that use format 1. */
     private static JsonObject object(Response json) {
         try {
             return Json.decodeValue(json.toString()) instanceof JsonObject object ? object : JsonObject.of();

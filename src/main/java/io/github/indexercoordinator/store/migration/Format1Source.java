@@ -11,7 +11,7 @@ public interface Format1Source {
     Future<Optional<Format1Job>> read(String job);
 
     /**
-     * The trigger ids that have had their run.
+     * The trigger ids whose run has completed.
      *
      * @param clock the store's time, in microseconds since 1970
      * @return the time until each id expires, by the id's SHA-256 in hexadecimal

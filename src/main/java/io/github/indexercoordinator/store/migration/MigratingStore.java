@@ -24,9 +24,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Imports a job's format 1 state before this process first reads the job's ledger, so no decision is made without it.
+ * Imports a job's format 1 state when this process first reads the job's ledger, so that every decision includes that
+ * state.
  *
- * <p>An import is one compare-and-write that joins the old state into the ledger. Joining only adds information, so the
+ * <p>An import is one compare-and-set that merges the old state into the ledger. Merging only adds information, so the
  * import needs no marker or lock, and it may be repeated, interrupted, or run by several nodes at once. Thread-safe.
  */
 public final class MigratingStore implements LockStore {
@@ -54,7 +55,7 @@ public final class MigratingStore implements LockStore {
         return needsImport(names.get(0)) ? readAndMigrate(names, 1) : store.read(names);
     }
 
-    /** An import needs requests of its own, so only the other names are read together. */
+    /** Reads the names that need no import in one batch. Each other job is read and imported separately. */
     @Override
     public List<Future<View>> readEach(List<String> names) {
         Map<Boolean, List<String>> byNeed = names.stream().collect(Collectors.partitioningBy(this::needsImport));

@@ -13,9 +13,9 @@ import java.util.Optional;
 import java.util.WeakHashMap;
 
 /**
- * Writes the database's name into each ledger, and hides the state in a ledger that has a different name. A dump that
- * is restored on staging therefore does not start production's pending runs. A ledger without a name is treated as this
- * database's. Thread-safe.
+ * Tags each ledger with the database's name, and hides the state of a ledger that is tagged with a different name. A
+ * dump that is restored on staging therefore does not start production's pending runs. A ledger without a tag is
+ * treated as this database's. Thread-safe.
  */
 public final class DatabaseTaggingStore implements LockStore {
     private static final String TAG = "database";

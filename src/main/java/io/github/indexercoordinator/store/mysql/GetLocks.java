@@ -58,20 +58,23 @@ final class GetLocks {
     private final String markerPrefix;
 
     /**
-     * The name of a GET_LOCK that this store's newest session holds, so that the next session can find and kill that
-     * one.
+     * The name of a GET_LOCK that this store's newest session holds. The next session uses it to find and kill its
+     * predecessor.
      */
     private String instanceLock = newInstanceLock();
 
     /**
-     * By lock, the owner token of the lease that was admitted, which means that it has passed the check for external
-     * holders. Survives the loss of a session.
+     * For each lock, the owner token of the admitted lease. A lease is admitted once it has passed the check for
+     * external holders. The entries survive the loss of a session.
      */
     private final Map<String, String> admitted = new HashMap<>();
 
     private final Set<String> heldBySession = new HashSet<>();
 
-    /** By lock, the {@link System#nanoTime} until which an unmarked holder may be a leftover session of version 0.1. */
+    /**
+     * For each lock, the {@link System#nanoTime} until which an unmarked holder may be a leftover session of version
+     * 0.1.
+     */
     private final Map<String, Long> excusedUntil = new HashMap<>();
 
     private volatile boolean enabled;
@@ -81,7 +84,7 @@ final class GetLocks {
     GetLocks(MysqlNames names, long idleSeconds) {
         this.names = names;
         this.idleSeconds = idleSeconds;
-        // A fleet that uses a different table is an external program to us.
+        // The marker depends on the table, so a fleet that uses a different table counts as an external program.
         String table = Digest.hex("SHA-256", names.database() + "/" + names.table());
         markerPrefix = "indexer-coordinator/" + table.substring(0, 16) + "/";
     }
@@ -147,12 +150,12 @@ final class GetLocks {
         return enabled ? locks.stream().map(names::lock).toList() : List.of();
     }
 
-    /** Those of the locks that a session without a marker holds. */
+    /** Returns the locks whose GET_LOCK is held by a session without a marker. */
     Future<Set<String>> externalHolders(MysqlSession session, List<String> locks) {
         if (!enabled) {
             return Future.succeededFuture(Set.of());
         }
-        // The holder can change between the calls, so its presence is tested before and after.
+        // The holder can change between the function calls, so test for a holder before and after checking its marker.
         String unmarked = "IS_USED_LOCK(?) IS NOT NULL AND IS_FREE_LOCK(CONCAT('" + markerPrefix
                 + "', COALESCE(IS_USED_LOCK(?), 0))) AND IS_USED_LOCK(?) IS NOT NULL";
         return matching(session, unmarked, locks);
@@ -222,7 +225,9 @@ final class GetLocks {
         });
     }
 
-    /** Releases the token's locks with the statement that checks {@code read_only}. */
+    /**
+     * Releases the token's GET_LOCKs and fails if the server has {@code read_only} set, in one statement if possible.
+     */
     Future<Void> releaseAndRequireWritable(MysqlSession session, Write write) {
         List<String> locks = admittedFor(write.names(), write.ownerToken());
         return locks.isEmpty() || !heldBySession.containsAll(locks)

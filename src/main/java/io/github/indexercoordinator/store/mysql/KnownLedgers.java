@@ -13,7 +13,7 @@ import java.util.Map;
  * other, and nothing has to be invalidated. Thread-safe.
  */
 final class KnownLedgers {
-    /** About 5,000 ledgers of jobs that have run for a long time. Any others are read in full. */
+    /** Room for about 5,000 ledgers of long-established jobs. A ledger that was evicted is read in full. */
     private static final long MAX_BYTES = 16 << 20;
 
     private static final int BYTES_PER_ENTRY = 300;

@@ -38,7 +38,10 @@ public final class MysqlLockStore implements LockStore {
 
     private static final char REPLACEMENT_CHARACTER = 0xFFFD;
 
-    /** A closing session frees its locks one by one, so a node's session can look external for a moment. */
+    /**
+     * The pause before repeating a write that has found an external GET_LOCK. A closing session releases its locks one
+     * by one, so a node's session can briefly appear to be external.
+     */
     private static final Duration RECHECK_DELAY = Duration.ofMillis(250);
 
     private final Vertx vertx;
@@ -158,7 +161,9 @@ public final class MysqlLockStore implements LockStore {
         return write.acquires() && write.newLedger().equals(write.expectedLedger());
     }
 
-    /** Whether the stored ledger names the writer. Only a hint, which never changes the result of a write. */
+    /**
+     * Whether the expected ledger contains the writer's owner token. Only a hint, which never changes a write's result.
+     */
     private static boolean isByHolder(Write write) {
         return write.expectedLedger().contains('"' + write.ownerToken() + '"');
     }
@@ -242,8 +247,8 @@ public final class MysqlLockStore implements LockStore {
 
     /**
      * Keeps a leftover session of version 0.1 from being mistaken for an external program. That version does not mark
-     * its sessions, but takes a GET_LOCK only while it has the row. An unmarked holder can therefore be such a node
-     * only if the row has had another owner during this lease.
+     * its sessions, but takes a GET_LOCK only while it owns the row. An unmarked holder can therefore be a version 0.1
+     * node only if the row has had another owner during this lease.
      */
     private Future<?> excuseOlderNodes(MysqlSession session, Write write) {
         List<String> locks = getLocks.unprotected(write);

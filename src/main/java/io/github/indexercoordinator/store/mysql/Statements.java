@@ -104,14 +104,16 @@ final class Statements {
         return padded;
     }
 
-    /** Replaces a ledger by its decoded text, if it is unchanged. */
+    /**
+     * Replaces a ledger that is not valid UTF-8 with its decoded text, unless the ledger has changed since it was read.
+     */
     Statement reencode(String row, Buffer stored) {
         return new Statement(
                 "UPDATE " + table + " SET ledger = ? WHERE name = ? AND ledger = UNHEX(?)",
                 Tuple.of(stored.toString(), row, HexFormat.of().formatHex(stored.getBytes())));
     }
 
-    /** Selects those of the rows that still have this owner, even if they have expired. */
+    /** Selects the rows that still have this owner token, even if they have expired. */
     Statement lastOwnedBy(String token, List<String> rows) {
         List<Object> values = new ArrayList<>(rows);
         values.add(token);

@@ -19,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps records as ownerless rows of the lock table, so they need no further table or grant. A row is named like
- * {@code indexer_lock:#node@shop:web1}, which no lock can be. The database's name in it hides the records of a restored
- * dump. {@code ledger} holds the text and {@code writes} the version. Thread-safe.
+ * Keeps records as ownerless rows of the lock table, so they need no additional table or grant. A row has a name such
+ * as {@code indexer_lock:#node@shop:web1}, which no lock can have. The name includes the database, so the records in a
+ * dump of a different database are ignored. {@code ledger} holds the text and {@code writes} the version. Thread-safe.
  */
 public final class MysqlRecordStore implements RecordStore {
     private static final Logger LOG = LoggerFactory.getLogger(MysqlRecordStore.class);

@@ -10,13 +10,13 @@ import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /**
- * Copies records of one kind to the stores that missed their writes. A copy keeps the version, text, age and expiry of
- * its original.
+ * Copies records of one kind to the stores that missed their writes. A copy has the version and text of its original,
+ * and expires no later than the original.
  */
 final class RecordRepair {
     /**
-     * Longer than the interval at which nodes rewrite their heartbeat records and the record that names the sender of
-     * notifications.
+     * The age below which a copy counts as recent. It exceeds the interval at which nodes rewrite their heartbeat
+     * records and the record that names the sender of notifications.
      */
     private static final Duration RECENT = Duration.ofSeconds(15);
 

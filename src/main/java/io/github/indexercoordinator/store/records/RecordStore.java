@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** One server's copy of the shared records. A failed future means that the server did not respond. */
+/**
+ * One server's copy of the shared records. A failed future means that the server did not respond, or rejected the
+ * request.
+ */
 public interface RecordStore {
     /** The highest valid version and expiry, in the year 2255. Lua cannot represent much larger integers. */
     long MAX_MICROS = 9_000_000_000_000_000L;
@@ -17,7 +20,10 @@ public interface RecordStore {
     /** Describes for an operator where a record is stored. */
     String locate(String kind, String name);
 
-    /** Reads the unexpired entries of a kind: the named one, or all of them. Deletes the expired ones. */
+    /**
+     * Reads the unexpired entries of a kind: the named entry, or all of them. Also deletes expired entries that it
+     * finds, though not necessarily all of them.
+     */
     Future<Listing> read(String kind, Optional<String> name);
 
     /**

@@ -12,9 +12,9 @@ import java.util.function.Predicate;
 
 /**
  * The stored form of a shared record: a JSON envelope with the value and {@code ttlMs}, the time for which it is
- * stored. A record that ends sooner also has {@code lifeMs}, and counts as a tombstone after that time. Version 0.3
- * ignores {@code lifeMs}, so the value of such a record must itself show that it has ended, as the value of a
- * notification silence does.
+ * stored. If the record's own TTL is shorter, the envelope has that TTL in {@code lifeMs}, and counts as a tombstone
+ * afterwards. Version 0.3 ignores {@code lifeMs}, so the value of such a record must itself show that it has ended, as
+ * the value of a notification silence does.
  */
 final class RecordText {
     static final String TOMBSTONE = "{}";
@@ -51,7 +51,7 @@ final class RecordText {
         return text;
     }
 
-    /** Empty for a tombstone, and for a record that has ended. */
+    /** Decodes an entry. Empty for a tombstone, and for a record whose {@code lifeMs} has passed. */
     static Optional<SharedRecord> decode(Entry entry, Predicate<JsonObject> isValid) throws MalformedException {
         if (entry.version() == RecordStore.INVALID_VERSION || !isValidName(entry.name())) {
             throw new MalformedException("has an invalid name, version or expiry");

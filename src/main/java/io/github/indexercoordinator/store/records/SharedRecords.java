@@ -72,8 +72,8 @@ public final class SharedRecords {
     }
 
     /**
-     * States the longest TTL of a kind whose records differ in their TTL. A write or deletion then also outlives a copy
-     * that only an unreachable store has.
+     * Declares the longest TTL of a kind whose records differ in their TTL. A write or deletion then also outlives a
+     * copy that exists only in an unreachable store.
      */
     public void declareLongestTtl(String kind, Duration longest) {
         longestLifetimes.put(kind, longest);
@@ -111,7 +111,7 @@ public final class SharedRecords {
         return snapshot(kind, Optional.empty()).map(Snapshot::contents);
     }
 
-    /** Writes a record whatever its current version. Of simultaneous writes, one prevails. */
+    /** Writes a record regardless of its current version. If several writes are simultaneous, one of them wins. */
     public Future<Void> put(String kind, String name, JsonObject value, Duration ttl) {
         return snapshot(kind, Optional.of(name))
                 .compose(snapshot -> overwrite(snapshot, successor(snapshot, name, value, ttl)))
@@ -168,8 +168,8 @@ public final class SharedRecords {
     }
 
     /**
-     * Deletes the expired records of every kind that this process has validated or used. A store deletes them only when
-     * it reads them, and nothing else reads the records that are named after a replaced node. Never fails.
+     * Deletes the expired records of every kind that this process has validated or used. A store deletes them only
+     * during a read, and nothing else reads the records that are named after a replaced node. Never fails.
      */
     public Future<?> purgeExpired() {
         Future<?> purged = Future.succeededFuture();
@@ -259,7 +259,10 @@ public final class SharedRecords {
         return Collections.max(List.of(known, unseenLifetime(snapshot)));
     }
 
-    /** How long a copy can live in a store that did not respond; zero if all did, or if the kind has no such limit. */
+    /**
+     * How long a copy can remain in a store that did not respond. Zero if all stores responded, or if no longest TTL
+     * was declared for the kind.
+     */
     private Duration unseenLifetime(Snapshot snapshot) {
         return snapshot.replicas().size() < stores.size()
                 ? longestLifetimes.getOrDefault(snapshot.kind(), Duration.ZERO)
@@ -267,8 +270,8 @@ public final class SharedRecords {
     }
 
     /**
-     * Writes an entry unless a store has the same or a higher version. An older version that a repair has delivered
-     * since the read does not block the write.
+     * Writes an entry unless the first store that accepts writes has the same or a higher version. An older version
+     * that a repair has delivered since the read does not block the write.
      */
     private Future<Boolean> overwrite(Snapshot snapshot, Entry entry) {
         return write(snapshot.responding(), snapshot.kind(), entry, entry.version() - 1);

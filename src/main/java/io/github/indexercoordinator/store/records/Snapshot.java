@@ -16,7 +16,11 @@ record Snapshot(String kind, List<Replica> replicas, Map<String, Copy> newest) {
     /** The copies of one write normally arrive, and so expire, within this time of each other. */
     static final Duration WRITE_SPREAD = Duration.ofSeconds(1);
 
-    /** @param record empty for a tombstone, for a record that has ended and for an unreadable entry */
+    /**
+     * One store's copy of a record.
+     *
+     * @param record empty for a tombstone, for a record that has outlived its own TTL and for an unreadable entry
+     */
     record Copy(Entry entry, Optional<SharedRecord> record, boolean readable) {
         Copy newer(Copy other) {
             if (isSameWrite(other)) {
@@ -48,7 +52,10 @@ record Snapshot(String kind, List<Replica> replicas, Map<String, Copy> newest) {
         return copy == null ? SharedRecords.ABSENT : copy.entry().version();
     }
 
-    /** Versions follow the clock, so they keep growing when the store with the newest copy is down. */
+    /**
+     * The version for the next write. It is based on the clock, so that versions keep growing while the store with the
+     * newest copy is down.
+     */
     long nextVersion(String name) {
         long clock = replicas.stream().mapToLong(Replica::clock).max().orElse(0);
         return Math.max(clock, version(name) + 1);

@@ -6,8 +6,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The Redis database number in each message that a node or command publishes. All databases of a server share its
- * channels, so only this field tells the messages of two installations apart. Earlier releases ignore it.
+ * The Redis database number in each message that a node or CLI command publishes. All databases of a server share its
+ * channels, so only this field distinguishes two installations that use the same channel names. Earlier releases ignore
+ * the field.
  */
 public record DatabaseTag(int database) {
     private static final String FIELD = "redisDatabase";

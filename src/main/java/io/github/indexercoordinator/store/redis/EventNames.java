@@ -44,7 +44,7 @@ public record EventNames(String channelPrefix, String stream, DatabaseTag tag) {
         return stream + ":outputs:" + job;
     }
 
-    /** The channel for requests to nodes. Its messages are not events, and event subscribers ignore them. */
+    /** The channel for requests to nodes. It matches {@link #channelPattern}, but its messages are not events. */
     public String requests() {
         return channelPrefix + ":output";
     }
@@ -54,12 +54,12 @@ public record EventNames(String channelPrefix, String stream, DatabaseTag tag) {
         return stream + ":answers:" + requestId;
     }
 
-    /** The hash with the evidence of whether the history is complete. */
+    /** The hash that records whether the history may have lost events. */
     public String completeness() {
         return stream + ":completeness";
     }
 
-    /** The hash of the times at which the nodes were last seen. */
+    /** The hash in which nodes record when they were last alive, for compatibility with version 0.1. */
     public String nodes() {
         return stream + ":nodes";
     }

@@ -37,7 +37,7 @@ record PauseKey(long clock, String ledger, String value, long expiry, long previ
         return reply.get(0).toInteger() == CHANGED;
     }
 
-    /** The change that store.lua reported instead of carrying out a call. */
+    /** The change that store.lua reported instead of performing the read or write. Empty for a normal reply. */
     static Optional<PauseKey> changeIn(@Nullable Response reply) {
         if (reply == null || !changed(reply)) {
             return Optional.empty();

@@ -36,7 +36,7 @@ public final class RedisLockStore implements LockStore {
 
     private static final RedisScript PROBE = RedisScript.ofResource("/lua/probe.lua");
 
-    /** Longer than a year, so that even a yearly job keeps its last run until it is overdue. */
+    /** Longer than a year, so that even a yearly job's last run is still recorded when its next run is overdue. */
     private static final Duration LEDGER_RETENTION = Duration.ofDays(400);
 
     private static final int LEDGER_INDEX = 2;

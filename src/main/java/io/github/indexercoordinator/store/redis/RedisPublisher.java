@@ -34,9 +34,10 @@ import org.slf4j.LoggerFactory;
  * and events that a lock store has already published. Thread-safe.
  *
  * <p>While Redis is down, up to 1,000 events are buffered. They are then published in order with {@code late: true},
- * ahead of newer ones. Delivery is at least once: after a lost reply, an event is sent again unless it is among the
- * history's newest entries. An event that Redis refuses to store, for example with {@code OOM}, reaches subscribers but
- * is missing from the history. Every discarded event is reported, and logged if it is the end of a run.
+ * ahead of newer events. After a lost reply, an event is sent again and can appear twice. The exceptions are {@code
+ * lock-won} and {@code released}, for which Redis remembers the most recent runs. An event that Redis refuses to store,
+ * for example with {@code OOM}, reaches subscribers but is missing from the history. Every discarded event is reported,
+ * and logged if it is the end of a run.
  */
 public final class RedisPublisher implements EventPublisher {
     private static final Logger LOG = LoggerFactory.getLogger(RedisPublisher.class);
@@ -175,7 +176,7 @@ public final class RedisPublisher implements EventPublisher {
                             counter(text, text.getString("node"), text.getString("holder")),
                             counter(text, OTHER, OTHER)));
         }
-        // Any Redis client can cause rejections, so they do not belong among the runs either.
+        // Rejections go to the stream of skips, because any Redis client could otherwise displace the runs with them.
         String stream = event instanceof TriggerRejected ? names.skips() : stream(event, text, names.stream());
         return redis.run(PUBLISH, List.of(stream), List.of(channel, encode(text), limits.get(0), limits.get(1)));
     }
@@ -282,7 +283,9 @@ public final class RedisPublisher implements EventPublisher {
         }
     }
 
-    /** Logs one warning when Redis starts to refuse events, and their number when it stops. Thread-safe. */
+    /**
+     * Logs one warning when Redis starts to refuse events, and the number of lost events when it recovers. Thread-safe.
+     */
     private static final class RefusedEvents {
         private static final Logger LOG = LoggerFactory.getLogger(RedisPublisher.class);
 

@@ -5,8 +5,8 @@ import io.vertx.redis.client.Command;
 import io.vertx.redis.client.Request;
 
 /**
- * Asks all nodes to read their jobs' ledgers now, after a change that has no event. They can then restore a pause or
- * resume if Redis loses it a moment later.
+ * A message that makes all nodes read their jobs' ledgers immediately, after a change that has no event. If Redis loses
+ * a pause or resume shortly afterwards, the nodes can then restore it.
  */
 public final class RereadNotice {
     private static final String FIELD = "reread";

@@ -19,7 +19,11 @@ final class UnpublishedEvents {
     /** @param number the sequence number, which is larger for later events */
     record Numbered(long number, CoordinatorEvent event) {}
 
-    /** @param onOverflow receives each event that has to make room for a newer one */
+    /**
+     * Creates an empty buffer.
+     *
+     * @param onOverflow receives each event that is dropped because the buffer is full
+     */
     UnpublishedEvents(Consumer<CoordinatorEvent> onOverflow) {
         this.onOverflow = onOverflow;
     }
