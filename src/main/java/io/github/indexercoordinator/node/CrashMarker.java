@@ -44,15 +44,15 @@ final class CrashMarker {
     /** A single thread keeps the writes in order, and a hung disk blocks only this thread. */
     private final Executor writer = DaemonThreads.queue("crash-marker", 1);
 
-    // Only the writer uses these.
+    // Only the writer thread uses these fields.
     private boolean owned;
     private boolean warned;
 
     /**
      * The marker of an earlier process.
      *
-     * @param since when that node started
-     * @param replaced whether the disk is writable now
+     * @param since when the earlier node started
+     * @param replaced whether this node could overwrite the marker, which shows that the disk is writable
      */
     record Leftover(Instant since, boolean replaced) {}
 

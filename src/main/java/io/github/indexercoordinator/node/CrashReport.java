@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decides whether a leftover {@link CrashMarker} means {@code node-crashed}, by comparing the marker with the node's
- * last heartbeat. Neither is enough alone: a clean stop leaves the marker behind if the disk is read-only, and the
- * heartbeat if the store is down. Thread-safe.
+ * last heartbeat. Neither is enough alone: a clean stop leaves the marker behind if the disk is read-only, and leaves
+ * the heartbeat behind if the store is down. Thread-safe.
  */
 final class CrashReport {
     private static final Logger LOG = LoggerFactory.getLogger(CrashReport.class);
@@ -33,7 +33,7 @@ final class CrashReport {
     private final CompletableFuture<Optional<Predecessor>> predecessor = new CompletableFuture<>();
     private volatile Optional<Problem> crash = Optional.empty();
 
-    /** @param seenAt by this server's clock, like the marker's time */
+    /** @param seenAt when the record was written, by this server's clock, which also supplied the marker's time */
     private record Predecessor(boolean stoppedCleanly, Instant seenAt) {}
 
     CrashReport(String node, InstantSource clock, InterruptedJobs interrupted) {

@@ -51,7 +51,7 @@ final class EnvPhpWatch extends VerticleBase {
         return Future.succeededFuture();
     }
 
-    /** Blocks, and returns whether it has evaluated the file. */
+    /** Checks the file if it has changed or the periodic check is due, and returns whether it did so. Blocks. */
     synchronized boolean poll() {
         Map<String, Object> attributes = attributesOf(follower.file());
         pollsSinceCheck++;

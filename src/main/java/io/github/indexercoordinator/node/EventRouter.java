@@ -110,8 +110,8 @@ final class EventRouter implements EventPublisher {
         all.add(subscribers.failedRuns());
         all.add(subscribers.monitor());
         if (!StoreConnections.hasSharedStore(live.current())) {
-            // Without Redis, the job would not receive the revocation, and a cancelled run would continue until its
-            // next heartbeat.
+            // Without a lock store, no subscription delivers the revocation to the job, and a cancelled run would
+            // continue until its next heartbeat.
             all.add((event, publishedByStore) -> {
                 if (event instanceof CoordinatorEvent.LockRevoked) {
                     IndexerVerticle.deliverEvent(
@@ -164,7 +164,7 @@ final class EventRouter implements EventPublisher {
                 .eventually(history.losses()::leave);
     }
 
-    /** Takes a message from the event channels. Any Redis client can send one, so it may be malformed or forged. */
+    /** Handles a message from the event channels. Any Redis client can send one, so it may be malformed or forged. */
     void received(JsonObject message) {
         history.responder().received(message);
         if (RereadNotice.isIn(message)) {

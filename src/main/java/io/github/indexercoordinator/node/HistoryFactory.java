@@ -40,8 +40,8 @@ public record HistoryFactory(Vertx vertx, Configuration configuration, StoreConn
     }
 
     /**
-     * Returns a history that reads only from Redis, and waits at most the given time for a node's output. Empty without
-     * Redis.
+     * Returns a history without local sources, which waits at most the given time for a node's output. A query that
+     * names no job reads no ledgers. Empty without Redis.
      */
     public Optional<FleetHistory> inRedis(Duration relayTimeout) {
         return stores.redis()

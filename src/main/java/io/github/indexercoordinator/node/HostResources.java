@@ -38,7 +38,7 @@ public record HostResources(
          */
         Future<List<String>> read(Configuration configuration, Servers servers, List<String> named, boolean coloured);
 
-        /** No replacement: the node answers with the text of {@code status}. */
+        /** Selects the default page, which is the text of {@code status}. Its own {@code read} always fails. */
         StatusPage NONE = (configuration, servers, named, coloured) ->
                 Future.failedFuture("this node has no status page; run the status command");
     }

@@ -43,7 +43,7 @@ import java.util.function.Function;
 final class HttpApi {
     private HttpApi() {}
 
-    /** @param token required by the routes that change state or return output */
+    /** @param token the HTTP token; {@code TokenRule} decides which requests need it */
     static HttpVerticle of(Vertx vertx, LiveConfiguration live, HostResources host, Node node, Secret token) {
         Configuration configuration = live.current();
         InstantSource wallClock = host.wallClock();

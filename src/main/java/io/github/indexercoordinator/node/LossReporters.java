@@ -50,7 +50,7 @@ final class LossReporters {
         reporters.values().forEach(reporter -> repeat(reporter::renew, CHECK_INTERVAL));
     }
 
-    /** Also reports the events that an {@code exec} with its own connections could not publish. */
+    /** Starts to poll for the record with which an {@code exec} that has its own connections reports lost events. */
     void watch(ExecLossRecord ofCommands) {
         repeat(() -> ofCommands.collect(this::observeLoss), Membership.HEARTBEAT);
     }
@@ -89,7 +89,10 @@ final class LossReporters {
         timer.startNow();
     }
 
-    /** Reports the newest run on disk from before the node's start, in the background. */
+    /**
+     * Reports the newest run on disk that precedes the node's start, so that a Redis server that has lost its data is
+     * not mistaken for a new one. Runs in the background.
+     */
     void reportEarlierRun(History disk, Instant nodeStart) {
         if (reporters.isEmpty()) {
             return;

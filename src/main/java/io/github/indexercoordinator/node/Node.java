@@ -93,7 +93,7 @@ final class Node implements StoreHealth.Listener {
     /** The stores connect on their own threads, and may report a change before the constructor has finished. */
     private final Promise<Void> constructed = Promise.promise();
 
-    /** @param jobs available once the node starts */
+    /** @param jobs supplies the job registry, which exists only once the node starts */
     Node(
             Vertx vertx,
             LiveConfiguration live,
@@ -192,7 +192,7 @@ final class Node implements StoreHealth.Listener {
         readiness = new NodeReadiness(stores, triggers.subscriptions(), liveness, hostShutdown);
 
         live.onChange(next -> {
-            stores.ledgers().invalidateAll(); // Also drops the entries of removed jobs.
+            stores.ledgers().invalidateAll(); // This also drops the entries of removed jobs.
             metrics.setJobs(heartbeatIntervals());
             metrics.setDisabled(live.jobs().values());
             profile.unusedHandlers(next).forEach(LOG::warn);
@@ -245,8 +245,8 @@ final class Node implements StoreHealth.Listener {
     }
 
     /**
-     * Evaluates the fleet's health once more during a stop, so that the results of the last runs are notified. Their
-     * jobs may exist on no other node. Never fails.
+     * Evaluates the fleet's health once more during a stop, so that notifications about the last runs are sent. Other
+     * nodes may not have these jobs. Never fails.
      */
     Future<?> evaluateLastRuns(Context caller) {
         if (live.current().notifications().targets().isEmpty() || !readiness.canLock()) {

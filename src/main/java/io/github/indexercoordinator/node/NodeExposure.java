@@ -33,7 +33,7 @@ public record NodeExposure(
         node.logsProblems = !ownsJvm;
     }
 
-    /** Returns the answer of {@code /health/ready}, without blocking. */
+    /** Returns whether {@code /health/ready} would report the node as ready. Does not block. */
     public static boolean isReady(NodeVerticle node) {
         return node.isReady();
     }

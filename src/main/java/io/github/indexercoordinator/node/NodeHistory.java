@@ -112,7 +112,7 @@ final class NodeHistory {
         disk.ifPresent(runs -> losses.reportEarlierRun(runs, createdAt));
     }
 
-    /** Receives the evidence that the history in Redis lacks events. */
+    /** The reporters that mark gaps in the Redis history when events may have been lost. */
     LossReporters losses() {
         return losses;
     }
@@ -125,7 +125,7 @@ final class NodeHistory {
                 .toList());
     }
 
-    /** Reports whether this node crashed before its current start. Empty without a state directory. */
+    /** The check of whether this node crashed before its current start. Empty without a state directory. */
     Optional<CrashReport> crashes() {
         return crashes;
     }
@@ -140,7 +140,10 @@ final class NodeHistory {
         return recorder;
     }
 
-    /** Without a shared store, this node is the only place where an {@code exec} can be recorded. */
+    /**
+     * Receives the events of an {@code exec} on the local socket. Without a shared store, it also records them, because
+     * there is no other history.
+     */
     void recordExec(CoordinatorEvent event, boolean publishedByStore) {
         losses.observeExec(event);
         if (!StoreConnections.hasSharedStore(live.current())) {
@@ -164,8 +167,8 @@ final class NodeHistory {
     }
 
     /**
-     * Replays events to a subscriber that reconnects. Its ids are positions in one server's streams, so with Redlock
-     * all nodes read the first server.
+     * The journal from which a subscriber that reconnects receives missed events. Event ids are positions in one
+     * server's streams, so with Redlock all nodes read the first server. Empty without Redis.
      */
     Optional<EventJournal> journal() {
         int maxLength = live.current().history().maxLength();

@@ -90,7 +90,7 @@ final class NodeLiveness {
         }
     }
 
-    /** Uses no timer, because a full heap can lose any timer, and this check must outlast the others. */
+    /** Uses no timer, because an {@link OutOfMemoryError} can stop any timer, and this check must keep running. */
     private void checkUntilClosed() {
         while (!closed) {
             try {

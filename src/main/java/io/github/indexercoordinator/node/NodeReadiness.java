@@ -6,7 +6,7 @@ import io.github.indexercoordinator.store.StoreConnections;
 import io.github.indexercoordinator.trigger.redis.RedisTriggerVerticle;
 import java.util.List;
 
-/** Reports whether a node can accept triggers, from what it already knows. Thread-safe. */
+/** Reports whether a node can accept triggers, from its cached state and without querying a store. Thread-safe. */
 final class NodeReadiness implements Readiness {
     private final StoreConnections stores;
     private final List<RedisTriggerVerticle> subscriptions;

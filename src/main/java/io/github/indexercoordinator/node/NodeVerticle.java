@@ -45,8 +45,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts and stops a whole node. It starts the parts in the order stores, jobs, trigger sources, HTTP. It stops them in
- * the steps of {@link NodePhase}, so that the connections outlast the runs. Vert.x alone would close them first.
+ * Starts and stops a whole node. The main parts start in this order: stores, jobs, trigger sources, HTTP server, local
+ * socket. They stop in the steps of {@link NodePhase}, so that the store connections outlast the runs. Otherwise Vert.x
+ * would close the connections first.
  */
 public final class NodeVerticle extends VerticleBase {
     private static final Logger LOG = LoggerFactory.getLogger(NodeVerticle.class);
@@ -81,11 +82,11 @@ public final class NodeVerticle extends VerticleBase {
     private volatile Optional<Path> stateDirectory = Optional.empty();
 
     /**
-     * Creates a node that starts when it is deployed, and keeps the jobs of this configuration.
+     * Creates a node that starts when it is deployed. It does not follow changes to Magento's indexers.
      *
      * @param configuration the node's configuration
      * @param host the host's clocks, launcher and meter registry
-     * @param httpToken required by the HTTP routes that change state or return output
+     * @param httpToken the token that clients of the HTTP API authenticate with
      */
     public NodeVerticle(Configuration configuration, HostResources host, Secret httpToken) {
         this(configuration, host, httpToken, Optional.empty());
@@ -96,7 +97,7 @@ public final class NodeVerticle extends VerticleBase {
      *
      * @param configuration the node's configuration
      * @param host the host's clocks, launcher and meter registry
-     * @param httpToken required by the HTTP routes that change state or return output
+     * @param httpToken the token that clients of the HTTP API authenticate with
      * @param discovery evaluates the configuration's text again, so it needs the environment that first loaded it
      */
     public NodeVerticle(
@@ -118,8 +119,8 @@ public final class NodeVerticle extends VerticleBase {
 
     /**
      * Makes the node store its runs and their output in this directory, within the {@code output} settings. Without
-     * this call, it keeps them only in memory, and {@code magento.opcache} has no effect. Call it before the
-     * deployment.
+     * this call, the node keeps them only in memory, and {@code magento.opcache} has no effect. Call it before this
+     * verticle is deployed.
      *
      * @param directory the node's state directory
      */
@@ -154,7 +155,7 @@ public final class NodeVerticle extends VerticleBase {
     }
 
     /**
-     * Waits for the stores. Call it after the deployment.
+     * Waits for the first attempt to connect to each store. Call it after this verticle is deployed.
      *
      * @return succeeds when every store connection is open or has failed once
      */
@@ -235,7 +236,7 @@ public final class NodeVerticle extends VerticleBase {
                     node.readiness.started();
                     node.liveness.start();
                     registerInVertx();
-                    // Not earlier, or a failed start would also be logged as an outage.
+                    // Subscribed only now, so that a failed start is not also logged as an outage.
                     if (logsProblems) {
                         node.fleet.monitor().subscribe(new ProblemLog());
                     }
@@ -359,8 +360,8 @@ public final class NodeVerticle extends VerticleBase {
         }
         node.readiness.enter(NodePhase.DRAINING);
         node.fleet.monitor().wakeNow();
-        // Follow-ups are already stored. If this node queued one, the other nodes' frequent follow-up polls would miss
-        // it.
+        // Pending follow-ups are already stored, so leave them to the other nodes. If this node turned one into a
+        // queued trigger, their frequent follow-up polls would no longer find it.
         Future<?> followUpsStopped = undeployAll(followUps);
         // Without a lock store, a stored trigger would be lost with this process, so triggers are refused at once.
         Future<?> drained =

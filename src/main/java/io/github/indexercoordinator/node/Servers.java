@@ -12,8 +12,8 @@ import java.time.InstantSource;
 import java.util.Optional;
 
 /**
- * A command's access to the configured servers: the lock stores, the stored history and Magento's database.
- * {@link HostResources.StatusPage} exposes the name of this class, but its methods are internal. Thread-safe.
+ * Gives a command or a node access to the configured servers: the lock stores, the stored history and Magento's
+ * database. {@link HostResources.StatusPage} exposes the name of this class, but its methods are internal. Thread-safe.
  */
 public final class Servers {
     /** A status page must not wait long for a node that is down. */
@@ -52,7 +52,7 @@ public final class Servers {
         return histories.inRedis(STATUS_RELAY_TIMEOUT);
     }
 
-    /** The history from the stores and these other sources. */
+    /** The history from the stores and from the given local sources. */
     public FleetHistory history(FleetHistory.Local local) {
         return histories.fleet(() -> histories.configuration().indexers().keySet(), local);
     }

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Answers the socket's {@code page} request with the text of {@code status}. Its readers may have no access to the
- * configuration, so it contains no commands, and job output only in masked form.
+ * Answers the socket's {@code page} request with the text of {@code status}. Socket clients may have no access to the
+ * configuration, so the text contains no commands, and secrets in job output are masked.
  */
 record SocketStatusText(NodeStatus node, Redactor redactor, Vertx vertx) implements HostResources.StatusPage {
     /**

@@ -111,7 +111,7 @@ final class TriggerSources {
         return verticles;
     }
 
-    /** The entry point for one more source of triggers, whose clients wait for the reply. */
+    /** Creates the intake for an additional trigger source whose clients wait for the reply. */
     TriggerIntake newIntake() {
         return newIntake(CLIENT_TIMEOUT);
     }

@@ -15,8 +15,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Checks Vert.x and the other libraries that an embedding application has chosen. It looks for the features that the
- * node needs, because many mixtures of versions work. It must not link against any of them.
+ * Checks Vert.x and the other libraries that an embedding application has chosen. It tests for the features that the
+ * node needs, because many combinations of versions work. This class must not link against those libraries.
  */
 public final class VertxRequirements {
     private static final String CORE = "vertx-core";

@@ -6,6 +6,7 @@
  * <ul>
  *   <li>{@code http}: the HTTP API and the dashboard
  *   <li>{@code socket}: locks for local programs, through a Unix socket
+ *   <li>{@code takeover}: frees a crashed node's locks before they expire
  *   <li>{@code doctor}: the checks of the {@code doctor} command
  * </ul>
  *

@@ -35,7 +35,7 @@ public record CommandChecks(String searchPath, String user, boolean asNodeUser, 
         this(searchPath, user, /* asNodeUser= */ true, /* userIsAssumed= */ false);
     }
 
-    /** @param unknownEnvironment why the job's env files could not be read, which may set the search path */
+    /** @param unknownEnvironment present if the job's env files, which may set the search path, could not be read */
     private record Start(
             String program,
             String directory,
@@ -84,7 +84,7 @@ public record CommandChecks(String searchPath, String user, boolean asNodeUser, 
                 .map(finding -> Finding.warning(finding.subject(), finding.what(), finding.advice()));
     }
 
-    /** One finding for each program and directory. */
+    /** Checks the given jobs. Jobs with the same program, directory and search path share one finding. */
     public List<Finding> of(Collection<IndexerSettings> indexers) {
         Map<Start, List<String>> starts = indexers.stream()
                 .filter(IndexerSettings::hasCommand)
@@ -184,7 +184,7 @@ public record CommandChecks(String searchPath, String user, boolean asNodeUser, 
                     file + " of " + indexers + " has Windows (CRLF) line endings",
                     "convert it with dos2unix");
         }
-        // Code that root owns is deployed read-only on purpose, and says nothing about the application's user.
+        // Code that root owns is deployed read-only on purpose, so that owner does not indicate the application's user.
         Optional<String> owner =
                 owner(file).filter(name -> isRelativePath(start) && !name.equals(user) && !name.equals("root"));
         return owner.map(name -> Finding.warning(

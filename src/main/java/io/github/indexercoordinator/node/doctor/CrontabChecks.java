@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Compares this server's crontabs with the jobs. It quotes no line, which may hold a secret. */
+/** Compares this server's crontabs with the jobs. The findings never quote a line, because it may contain a secret. */
 public final class CrontabChecks {
     static final String SUBJECT = "cron";
     private static final int TIMEOUT_SECONDS = 5;
@@ -105,7 +105,9 @@ public final class CrontabChecks {
         }
     }
 
-    /** Empty if the caller has none, or cron is not installed. */
+    /**
+     * Returns the output of {@code crontab -l}. Empty if the caller has no crontab, or the command fails or is missing.
+     */
     private static Optional<String> ownCrontab() throws IOException {
         Path copy = Files.createTempFile("crontab", "");
         try {

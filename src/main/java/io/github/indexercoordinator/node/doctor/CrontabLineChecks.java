@@ -174,7 +174,9 @@ final class CrontabLineChecks {
         return advice + " (docs/migrating-from-cron.md)";
     }
 
-    /** Whether each call of the line gets the id of a scheduled run, so that only one of the two starts. */
+    /**
+     * Whether each call of the line gets the trigger id of a scheduled run, so that the line causes no additional run.
+     */
     private static boolean sharesSlots(Line line, TriggerSlot slot, IndexerSettings job) {
         if (line.times().isEmpty() || job.schedule().isEmpty()) {
             return false;

@@ -39,7 +39,7 @@ public final class DoctorReading {
     private final Map<String, Duration> clocks = new LinkedHashMap<>();
     private Optional<MagentoModule.Extensions> lastRun = Optional.empty();
 
-    /** The findings, and the report of the last scheduled run of {@code index_cron} on the shop's extensions. */
+    /** The findings, and what the last scheduled run of {@code index_cron} reported about the shop's extensions. */
     public record Result(List<Finding> findings, Optional<MagentoModule.Extensions> lastRun) {}
 
     public DoctorReading(Configuration configuration, StoreConnections stores, MagentoModule shop) {

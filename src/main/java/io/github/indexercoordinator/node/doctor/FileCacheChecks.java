@@ -65,8 +65,8 @@ record FileCacheChecks(Configuration configuration, Map<String, String> environm
     }
 
     /**
-     * The node's state directory. Empty if it is unknown, because systemd creates the directory only when the node
-     * first starts.
+     * The node's state directory, or empty if it is unknown. A missing default directory counts as unknown, because
+     * systemd creates it only when the node first starts.
      */
     private Optional<Path> stateDirectory() {
         Path state = StateFolder.defaultPath(environment, Path.of(System.getProperty("user.home")));

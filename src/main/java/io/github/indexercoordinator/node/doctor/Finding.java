@@ -17,14 +17,17 @@ public record Finding(Grade grade, String subject, String what, String advice) {
         OK,
         /** The setup works, but a guarantee is weaker than it could be, or could not be checked. */
         WARNING,
-        /** A node is down. Unlike a problem, this needs no change to the setup. */
+        /** A node is down, or too few nodes are running. Unlike a problem, this needs no change to the setup. */
         NODE_DOWN,
         /** The setup does not work until the operator changes it. */
         PROBLEM,
-        /** A store does not respond, so it could not be checked further. */
+        /** A store does not respond or refuses the connection, so it could not be checked further. */
         SILENT;
 
-        /** The name in JSON: {@code ok}, {@code warning}, {@code problem}, {@code silent}. */
+        /**
+         * The name in JSON: {@code ok}, {@code warning}, {@code problem} (also for {@link #NODE_DOWN}) or {@code
+         * silent}.
+         */
         public String label() {
             return (this == NODE_DOWN ? PROBLEM : this).name().toLowerCase(Locale.ROOT);
         }
@@ -44,7 +47,7 @@ public record Finding(Grade grade, String subject, String what, String advice) {
         return new Finding(Grade.WARNING, subject, what, advice);
     }
 
-    /** Creates a finding for a store that does not respond. */
+    /** Creates a finding for a store that does not respond or refuses the connection. */
     public static Finding silent(String subject, String what, String advice) {
         return new Finding(Grade.SILENT, subject, what, advice);
     }

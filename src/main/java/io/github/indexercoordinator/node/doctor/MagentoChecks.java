@@ -21,7 +21,7 @@ public final class MagentoChecks {
 
     private MagentoChecks() {}
 
-    /** Blocks while it reads the shop's files. */
+    /** Checks whether the shop's edition and version have been tested. Blocks while it reads the shop's files. */
     public static Finding version(Path root) {
         String advice = "tested: %s; try a staging copy first (docs/magento.md)".formatted(MagentoModule.TESTED);
         return MagentoModule.version(root)

@@ -20,7 +20,7 @@ public enum MagentoKeys {
     private static final int PAGE_SIZE = 1000;
     private static final int MAX_PAGES = 200;
 
-    /** The second form is that of Magento 2.4.9. */
+    /** Magento 2.4.9 uses the second form of cache key. */
     private static final Pattern CACHE_KEY = Pattern.compile("zc:|cache:.*tags:");
 
     /** Searches the database. Never fails. */

@@ -10,7 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Checks a MySQL server that responds and grants leases. A server that does not is reported by its own error. */
+/** Checks a MySQL server that responds and grants leases. {@link StoreChecks} reports a failed connection. */
 public final class MysqlChecks {
     private static final String MYSQL = "mysql";
     private static final Pattern GLOBAL_GRANT = Pattern.compile("GRANT ([A-Za-z_, ]+) ON \\*\\.\\* TO ");

@@ -30,7 +30,10 @@ record PersistenceAdvice(ConfigCommand config, OtherStores others) {
         REDLOCK
     }
 
-    /** Never fails. Tries {@code CONFIG} only if the advice depends on it, because Redis logs each denial. */
+    /**
+     * Collects the facts for the advice. Tries {@code CONFIG} only if the advice depends on it, because Redis logs each
+     * denial. Never fails.
+     */
     static Future<PersistenceAdvice> read(RedisLink redis, RedisFacts facts, Configuration configuration) {
         OtherStores others = otherStores(configuration);
         if (!facts.is("aof_enabled", "0") || others == OtherStores.REQUIRED_MYSQL) {

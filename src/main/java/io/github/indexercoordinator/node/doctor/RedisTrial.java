@@ -29,7 +29,7 @@ final class RedisTrial {
 
     private RedisTrial() {}
 
-    /** Reports the commands that the server lacks, or else that it rejects writes. Never fails. */
+    /** Reports the commands that the server lacks. If it has them all, reports a failed test write. Never fails. */
     static Future<Optional<Finding>> commands(RedisLink redis, Configuration configuration, RedisKeys keys) {
         Request request = Request.cmd(Command.EVAL).arg(MISSING.text()).arg(0);
         RedisRights.commands(configuration, RedisConnections.eventNames(configuration))

@@ -32,7 +32,7 @@ public final class StoreChecks {
     }
 
     /**
-     * Whether runs survive a failover.
+     * Checks whether runs survive a failover, using the job that tolerates the shortest outage.
      *
      * @param failoverDelay how long the sentinels wait before they replace an unreachable primary
      */

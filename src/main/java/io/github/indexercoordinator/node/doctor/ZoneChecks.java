@@ -21,8 +21,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Compares Java's time zone rules with the host's. A Java runtime has its own copy, which the host's updates do not
- * reach. Blocks on one {@code date} process for each zone.
+ * Compares Java's time zone rules with the host's. A Java runtime has its own copy of the rules, which the host's
+ * updates do not change. Blocks on one {@code date} process for each zone.
  *
  * @param zoneinfo the directory of the host's zone files
  */
@@ -37,7 +37,10 @@ public record ZoneChecks(Path zoneinfo) {
                 Path.of(directory.isEmpty() ? "/usr/share/zoneinfo" : directory).toAbsolutePath());
     }
 
-    /** Warns about each schedule's zone whose offsets differ within a year. Zones that the host lacks are ignored. */
+    /**
+     * Warns about each schedule's zone for which Java and the host give different offsets during the next year. Zones
+     * that the host lacks are ignored.
+     */
     public List<Finding> of(Configuration configuration, Instant now) {
         return configuration.indexers().values().stream()
                 .flatMap(job -> job.schedule().stream())

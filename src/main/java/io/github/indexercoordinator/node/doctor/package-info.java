@@ -1,4 +1,7 @@
-/** The checks of {@code doctor}. {@code DoctorReading} queries the servers, and the {@code *Checks} judge the facts. */
+/**
+ * The checks of {@code doctor}. {@code DoctorReading} queries the servers, and the {@code *Checks} classes produce the
+ * findings.
+ */
 @NullMarked
 package io.github.indexercoordinator.node.doctor;
 

@@ -26,8 +26,9 @@ import org.slf4j.LoggerFactory;
  * The random keys with which nodes sign their {@link TokenProof} challenges. They are shared through the lock stores,
  * so that a client may answer a challenge at any node.
  *
- * <p>A new node adopts the fleet's key, and a new key is announced before it is used. An outage of the stores therefore
- * finds all nodes with the same keys, which they keep until it ends. Used on the HTTP verticle's context only.
+ * <p>A new node adopts the fleet's key, and a replacement key is stored some minutes before its first use. When the
+ * stores go down, the nodes therefore accept each other's keys, and keep them until the outage ends. Used on the HTTP
+ * verticle's context only.
  */
 public final class ChallengeKeys {
     private static final Logger LOG = LoggerFactory.getLogger(ChallengeKeys.class);
@@ -54,7 +55,8 @@ public final class ChallengeKeys {
     private @Nullable Promise<Void> nextLookup;
 
     /**
-     * A challenge states its time as the key's age. The store measures that age, so the nodes' clocks need not agree.
+     * A signing key. A challenge's timestamp is the age of its key. The store measures that age, so the nodes' clocks
+     * need not agree.
      *
      * @param createdAt by this node's boot clock
      */

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends errors as problem details (RFC 9457). A handler throws an {@link HttpException} whose payload describes the
- * error. An asynchronous handler fails the request with one instead.
+ * error. An asynchronous handler passes the exception to {@code RoutingContext.fail} instead.
  */
 final class ErrorResponses {
     private static final Logger LOG = LoggerFactory.getLogger(ErrorResponses.class);
@@ -46,7 +46,7 @@ final class ErrorResponses {
     private static void sendError(RoutingContext request, int status) {
         HttpServerResponse response = request.response();
         if (isOver(response)) {
-            return; // a client that disconnects during a request is not a server error
+            return; // A client that disconnects during a request is not a server error.
         }
         if (status == 500) {
             String path = PrintableText.excerpt(request.request().path());

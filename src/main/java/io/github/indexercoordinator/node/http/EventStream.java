@@ -43,9 +43,9 @@ final class EventStream {
 
     /** Why events may be missing from the stream. */
     enum Gap {
-        /** The history may lack them, or no longer reaches back to them. */
+        /** The history may have lost the events, or no longer reaches back that far. */
         EXPIRED,
-        /** Redis is down. */
+        /** The journal could not be read from Redis. */
         UNAVAILABLE
     }
 

@@ -19,9 +19,9 @@ public record HealthRoutes(Readiness readiness) implements HttpRoutes {
     private static final Pattern PATHS = Pattern.compile("/health/(live|ready)/?");
 
     /**
-     * Adds a {@code Host} header to a probe that has none, as sent by load balancers such as HAProxy. Browsers always
-     * send one, so this does not enable DNS rebinding. Call it before the router, which rejects HTTP/1.1 requests
-     * without that header.
+     * Adds a {@code Host} header to a probe that has none, because load balancers such as HAProxy omit it. Browsers
+     * always send the header, so this does not enable DNS rebinding. Call it before the router, which rejects HTTP/1.1
+     * requests without that header.
      */
     static void supplyMissingHost(HttpServerRequest request) {
         String host = Objects.requireNonNullElse(request.getHeader(HttpHeaders.HOST), "");

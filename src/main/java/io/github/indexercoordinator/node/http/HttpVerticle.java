@@ -108,7 +108,8 @@ public final class HttpVerticle extends VerticleBase {
         router.route().handler(HttpVerticle::ignoreFormType);
         router.route().handler(this::checkOrigin);
         new ProxyLogin(publicUrl, tokenRule).mount(router);
-        // The token rule precedes the host check, so that a command which uses a different name receives its challenge.
+        // The token rule precedes the host check, so that a command that uses a different host name for this node still
+        // receives a challenge.
         tokenRule.mount(router);
         router.route().handler(request -> checkHost(request, tokenRule));
         ErrorResponses.mount(router);
@@ -145,7 +146,10 @@ public final class HttpVerticle extends VerticleBase {
         request.next();
     }
 
-    /** {@code curl -d} labels JSON as a form, and decoding it as one fails on a {@code %}. No route takes a form. */
+    /**
+     * Drops the form content type. {@code curl -d} labels JSON as a form, and form decoding fails on a {@code %}. No
+     * route takes a form.
+     */
     private static void ignoreFormType(RoutingContext request) {
         MultiMap headers = request.request().headers();
         @Nullable String type = headers.get(HttpHeaders.CONTENT_TYPE);
@@ -156,8 +160,9 @@ public final class HttpVerticle extends VerticleBase {
     }
 
     /**
-     * Refuses browser pages whose name an attacker points at this node (DNS rebinding). Such a page does not have the
-     * token, so a request with the token may use any name, unless a {@link ProxyLogin} has added the token.
+     * Refuses requests from a browser page whose host name an attacker points at this node (DNS rebinding). Such a page
+     * does not have the token, so a request with the token may use any host name. {@link ProxyLogin} checks the host of
+     * requests to which a proxy has added the token.
      */
     private void checkHost(RoutingContext request, TokenRule tokenRule) {
         @Nullable HostAndPort authority = request.request().authority();

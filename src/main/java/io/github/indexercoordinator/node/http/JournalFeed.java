@@ -59,8 +59,8 @@ final class JournalFeed implements SubscriberFeed {
         journal.readAfter(lastSeen).onComplete(read -> {
             position = lastSeen.orElse(read.succeeded() ? read.result().end() : position);
             if (lastSeen.isEmpty() || read.failed()) {
-                // Set before the stream opens, because the subscriber expects every event that other threads add after
-                // that.
+                // Set before the stream opens, because the subscriber expects every event that other threads add from
+                // then on.
                 memoryPosition = memory.resumePosition(lastSeen);
             }
             // A subscriber that loses its connection before the first event also needs an id to resume from.
@@ -156,8 +156,8 @@ final class JournalFeed implements SubscriberFeed {
     }
 
     /**
-     * Digests of the most recently sent events. It holds more than the node keeps in memory, so that every sent event
-     * that is still in memory is recognized.
+     * Digests of the most recently sent events. The set holds more events than the node keeps in memory, so that every
+     * sent event that is still in memory is recognized.
      */
     private static final class SentEvents {
         private final Set<Long> digests = new LinkedHashSet<>();

@@ -7,7 +7,7 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.HttpException;
 
-/** Reads the JSON body of a pause or a silence, and turns whatever is wrong with it into status 400. */
+/** Reads the JSON body of a request for a pause or a silence. An invalid body fails the request with status 400. */
 final class JsonBody {
     private JsonBody() {}
 

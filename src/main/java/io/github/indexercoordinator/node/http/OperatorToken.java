@@ -18,8 +18,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 
 /**
- * A copy of the generated HTTP token next to the local socket, for the {@link OperatorGroup}. Its members cannot enter
- * the node's state directory, and need the token to read output without Redis. The methods block.
+ * A copy of the generated HTTP token next to the local socket, for the {@link OperatorGroup}. The group's members
+ * cannot enter the node's state directory, and need the token to read output without Redis. The methods block.
  */
 public final class OperatorToken {
     private static final int MAX_BYTES = 1024;

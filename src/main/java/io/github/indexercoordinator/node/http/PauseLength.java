@@ -28,7 +28,7 @@ final class PauseLength {
 
     private PauseLength() {}
 
-    /** The body wins over the query. */
+    /** Returns the requested length, or the default. The body takes precedence over the query. */
     static Duration of(RoutingContext request, JsonObject body) throws InvalidValueException {
         if (body.getValue("forMs") != null) {
             return Duration.ofMillis(body.getLong("forMs"));
@@ -58,7 +58,8 @@ final class PauseLength {
 
     private static boolean meansLength(String name, String value) {
         if (name.equalsIgnoreCase("time")) {
-            return DURATION.matcher(value).matches(); // It could also be the time of the request.
+            // A field named "time" could also hold a timestamp, so only a duration counts.
+            return DURATION.matcher(value).matches();
         }
         return LENGTH_NAME.matcher(name.replaceAll("[-_ ]", "")).matches();
     }

@@ -61,7 +61,7 @@ public record PauseRoutes(
 
     private record PauseRequest(Pause.Order order, boolean keepLonger) {}
 
-    /** The body and each of its fields are optional. The body wins over the query. */
+    /** The body and each of its fields are optional. The body takes precedence over the query. */
     private static PauseRequest read(RoutingContext request, String by) {
         String reason = Parameters.text(request, "reason").orElse("");
         boolean keepLonger = Parameters.flag(request, "keepLonger");

@@ -38,7 +38,7 @@ record ProxyLogin(Optional<URI> publicUrl, TokenRule tokenRule) implements HttpR
         return Optional.ofNullable(request.get(USER));
     }
 
-    /** The name under which an action is recorded: the user's, or else the client's address after the prefix. */
+    /** The name under which an action is recorded: the user's name, or else the prefix and the client's address. */
     static String operator(RoutingContext request, String addressPrefix) {
         return user(request)
                 .orElseGet(

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reports whether the node can do its work. The methods may be called from any thread, and return at once from the
- * known state.
+ * Reports whether the node can do its work. The methods may be called from any thread, and use cached state, so they
+ * never block.
  */
 public interface Readiness {
     /**
@@ -23,7 +23,7 @@ public interface Readiness {
     /** Whether the node is running or shutting down. */
     NodePhase phase();
 
-    /** Returns the {@link #reasons}, and one more during a shutdown. The node is ready if there are none. */
+    /** Returns the {@link #reasons}, plus the shutdown if one is in progress. The node is ready if there are none. */
     default List<String> whyNotReady() {
         List<String> reasons = new ArrayList<>(reasons());
         if (phase() != NodePhase.RUNNING) {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Shares an expensive result between requests. A result is cached for twenty times as long as it took to compute, which
- * limits the load regardless of the request rate. Used on the HTTP verticle's context only.
+ * limits the load for a cached key regardless of the request rate. Used on the HTTP verticle's context only.
  */
 final class ResponseCache<T> {
     private static final int TTL_PER_LOAD_TIME = 20;
@@ -30,7 +30,9 @@ final class ResponseCache<T> {
         this.capacity = capacity;
     }
 
-    /** Returns the cached or pending result for this key, or loads a new one. */
+    /**
+     * Returns the cached or pending result for this key, or loads a new one. A full cache does not keep the new result.
+     */
     Future<T> get(String key, Supplier<Future<T>> loader) {
         @Nullable Future<T> cached = entries.get(key);
         if (cached != null) {

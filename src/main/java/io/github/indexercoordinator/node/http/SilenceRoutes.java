@@ -16,7 +16,10 @@ import io.vertx.ext.web.handler.HttpException;
 import java.util.Optional;
 import java.util.function.BiFunction;
 
-/** {@code PUT /api/silences/{subject}} mutes a subject's problems for a limited time, and {@code DELETE} ends that. */
+/**
+ * {@code PUT /api/silences/{subject}} suppresses notifications about a job, node or store for a limited time, and
+ * {@code DELETE} ends the silence.
+ */
 public record SilenceRoutes(Silences silences, FleetMonitor monitor) implements HttpRoutes {
     private static final String PATH = "/api/silences/:subject";
     private static final String EXPECTED_BODY =

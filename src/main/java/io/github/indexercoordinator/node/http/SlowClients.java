@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
  * within a time limit, because an idle timeout alone never expires while bytes trickle in.
  *
  * <p>The number of connections is limited, but a new connection is always accepted. It replaces the connection that has
- * gone longest without completing a request or, if there is none, the one that has waited longest for a response. Used
- * on the HTTP verticle's context only.
+ * been idle, or sending its request, for the longest time. If all connections await a response, it replaces the one
+ * that has waited longest. Used on the HTTP verticle's context only.
  */
 final class SlowClients implements HttpRoutes {
     private static final Logger LOG = LoggerFactory.getLogger(SlowClients.class);
@@ -70,7 +70,7 @@ final class SlowClients implements HttpRoutes {
     }
 
     private void close(HttpConnection connection) {
-        forget(connection); // now, because another client may connect before the close completes
+        forget(connection); // Do this now, because another client may connect before the close completes.
         connection.close().onFailure(failure -> LOG.debug("A slow client's connection did not close", failure));
     }
 
@@ -90,7 +90,7 @@ final class SlowClients implements HttpRoutes {
         });
         request.request().pause();
         preparation.apply(request.request()).onComplete(prepared -> {
-            // An event stream would never notice that its client had already left.
+            // Skip a client that has already disconnected, because an event stream would never detect that.
             if (!request.response().closed()) {
                 routeAfterYield(request);
             }

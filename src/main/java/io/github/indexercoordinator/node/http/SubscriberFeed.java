@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /** Supplies one subscriber's {@link EventStream} with events. Used on the HTTP verticle's context only. */
 interface SubscriberFeed {
-    /** Opens the stream, to continue after the given event or else with the next one. */
+    /** Opens the stream. It continues after the given event or, without one, starts with the next new event. */
     void start(Optional<EventId> lastSeen);
 
     /** Sends the events that have arrived since the last call, as long as the stream is writable. */

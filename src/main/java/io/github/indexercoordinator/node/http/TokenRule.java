@@ -63,7 +63,7 @@ final class TokenRule implements HttpRoutes {
         boolean known = knows(request.request());
         request.put(KNOWN, known);
         if (!known) {
-            challenge(request); // a client that has the token can retry with a proof, and then sees output too
+            challenge(request); // A client that has the token can retry with a proof, and then also receives output.
         }
         if (INTERVENING.contains(request.request().method())
                 || request.normalizedPath().startsWith(CancelRoutes.PATH)
@@ -132,7 +132,10 @@ final class TokenRule implements HttpRoutes {
                 : proof.accepts(given, requestLine(request));
     }
 
-    /** Must complete before the request is checked. Probes and bearer tokens wait for no store. Never fails. */
+    /**
+     * Loads the challenge keys that a request needs, and must complete before the request is checked. Health probes and
+     * requests with a bearer token do not wait for a store. Never fails.
+     */
     Future<Void> loadKeys(HttpServerRequest request) {
         String given = authorization(request);
         if (isBearer(given)) {

@@ -143,7 +143,9 @@ public record TriggerRoutes(
                         + trigger.id().orElseThrow() + ").");
     }
 
-    /** Released versions of the trigger command ignore the reason, and match the wording of the detail. */
+    /**
+     * Keep the wording of the detail stable: released versions of the trigger command match it, and ignore the reason.
+     */
     private static JsonObject error(SkipReason reason, String detail) {
         return JsonObject.of("detail", detail, "reason", reason.label());
     }

@@ -1,6 +1,6 @@
 /**
  * The HTTP API and the dashboard. Start with {@link HttpVerticle}, which listens and checks every request. Each
- * implementation of {@link HttpRoutes}, such as {@link TriggerRoutes}, serves a group of paths.
+ * implementation of {@link HttpRoutes} either serves a group of paths, as {@link TriggerRoutes} does, or adds a check.
  */
 @NullMarked
 package io.github.indexercoordinator.node.http;

@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * The locks of one socket client, as an {@link Exec} whose work is the client itself. No guard can stop the client, so
- * it receives a deadline, and counts as running until then. Used from the socket's context.
+ * The locks of one socket client, as the workload of an {@link Exec}. No guard can stop the client, so the client
+ * receives a deadline, and counts as running until then. Used from the socket's context.
  */
 final class ClientLock implements Exec.Workload, GuardedProcess {
     private static final Logger LOG = LoggerFactory.getLogger(ClientLock.class);
@@ -68,7 +68,7 @@ final class ClientLock implements Exec.Workload, GuardedProcess {
         return result;
     }
 
-    /** Completes once the locks are taken, or with the refusal. */
+    /** Completes with an empty result once the locks are taken, or with the reason why they were refused. */
     Future<Optional<Exec.Result>> answer() {
         return Future.any(acquired.future(), result)
                 .map(first -> acquired.future().isComplete() ? Optional.empty() : Optional.of(result.result()));

@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores one file for each set of socket locks, from which a restarted node resumes them. The files have no meaning
- * after a reboot.
+ * Stores one file for each set of socket locks, from which a restarted node resumes them. The process ids and deadlines
+ * in the files are not valid after a reboot.
  */
 record ClientLockFiles(Path directory) {
     private static final Logger LOG = LoggerFactory.getLogger(ClientLockFiles.class);
@@ -83,7 +83,7 @@ record ClientLockFiles(Path directory) {
         try (Stream<Path> files = Files.list(directory)) {
             for (Path file : files.toList()) {
                 if (file.toString().endsWith(".new")) {
-                    Files.delete(file); // an interrupted update; the previous version is intact
+                    Files.delete(file); // An interrupted update left this file. The previous version is intact.
                 } else {
                     read(file).ifPresent(entries::add);
                 }
@@ -106,7 +106,7 @@ record ClientLockFiles(Path directory) {
         String token = json.getString("token");
         String lifeline = json.getString("lifeline", "");
         if (OwnerToken.node(token).isEmpty() || !lifeline.matches("[0-9a-f-]*")) {
-            throw new IllegalArgumentException("malformed token or lifeline"); // both become file names
+            throw new IllegalArgumentException("malformed token or lifeline"); // Both are used in file names.
         }
         ClientIdentity client = new ClientIdentity(
                 json.getLong("pid"),

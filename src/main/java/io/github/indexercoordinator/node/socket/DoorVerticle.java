@@ -82,7 +82,7 @@ public final class DoorVerticle extends VerticleBase {
     private Supplier<Future<?>> abandonStatements = Future::succeededFuture;
     private boolean stopping;
 
-    /** Receives each attempt of an {@code exec --slot} that found the stores down. */
+    /** Receives each attempt of an {@code exec --slot} that failed because the lock stores were down. */
     @FunctionalInterface
     public interface MissedSlots {
         /** Records a failed attempt. The call has been waiting for {@code waited} so far. */
@@ -169,7 +169,7 @@ public final class DoorVerticle extends VerticleBase {
         stores.health().onRecovery(() -> host.context().execute(locks::renewAll));
         RepeatingTimer.of(host.timers(), "the removal of expired locks", () -> SWEEP_INTERVAL, stores::sweep)
                 .start();
-        // A private folder keeps clients out until the mode is set.
+        // A private directory keeps clients out until the socket's permissions are set.
         Path draft = Files.createTempDirectory(folder, "door");
         Path socket = draft.resolve("s");
         return vertx.createNetServer()
@@ -295,7 +295,10 @@ public final class DoorVerticle extends VerticleBase {
         return here.future();
     }
 
-    /** Why this lock cannot be granted after a Redis restart; empty if a store that kept its data is up. */
+    /**
+     * Explains why this lock cannot be granted yet after a Redis restart. Empty if no such wait applies, or if a store
+     * that has kept its data is up.
+     */
     Optional<String> restartWait(String name) {
         Duration ttl =
                 LockTarget.of(configuration.current(), List.of(name)).terms().ttl();

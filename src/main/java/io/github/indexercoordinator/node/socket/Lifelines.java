@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Shows a restarted node whether a client in another container is still alive. Such a client keeps a shared {@code
- * flock} on an empty file next to the socket, and the kernel drops that lock when the client dies. The names are random
- * and the directory cannot be listed, so only the client can open its file.
+ * flock} on an empty file next to the socket (its <em>lifeline</em>), and the kernel drops that lock when the client
+ * dies. The names are random and other users cannot list the directory, so they cannot open a client's file.
  */
 record Lifelines(Path directory) {
     private static final Logger LOG = LoggerFactory.getLogger(Lifelines.class);

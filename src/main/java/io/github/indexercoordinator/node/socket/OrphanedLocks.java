@@ -40,7 +40,7 @@ final class OrphanedLocks {
          * deadline that the client was given.
          */
         private Duration keepUntil;
-        /** Until the client is seen alive, a free lifeline may only mean that the client never locked it. */
+        /** Until the client is seen alive, an unlocked lifeline may only mean that the client never locked it. */
         private boolean seenAlive;
 
         Orphan(ClientLock lock, ClientLockFiles.Entry entry) {

@@ -3,8 +3,8 @@ package io.github.indexercoordinator.node.socket;
 import java.util.Locale;
 
 /**
- * An error in a socket request that a retry cannot fix. The launcher requests the error's kind, and chooses its exit
- * code accordingly.
+ * An error in a socket request that a retry cannot fix. The launcher script requests the error's kind, and chooses its
+ * exit code accordingly.
  */
 public final class RequestError extends IllegalArgumentException {
     /** The kinds that {@code error-kind} reports. Any other exception is reported as {@code unavailable}. */

@@ -14,8 +14,8 @@ import java.util.List;
 record SlotRequest(String job, Instant slotStart, SlotCall call) {
     private static final String CANNOT_START = "cannot-start";
     /**
-     * The prefix of the option that gives the seconds for which the lock stores have responded to this call since their
-     * outage.
+     * The prefix of the option for a retry after an outage. Its value is the number of seconds for which the lock
+     * stores have been responding again.
      */
     private static final String LATE = "late=";
 

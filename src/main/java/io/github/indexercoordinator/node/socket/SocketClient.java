@@ -273,7 +273,7 @@ final class SocketClient {
             return "wait " + messages.about(unanswered.reason().get());
         }
         if (server.isRefusedByStores()) {
-            // The launcher recognizes these words, and does not wait for a first connection.
+            // The launcher script matches "login is refused", and then does not wait for the node to connect.
             return refused(why) + ": the node's login is refused; run indexer-coordinator doctor";
         }
         return refused(why);
@@ -288,8 +288,8 @@ final class SocketClient {
     }
 
     /**
-     * Continues an {@code exec} after a node restart. The node's user is trusted, because it could kill the command
-     * too.
+     * Continues an {@code exec} after a node restart. Only the node's user may do so, because that user could also kill
+     * the command.
      */
     private Future<String> resume(List<String> words) {
         return user.equals(ThisUser.nameOrUid())
@@ -302,7 +302,7 @@ final class SocketClient {
                 .map(SocketClient::triggered);
     }
 
-    /** A trigger that waits for the lock stores. The client repeats it for the jobs that are still waiting. */
+    /** Handles a trigger that waits for the lock stores. The client repeats it for the jobs that are still waiting. */
     private Future<String> triggerSlot(List<String> words) {
         if (words.size() < 3) {
             return Future.failedFuture("usage: trigger-slot AGE SECONDS|id=ID JOB...");

@@ -28,9 +28,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Takes locks for socket clients and for {@code exec} without a JVM. Used from the socket's context. */
+/**
+ * Takes locks for socket clients, including the launcher script's {@code exec}, which starts no JVM. Used from the
+ * socket's context.
+ */
 final class SocketLocks {
-    /** How long a client waits before it receives the error that the lock stores are down. */
+    /** How long a {@code lock} request waits for lock stores that are down before it fails. */
     private static final Duration STORE_TIMEOUT = Duration.ofSeconds(2);
 
     private final LiveConfiguration configuration;
@@ -74,7 +77,7 @@ final class SocketLocks {
         return lock;
     }
 
-    /** Continues the lease that an earlier node held for a client. */
+    /** Continues the lease that an earlier process of this node held for a client. */
     ClientLock resume(ClientLockFiles.Entry entry) {
         ClientLock lock =
                 new ClientLock(entry.names(), Optional.of(entry.client()), files, host.timers(), host.clock());
@@ -88,7 +91,7 @@ final class SocketLocks {
     /**
      * Holds the locks of jobs and groups until the client's command has exited.
      *
-     * @param resumed the owner token of a run that an earlier node started
+     * @param resumed the owner token of a run that was started before the node restarted
      * @param lines receives the lines for the client
      */
     RelayedCommand exec(List<String> names, Optional<String> resumed, Consumer<String> lines) {
@@ -108,7 +111,7 @@ final class SocketLocks {
      */
     RelayedCommand slot(String job, SlotCall call, Consumer<String> lines) {
         if (locksAreInMemory()) {
-            // Every server would win the slot.
+            // Without a shared store, every server would run the job in each slot.
             throw new RequestError(RequestError.Kind.CONFIGURATION, ExecMessages.needsSharedStore("--slot"));
         }
         return start(Exec.Order.ofSlot(configuration.current(), job, call), List.of(job), Optional.empty(), lines);

@@ -126,7 +126,8 @@ final class ActiveRuns implements RunTracker {
         if (!job.policy().earlyTakeover()) {
             return Optional.of(OrphanedRun.TURNED_OFF);
         }
-        // A job that crashes its node would otherwise use up its attempts within seconds.
+        // A repeated run gets no early takeover, or a job that crashes its node would use up its attempts within
+        // seconds.
         return repeat ? Optional.of("it had been interrupted before") : RemoteWork.inCommand(job.command());
     }
 
@@ -212,7 +213,10 @@ final class ActiveRuns implements RunTracker {
         });
     }
 
-    /** Earlier sessions are kept, because a statement can outlive its connection. */
+    /**
+     * Earlier sessions are kept until they exceed {@link #MAX_SESSIONS}, because a statement can outlive its
+     * connection.
+     */
     private void addSessions(Entry run, Set<InetSocketAddress> clients, Optional<Set<Session>> found) {
         if (run.sessions.size() > MAX_SESSIONS) {
             run.sessions.clear();

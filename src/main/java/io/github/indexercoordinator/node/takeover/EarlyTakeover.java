@@ -91,7 +91,7 @@ public final class EarlyTakeover {
         recovery.start();
     }
 
-    /** Stops both threads. Call it when all runs have ended. */
+    /** Stops the recovery and the recording of runs. Call it when all runs have ended. */
     public void close() {
         recovery.interrupt();
         active.close();

@@ -52,7 +52,7 @@ record RunRecord(
                 .put("currentUntilMs", currentUntil.toMillis());
     }
 
-    /** Throws if a field is missing, because an incomplete record proves nothing. */
+    /** Throws if a required field is missing, because an incomplete record proves nothing. */
     static RunRecord fromJson(JsonObject json) {
         String token = json.getString("token");
         List<String> locks =
@@ -70,7 +70,8 @@ record RunRecord(
                 .map(JsonObject.class::cast)
                 .map(session -> new Session(session.getLong("id"), session.getString("client")))
                 .collect(Collectors.toSet());
-        // Without this field, an empty obstacle may only mean that earlyTakeover was on by default.
+        // Version 0.5.0 lacks this field and enabled earlyTakeover by default, so its empty obstacle does not show that
+        // the operator opted in.
         String obstacle = json.getBoolean("optIn", false)
                 ? requireNonNull(json.getString("obstacle"))
                 : "it was started by version 0.5.0";

@@ -24,7 +24,7 @@ final class RunRecordFiles {
     private final Path proc;
     private final long pid;
     private final long started;
-    /** Process ids, boot times and session ids have a meaning only within this scope. */
+    /** Process ids, boot clock times and session ids are valid only within this scope. */
     private final String scope;
 
     private boolean warned;
