@@ -91,7 +91,10 @@ public final class MagentoModule {
             boolean forksDropLocks,
             boolean lacksFileCache) {}
 
-    /** The shop's indexes, for {@code reindex}. Each future fails if Magento's database is unreachable. */
+    /**
+     * The shop's indexes, for {@code reindex}. Unless noted otherwise, a future fails if Magento's database is
+     * unreachable.
+     */
     public interface Indexes {
         /** The state of an index in Magento. */
         enum Status {
@@ -105,12 +108,12 @@ public final class MagentoModule {
         List<String> names();
 
         /**
-         * Returns the named indexes and those that Magento builds with them, or all enabled indexes if none is named.
-         * Each index comes before its dependents.
+         * Returns the named indexes and the enabled indexes that Magento builds with them, or all enabled indexes if
+         * none is named. Each index comes before its dependents. Never fails.
          */
         Future<List<String>> withDependents(List<String> named);
 
-        /** Whether the job is an extension's indexer, which is rebuilt after Magento's own. */
+        /** Whether the job is an extension's indexer that is rebuilt after the catalog. */
         boolean followsCatalog(String job);
 
         /** The indexes that a run of this job rebuilds if they are invalid. */
@@ -295,7 +298,10 @@ public final class MagentoModule {
                 .orElseGet(() -> Future.succeededFuture(List.of()));
     }
 
-    /** Whether Magento's own cron has recently run its index jobs. False without a database. */
+    /**
+     * Whether Magento's own cron has recently run its index jobs. False if the database is not configured or cannot be
+     * read.
+     */
     public Future<Boolean> cronStillIndexes() {
         Instant since = clock.instant().minus(IndexGroupWatch.RECENT);
         return database.map(shop ->

@@ -18,7 +18,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Gets the shop's report without a node, from {@code inspect-shop.php}. It uses the PHP of {@code index_cron}. */
+/**
+ * Gets the shop's report without a node, from {@code inspect-shop.php}. It uses the PHP of {@code index_cron}, or
+ * {@code php} from the PATH if there is no such job.
+ */
 record ShopInspection(Configuration configuration, Map<String, String> environment, boolean asRoot) {
 
     private static final String MARKER = "[indexer-coordinator-report]";

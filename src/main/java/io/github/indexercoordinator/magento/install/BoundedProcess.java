@@ -92,7 +92,7 @@ public final class BoundedProcess {
     private static byte[] read(InputStream in) {
         try {
             byte[] bytes = in.readNBytes(Limits.FILE_BYTES + 1);
-            in.transferTo(OutputStream.nullOutputStream()); // Otherwise the program would block on a full pipe.
+            in.transferTo(OutputStream.nullOutputStream()); // Keeps the program from blocking on a full pipe.
             return bytes;
         } catch (IOException killed) {
             return new byte[0];

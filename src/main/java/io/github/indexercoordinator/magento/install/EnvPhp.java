@@ -33,7 +33,11 @@ public final class EnvPhp {
     private final Map<String, String> environment;
     private final List<String> warnings;
 
-    /** @param warnings receives warnings about unusable settings, both from this constructor and from later calls */
+    /**
+     * Creates a view of the file's settings.
+     *
+     * @param warnings receives warnings about unusable settings, both from this constructor and from later calls
+     */
     public EnvPhp(PhpArray file, Map<String, String> environment, List<String> warnings) {
         this.file = file;
         this.environment = environment;
@@ -73,7 +77,7 @@ public final class EnvPhp {
         return connection();
     }
 
-    /** The database, if its address and user are known. An unknown password is empty. */
+    /** The database, if its address, name and user are known. An unknown password becomes an empty string. */
     private Optional<Database> connection() {
         Optional<String> host = text(CONNECTION + "unix_socket")
                 .filter(it -> !it.isEmpty())
@@ -138,8 +142,8 @@ public final class EnvPhp {
     }
 
     /**
-     * Whether the option is PDO's MYSQL_ATTR_SSL_KEY, _CERT, _CA or _CAPATH. The numbers are those of the driver that
-     * is built in since PHP 5.4.
+     * Whether the option is PDO's MYSQL_ATTR_SSL_KEY, _CERT, _CA or _CAPATH. The numbers are those of mysqlnd, PHP's
+     * default MySQL driver.
      */
     private static boolean isTlsOption(String option) {
         return List.of("1007", "1008", "1009", "1010").contains(option);

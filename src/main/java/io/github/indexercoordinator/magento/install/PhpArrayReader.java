@@ -32,7 +32,7 @@ final class PhpArrayReader {
         php = new PhpScanner(text);
     }
 
-    /** Parses the source of a file. The result has no values if the file returns no array. */
+    /** Parses the source code of a file. The result has no values if the file has no {@code return} statement. */
     static PhpArray read(String text) {
         PhpArrayReader reader = new PhpArrayReader(text);
         reader.file();

@@ -28,7 +28,7 @@ public record PhpFiles(String php, BoundedProcess process, boolean root) {
             + " ob_end_clean(); echo json_encode($values, JSON_PARTIAL_OUTPUT_ON_ERROR);";
 
     private static final String IGNORE_WARNINGS = "error_reporting(0);";
-    // The @ operator removes E_WARNING from error_reporting().
+    // Exits on a warning, unless the @ operator has suppressed it by removing E_WARNING from error_reporting().
     private static final String EXIT_ON_WARNING = "error_reporting(E_WARNING);"
             + " set_error_handler(static function ($level) { if ($level & error_reporting()) { exit(1); } });";
 
@@ -40,7 +40,10 @@ public record PhpFiles(String php, BoundedProcess process, boolean root) {
         return evaluate(file, IGNORE_WARNINGS + SCRIPT);
     }
 
-    /** Like {@link #evaluateLeniently}, but trusts only literal values after a warning, such as for a missing include. */
+    /**
+     * Like {@link #evaluateLeniently}, but also falls back to the literal values if PHP raises a warning, for example
+     * for a missing include.
+     */
     public PhpArray evaluateStrictly(Path file) throws IOException {
         return evaluate(file, EXIT_ON_WARNING + SCRIPT);
     }

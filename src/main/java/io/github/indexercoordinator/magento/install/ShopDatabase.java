@@ -11,7 +11,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
- * Access to Magento's database. It is used to change only the states of indexers and views.
+ * Access to Magento's database. Its only writes change the states of indexers and views.
  *
  * @param reads runs a query; fails if there is no response within seconds
  * @param changes runs a statement that changes rows; also fails if there is no response within seconds
@@ -25,7 +25,11 @@ public record ShopDatabase(
         Map<String, String> views) {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_$]*");
 
-    /** @throws IllegalArgumentException if the prefix is not a valid table prefix */
+    /**
+     * Validates the prefix.
+     *
+     * @throws IllegalArgumentException if the prefix is not a valid table prefix
+     */
     public ShopDatabase {
         if (!NAME.matcher(prefix).matches()) {
             throw new IllegalArgumentException("invalid table prefix: use only letters, digits, _ and $");

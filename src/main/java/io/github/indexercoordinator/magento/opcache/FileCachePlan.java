@@ -81,7 +81,7 @@ public final class FileCachePlan implements RunPlan {
             return Future.succeededFuture(words);
         }
         return Future.fromCompletionStage(FileAccess.to(shop).start(() -> releaseFor(php.get())))
-                .otherwise(Optional.empty()) // The command's start reports a missing shop or a hung mount.
+                .otherwise(Optional.empty()) // Starting the command will report a missing shop or a hung mount.
                 .compose(release ->
                         release.isPresent() ? addOptions(words, release.get()) : Future.succeededFuture(words));
     }

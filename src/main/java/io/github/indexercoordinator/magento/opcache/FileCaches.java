@@ -30,9 +30,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A node's directories for OPcache's file cache. PHP never deletes cached files, and recognizes a source file only by
- * its path and time, so each node process and each release starts with a new directory.
+ * its path and modification time, so each node process and each release starts with a new directory.
  *
- * <p>Thread-safe. Only the threads of {@link FileAccess} touch the disk or take this object's lock.
+ * <p>Thread-safe. Only the threads of {@link FileAccess} access the disk or take this object's lock.
  */
 public final class FileCaches {
     private static final Logger LOG = LoggerFactory.getLogger(FileCaches.class);

@@ -84,7 +84,8 @@ public final class PhpOptions {
                         "-dopcache.enable_cli=1",
                         "-dopcache.file_cache=" + escaped,
                         "-dopcache.file_cache_only=1",
-                        // The optimizer compiles extension_loaded() into a constant, which outlives the extension.
+                        // The optimizer would cache the result of extension_loaded(), even after the extension is
+                        // removed.
                         "-dopcache.optimization_level=0",
                         "-dopcache.validate_timestamps=1",
                         "-dopcache.file_cache_consistency_checks=1",

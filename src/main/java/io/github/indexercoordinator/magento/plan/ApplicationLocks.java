@@ -64,7 +64,8 @@ public record ApplicationLocks(ShopJobs jobs, ShopDatabase database) {
     }
 
     private Future<Map<String, Lock>> holders(List<String> ids, UnaryOperator<String> nameOf, JsonObject provider) {
-        // A failure is ignored: Galera rejects the statement, and the lock module may be the shop's only provider.
+        // A failure is ignored, because Galera rejects the statement, and the shop may keep its locks only in the
+        // coordinator's lock module.
         Future<Map<String, Lock>> inMysql = inMysql(ids, nameOf, provider.getJsonObject("mysqlNames", JsonObject.of()))
                 .otherwise(Map.of());
         if (!provider.getBoolean("module", false)) {

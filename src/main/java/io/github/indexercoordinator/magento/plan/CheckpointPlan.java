@@ -13,7 +13,7 @@ import java.util.Optional;
 final class CheckpointPlan implements RunPlan {
     private final List<String> checkpoint;
     private final RunPlan reindex;
-    /** The first command of the reindex, for as long as the checkpoint is being recorded. */
+    /** The first command of the reindex. Present while the checkpoint is being recorded. */
     private volatile Optional<Next> waiting = Optional.empty();
 
     CheckpointPlan(List<String> checkpoint, RunPlan reindex) {

@@ -15,7 +15,7 @@ import java.util.OptionalLong;
 public record HeldLocks(Map<String, Lock> indexes, Map<String, Lock> views) {
     public static final HeldLocks NONE = new HeldLocks(Map.of(), Map.of());
 
-    /** One held lock. Its MySQL session is empty if a different provider keeps it. */
+    /** One held lock. The session is empty if the lock provider is not MySQL. */
     public record Lock(String indexer, OptionalLong session) {
         /** Describes the holder, for example as {@code another process (MySQL session 812)}. */
         public String holder() {

@@ -33,16 +33,17 @@ public interface IndexerStates {
     }
 
     /**
-     * Resets exactly these {@code working} marks, if they are unchanged. An indexer becomes invalid, and its suspended
-     * view is resumed. A view becomes idle, and continues from its version. If the future fails, the marks may remain.
+     * Resets these {@code working} marks, if they are unchanged. An indexer becomes invalid. A view becomes idle, and
+     * continues from its version. The suspended views of the given indexers are resumed in any case. If the future
+     * fails, the marks may remain.
      */
     default Future<Void> unmark(Map<String, IndexerState> indexers, Map<String, IndexerState> views) {
         return Future.succeededFuture();
     }
 
     /**
-     * The report that a pass has stored in a flag row, or an empty string if it has stored none. Never fails, and is
-     * empty if the table cannot be read.
+     * The report that a pass has stored in the {@code flag} table, or an empty string if it has stored none. Never
+     * fails: the {@code Optional} is empty if the table cannot be read.
      */
     default Future<Optional<String>> passReport(String flag, String pass) {
         return Future.succeededFuture(Optional.empty());

@@ -32,17 +32,19 @@ final class LeftoverMarks implements RunPlan {
     private final Scope scope;
 
     /**
-     * Whether an unfinished update in the journal belongs to this run. False while the journal may name the view of an
-     * earlier process, which Magento's cron can have marked since.
+     * Whether an unfinished update in the journal belongs to this run. False while the journal may hold an update of an
+     * earlier process, because Magento's cron may have marked that view since then.
      */
     private volatile boolean ownsJournal;
 
     private volatile Optional<String> remedy = Optional.of(REMEDY);
 
     /**
+     * The marks that a run can set.
+     *
      * @param indexes the indexers that the run can mark
-     * @param views the indexers whose views it can mark
-     * @param journaled whether it records each update of a view in the journal
+     * @param views the indexers whose views the run can mark
+     * @param journaled whether the run records each update of a view in the journal
      */
     record Scope(Set<String> indexes, Set<String> views, boolean journaled) {}
 
@@ -71,7 +73,8 @@ final class LeftoverMarks implements RunPlan {
     @Override
     public Future<Next> ended(int exitCode) {
         return plan.ended(exitCode).map(next -> {
-            // A pass that finds an unfinished update only recovers it, and then asks for a further pass.
+            // The next pass owns the journal, because a pass that finds an unfinished update only recovers it, and then
+            // requests another pass.
             ownsJournal = scope.journaled() && next instanceof Next.Command;
             return next;
         });

@@ -26,7 +26,7 @@ import java.util.random.RandomGenerator;
  *
  * @param database empty if runs must be judged by their output alone
  * @param hasCode whether Magento's code is in a job's directory; see {@link PhpScript#canRunIn}
- * @param reported called after a run that has refreshed the {@link ShopReport}
+ * @param reported called at the end of a run of {@code index_cron} that may have refreshed the {@link ShopReport}
  */
 public record MagentoPlans(
         Supplier<ShopJobs> jobs,

@@ -16,7 +16,7 @@ import java.util.function.UnaryOperator;
  */
 public record PassDeath(Optional<String> view, String error, int count) {
     /**
-     * Whether a recovery pass follows. The run repeats a view after its first death, and leaves it out after the
+     * Whether a recovery pass follows. The run retries a view after the first death in it, and skips the view after the
      * second. Outside a view, only the first death is recoverable.
      */
     public boolean isRecoverable() {

@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 /**
  * The results of one or more passes, as {@code PassReport.php} reports them.
  *
- * @param view the view whose update was in progress; at the end of a run, a view that was left out because it kills PHP
+ * @param view the view whose update was in progress; at the end of a run, a view that was skipped because PHP dies
+ *     while updating it
  * @param changed the views that may have written their index
  * @param updated the changed views whose dependent jobs must run after a purge
  * @param purged whether all cache tags are purged, including those of earlier runs

@@ -16,9 +16,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the passes (PHP processes) of one run. Each pass prints report lines through {@code PassReport.php}. They
- * contain its results, and either say that it is the last pass or give the state for the next one. The node hands that
- * state on without interpreting it. Thread-safe.
+ * Tracks the passes (PHP processes) of one run. Each pass prints report lines through {@code PassReport.php}. Its final
+ * report contains its results, and either marks it as the last pass or contains the state for the next pass. The node
+ * forwards that state without interpreting it. Thread-safe.
  */
 public final class Passes {
     /**

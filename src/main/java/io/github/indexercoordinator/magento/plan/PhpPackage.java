@@ -16,8 +16,8 @@ import java.util.zip.DeflaterInputStream;
 
 /**
  * Turns the PHP files of the jar into arguments for {@code php}, as {@code Loader.php} expects them. Linux limits each
- * argument to 128 KiB, so every file has its own. They are compressed, because the command may be a wrapper that joins
- * its arguments into one, as for {@code su -c}.
+ * argument to 128 KiB, so each file is a separate argument. The files are compressed, because the command may be a
+ * wrapper that joins its arguments into one, for example for {@code su -c}.
  */
 final class PhpPackage {
     /**
@@ -41,7 +41,7 @@ final class PhpPackage {
      * @param script the file that runs after Magento's bootstrap
      */
     static List<String> arguments(String script) {
-        // The comment shows the script at the start of a process listing.
+        // The leading PHP comment makes the script's name visible in a process listing.
         String code = "/* %1$s */%2$sLoader::install(); require '%3$s'; Loader::run('%1$s');"
                 .formatted(script, LOADER, BOOTSTRAP);
         List<String> words = new ArrayList<>(List.of("-r", code, "--", argument(script, read(script), "")));
@@ -83,7 +83,10 @@ final class PhpPackage {
         }
     }
 
-    /** Reads a PHP file without its comments and indentation. Line breaks are kept, so line numbers stay the same. */
+    /**
+     * Reads a PHP file without its indentation and the comments that start a line. Line breaks are kept, so line
+     * numbers stay the same.
+     */
     private static String read(String path) {
         return COMMENT_OR_INDENT
                 .matcher(JarText.read(FOLDER + path))

@@ -78,7 +78,7 @@ record RebuildJob(IndexerSettings settings, LockStatus lock, Set<String> work, S
         return !Collections.disjoint(settings.lockNames(), other.settings.lockNames());
     }
 
-    /** The indexes of its run in progress, or of its last run if that has ended after this time. */
+    /** The indexes of the job's run in progress, or of its last run if that run ended after this time. */
     Set<String> workSince(Instant time) {
         if (isRunning()) {
             return work;

@@ -50,7 +50,11 @@ public final class RebuildOrder {
         }
     }
 
-    /** @param locks the status of each rebuild job's own lock */
+    /**
+     * Creates the order for one poll.
+     *
+     * @param locks the status of each rebuild job's own lock
+     */
     public RebuildOrder(
             Shop shop, Map<IndexerSettings, LockStatus> locks, Map<String, IndexerState> states, RebuildWaits waits) {
         this.shop = shop;
@@ -131,14 +135,17 @@ public final class RebuildOrder {
                 .orElse(Instant.EPOCH);
     }
 
-    /** Lets the jobs with a queued trigger go before all others, because they can start at any moment. */
+    /**
+     * Places the jobs with a queued trigger before all others, because they can start at any moment. Ignores paused and
+     * disabled jobs.
+     */
     public void expectQueuedRuns() {
         jobs.values().stream()
                 .filter(job -> job.lock().queuedTrigger().isPresent() && !job.isPausedOrDisabled())
                 .forEach(ahead::add);
     }
 
-    /** Ends the waits of the jobs that have nothing left to rebuild, as after a different node has triggered them. */
+    /** Ends the waits of the jobs that have nothing left to rebuild, for example because another node has run them. */
     public void endNeedlessWaits() {
         jobs.values().stream().filter(job -> job.work().isEmpty()).forEach(job -> waits.end(job.id()));
     }
@@ -178,7 +185,7 @@ public final class RebuildOrder {
         return precedes(job.id(), other.id()) || precedes(other.id(), job.id());
     }
 
-    /** Whether the job has had to wait for a run that is in progress, or that has ended after this time. */
+    /** Whether the job may have had to wait for a run that is in progress, or that ended after this time. */
     public boolean wasHeldBack(String id, Instant since) {
         RebuildJob job = jobs.get(id);
         if (job == null || job.isPausedOrDisabled()) {

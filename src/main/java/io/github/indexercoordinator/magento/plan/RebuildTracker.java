@@ -10,7 +10,7 @@ import java.util.Set;
 
 /**
  * Finds the indexes that a plan has rebuilt, by comparing {@code indexer_state} before and after it. Unlike a command's
- * output, that table names indexes by id, and is also right after a kill.
+ * output, that table names indexes by id, and remains accurate after a kill.
  */
 final class RebuildTracker implements RunPlan {
     private final RunPlan plan;
@@ -21,9 +21,12 @@ final class RebuildTracker implements RunPlan {
     private volatile Optional<IndexChanges> result = Optional.empty();
 
     /**
+     * The indexes to track.
+     *
      * @param possible the indexes that the run can rebuild
-     * @param assumed those that count as rebuilt by a successful run if the table cannot be read
-     * @param resumes whether the run skips what an interrupted run has rebuilt, which that run may not have reported
+     * @param assumed the indexes that count as rebuilt by a successful run if the table cannot be read
+     * @param resumes whether the run continues an interrupted run. Every valid index then counts as rebuilt, because
+     *     the interrupted run may not have reported its rebuilds.
      */
     record Scope(Set<String> possible, Set<String> assumed, boolean resumes) {}
 
@@ -61,8 +64,8 @@ final class RebuildTracker implements RunPlan {
     }
 
     /**
-     * Removes the indexes whose purge is held from the rebuilt ones. {@code index_cron} takes over the purge, and then
-     * starts their dependent jobs.
+     * Excludes the indexes whose purge is held from the rebuilt indexes. {@code index_cron} takes over the purge, and
+     * then starts their dependent jobs.
      */
     private static IndexChanges withoutUnpurged(IndexChanges found, Set<String> unpurged) {
         Set<String> rebuilt = new HashSet<>(found.rebuilt());

@@ -6,13 +6,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Limits a job's wait in the {@link RebuildOrder}, in case the other job never starts or runs again and again. Keep one
+ * Limits a job's wait in the {@link RebuildOrder}, in case the other job never starts or runs repeatedly. Keep one
  * instance across polls. Thread-safe.
  */
 public final class RebuildWaits {
     /**
-     * An ordinary wait has up to four causes: an earlier run, each of the two minutes until the next run starts, and
-     * that run.
+     * One more than an ordinary wait needs. Such a wait has up to four causes: a run in progress, each of the two
+     * minutes until the next run starts, and that next run.
      */
     private static final int MAX_CAUSES = 5;
 

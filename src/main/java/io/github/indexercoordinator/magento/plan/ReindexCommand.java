@@ -61,7 +61,8 @@ public record ReindexCommand(List<String> before, String name, List<String> opti
     }
 
     /**
-     * The words that start PHP the way this command does; empty if it goes through an unknown wrapper.
+     * The words that start PHP the way this command does; empty unless {@code bin/magento} directly precedes the
+     * command's name.
      *
      * @param standard used if the command does not name an interpreter
      */

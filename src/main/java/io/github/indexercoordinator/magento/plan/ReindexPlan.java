@@ -37,7 +37,7 @@ final class ReindexPlan implements RunPlan {
     private static final Logger LOG = LoggerFactory.getLogger(ReindexPlan.class);
 
     /**
-     * Limits the wait for the next second. A timestamp further in the future comes from a wrong clock or a different
+     * The limit for {@link #untilNextSecond}. A timestamp further in the future comes from a wrong clock or a different
      * time zone.
      */
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(2);
@@ -72,11 +72,11 @@ final class ReindexPlan implements RunPlan {
     /**
      * Creates the plan of one run.
      *
-     * @param related the indexers that the job builds, or that its locks exclude
+     * @param related the indexers that the job builds, and those whose jobs its group locks keep from running
      * @param builds the indexers that Magento rebuilds in a reindex of the given indexer
-     * @param lastRuns reads the last runs of those given jobs that are idle; never fails
-     * @param cronInterpreter if present, the PHP command that runs {@code reindex-invalid.php} instead of
-     *     {@code command}
+     * @param lastRuns reads the last run of each given job that is idle; never fails
+     * @param cronInterpreter if present, the PHP command that runs {@code reindex-invalid.php} instead of {@code
+     *     command}
      */
     ReindexPlan(
             RunStart run,
@@ -149,8 +149,9 @@ final class ReindexPlan implements RunPlan {
     }
 
     /**
-     * The rules that recognize stale marks. One covers this job's previous run. If it does not explain all marks, the
-     * last runs of the related jobs are added, because this run's locks exclude those jobs.
+     * The rules that recognize stale marks. The first rule covers this job's previous run. If that run does not explain
+     * all marks, rules for the last runs of the related jobs are added, because this run's locks keep those jobs from
+     * running.
      */
     private Future<List<StaleMarkRule>> rules(Map<String, IndexerState> indexers, Map<String, IndexerState> views) {
         StaleMarkRule own = new StaleMarkRule(run.repeats(), run.previousRun().info());
@@ -187,7 +188,7 @@ final class ReindexPlan implements RunPlan {
                 return Future.succeededFuture(deferred());
             }
             if (required.get().isEmpty() && indexers.isEmpty()) {
-                return Future.succeededFuture(done(Verdict.SUCCEEDED, 0)); // Another run has rebuilt them.
+                return Future.succeededFuture(done(Verdict.SUCCEEDED, 0)); // Another run has rebuilt the indexes.
             }
             command = command.only(required.get());
         }
@@ -285,8 +286,8 @@ final class ReindexPlan implements RunPlan {
             Set<String> unbuilt = UnbuiltIndexers.of(command.ids(), more, before, after);
             // A retry leaves out the indexes that are already built.
             command = command.only(unbuilt);
-            // Polls the status while such an indexer is busy. Magento would skip it and rebuild its dependents on every
-            // attempt.
+            // Polls the status while an unbuilt indexer with dependents is busy. Magento would skip that indexer and
+            // rebuild its dependents on every attempt.
             pollingStatus = unbuilt.stream()
                     .anyMatch(id -> builds.apply(id).size() > 1
                             && after.orElse(Map.of())

@@ -14,7 +14,7 @@ record RetryBackoff(int contention, int locked) {
 
     private static final int MAX_CONTENTION_RETRIES = 2;
 
-    /** The delays add up to 30 s, during which the run's locks are held. */
+    /** The delays total at most 30 s, during which the run's locks are held. */
     private static final int MAX_LOCKED_RETRIES = 4;
 
     private static final Duration BASE_DELAY = Duration.ofSeconds(2);

@@ -34,7 +34,7 @@ public record ShopJobs(Configuration configuration, Function<String, Future<Lock
         return configuration.indexers().values();
     }
 
-    /** The job that replaces Magento's cron group, if there is one. */
+    /** The job that replaces Magento's {@code index} cron group, if there is one. */
     public Optional<IndexerSettings> indexCron() {
         return all().stream().filter(IndexerSettings::updatesViews).findFirst();
     }
@@ -95,9 +95,9 @@ public record ShopJobs(Configuration configuration, Function<String, Future<Lock
     }
 
     /**
-     * The indexers that a job builds, or that its locks exclude. A {@linkplain #catalogFollowers follower} can rebuild
-     * the catalog before its own index. The catalog's jobs do not rebuild a follower, because they lack its other
-     * locks.
+     * The indexers that a job builds, and those whose jobs its group locks keep from running. A {@linkplain
+     * #catalogFollowers follower} can rebuild the catalog before its own index. The catalog's jobs do not rebuild a
+     * follower, because they lack its other locks.
      */
     public Set<String> related(String job) {
         Set<String> related = new LinkedHashSet<>(configuration.reindexes(job));
@@ -140,7 +140,7 @@ public record ShopJobs(Configuration configuration, Function<String, Future<Lock
         });
     }
 
-    /** The last runs of those jobs that are known to be idle. Never fails. */
+    /** The last run of each of these jobs that is known to be idle. Never fails. */
     Future<List<RunInfo>> lastRuns(Set<String> jobs) {
         List<Future<LockStatus>> reads = jobs.stream()
                 .filter(configuration.indexers()::containsKey)

@@ -6,10 +6,10 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Decides whether a {@code working} mark is left over from an earlier run, whose processes have exited because the
- * current run holds its lock. The mark's age is no evidence: a process that takes no lock may work for hours.
+ * Decides whether a {@code working} mark is left over from an earlier run. That run's processes must have exited, since
+ * the current run holds the lock. The mark's age proves nothing: a process that takes no lock may work for hours.
  *
- * @param repeats whether the current run repeats one that was killed or interrupted
+ * @param repeats whether the current run repeats a run that was killed or interrupted
  * @param before the previous run
  */
 public record StaleMarkRule(boolean repeats, RunInfo before) {

@@ -18,7 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads and resets the states in Magento's {@code indexer_state} and {@code mview_state}. Each read is one short query.
+ * Reads and resets the states in Magento's {@code indexer_state} and {@code mview_state}. Each table is read with one
+ * short query.
  */
 public record StatesInDatabase(ShopDatabase database, Supplier<Future<HeldLocks>> locks) implements IndexerStates {
     private static final Logger LOG = LoggerFactory.getLogger(StatesInDatabase.class);
@@ -134,7 +135,7 @@ public record StatesInDatabase(ShopDatabase database, Supplier<Future<HeldLocks>
                 });
     }
 
-    /** Quotes the words without escaping them. Ids and states contain only letters, digits, "_", "." and "-". */
+    /** Quotes the words without escaping them, so they must not contain quotes or backslashes. */
     private static String quoted(Collection<String> words) {
         return words.stream().map(word -> "'" + word + "'").collect(Collectors.joining(", "));
     }
@@ -162,7 +163,10 @@ public record StatesInDatabase(ShopDatabase database, Supplier<Future<HeldLocks>
         });
     }
 
-    /** Whether Magento's cron has started the {@code index} group since then. Fails if the table is unreadable. */
+    /**
+     * Whether Magento's cron has started a job of the {@code index} group since this time. Fails if the table is
+     * unreadable.
+     */
     public Future<Boolean> hasCronIndexedSince(Instant moment) {
         // An extension may have a job with a similar name in a different group.
         List<String> jobs =

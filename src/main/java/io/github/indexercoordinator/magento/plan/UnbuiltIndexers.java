@@ -11,8 +11,9 @@ final class UnbuiltIndexers {
     private UnbuiltIndexers() {}
 
     /**
-     * A named indexer counts as built if its state is valid and has changed. An implied one only needs to be valid,
-     * because Magento marks an index that two indexers share without a change.
+     * Returns the indexers that were not built. A named indexer counts as built if its state is valid and has changed.
+     * An implied indexer only needs to be valid, because Magento may leave its state unchanged if it shares its index
+     * with another indexer. An indexer whose current state is unknown counts as built.
      *
      * @param named the indexers in the command's arguments
      * @param implied the indexers that Magento builds along with them

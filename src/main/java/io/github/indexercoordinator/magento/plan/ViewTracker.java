@@ -19,7 +19,11 @@ final class ViewTracker implements RunPlan {
 
     private volatile boolean completed;
 
-    /** @param views the view id of each index */
+    /**
+     * Creates a tracker for one run.
+     *
+     * @param views the view id of each index
+     */
     ViewTracker(ViewsPlan plan, RunStart run, Map<String, String> views) {
         this.plan = plan;
         this.run = run;

@@ -20,8 +20,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Updates the views of all indexers in one or more {@link Passes}, also while an index is being rebuilt: Magento
- * suspends that index's view itself. Magento's command line can update views only together with rebuilds.
+ * Updates the views of all indexers in one or more {@link Passes}. It runs even while an index is being rebuilt,
+ * because Magento suspends that index's view itself. Magento's command line can update views only together with
+ * rebuilds.
  */
 final class ViewsPlan implements RunPlan {
     private static final Logger LOG = LoggerFactory.getLogger(ViewsPlan.class);
@@ -160,8 +161,8 @@ final class ViewsPlan implements RunPlan {
     }
 
     /**
-     * The result of a run in which a view has killed PHP. Its exit code is at least 1, because a wrapper may have
-     * replaced PHP's with 0.
+     * The result of a run in which PHP died while updating a view. The exit code is at least 1, because a wrapper may
+     * have replaced PHP's exit code with 0.
      */
     private static RunResult died(int exitCode, String view, Optional<String> error) {
         return new RunResult(Math.max(1, exitCode), false, Optional.of(PHP_DIED + view), List.of(), error);

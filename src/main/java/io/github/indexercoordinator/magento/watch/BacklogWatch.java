@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Reads the backlogs once a minute and after each slice, and logs when a fault of a view begins and ends. Used from one
- * context, but its results may be read from any thread.
+ * Reads the backlogs once a minute and whenever the progress of the slices changes, and logs when a fault of a view
+ * begins and ends. Used from one context, but its results may be read from any thread.
  */
 public final class BacklogWatch {
     private static final Logger LOG = LoggerFactory.getLogger(BacklogWatch.class);
@@ -147,7 +147,10 @@ public final class BacklogWatch {
         return Optional.ofNullable(latest.get(indexer));
     }
 
-    /** The changelog faults that have lasted long enough to report. {@link ShopHealth} reports stale states. */
+    /**
+     * The changelog faults that have lasted long enough to report. Stale {@code working} marks are left to {@link
+     * ShopHealth}.
+     */
     public List<Problem> problems() {
         List<Problem> problems = new ArrayList<>();
         latest.forEach((indexer, backlog) -> backlog.faults().stream()

@@ -46,8 +46,8 @@ public record Backlogs(ShopDatabase database, BiFunction<String, IndexerState, F
     public record Reading(Map<String, ViewBacklog> backlogs, Map<String, Long> waiting) {}
 
     /**
-     * Reads the backlogs of those given indexers that are on "Update by Schedule". Fails if the database is
-     * unreachable.
+     * Reads the backlog of each given indexer that is on "Update by Schedule". Other indexers are included only if they
+     * have a stale {@code working} mark. Fails if the database is unreachable.
      */
     public Future<Reading> of(Set<String> indexers, SliceProgress slices) {
         Map<String, ViewBacklog> found = new LinkedHashMap<>();

@@ -113,7 +113,7 @@ public final class ChangelogWatch extends VerticleBase {
                         : current.locks().apply(job.get().id()).compose(lock -> triggerIfDue(pending, lock, interval)));
     }
 
-    /** Returns the time until the next poll. */
+    /** Triggers a view update if one is due, and returns the time until the next poll. */
     Future<Duration> triggerIfDue(Map<String, Long> pending, LockStatus lock, Duration interval) {
         Duration spacing = jobs.get().configuration().magentoWatchSpacing();
         Optional<Duration> untilDue = pacing.delay(pending, lock, spacing);

@@ -83,7 +83,7 @@ record CronActivity(Instant watchedSince, Instant readAt, Instant startedAt, Ins
                 "stalledAt", stalledAt.getEpochSecond());
     }
 
-    /** Empty if it is malformed. */
+    /** Empty if the JSON is malformed. */
     static Optional<CronActivity> fromJson(JsonObject json) {
         List<Instant> times = Stream.of("watchedSince", "readAt", "startedAt", "suspendedAt", "stalledAt")
                 .filter(field -> isTime(json.getValue(field)))

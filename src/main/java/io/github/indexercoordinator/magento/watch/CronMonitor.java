@@ -71,7 +71,10 @@ public final class CronMonitor extends VerticleBase {
         records.validate(JOBS, value -> CronStreak.fromJson(value).isPresent());
     }
 
-    /** The current faults; empty if the database or the lock stores are unreachable. Thread-safe. */
+    /**
+     * The current faults; empty before the first poll, and while the database or the lock stores are unreachable.
+     * Thread-safe.
+     */
     public Optional<List<Problem>> faults() {
         Optional<MagentoSettings> settings = settings();
         if (settings.isEmpty()) {
@@ -161,8 +164,8 @@ public final class CronMonitor extends VerticleBase {
     }
 
     /**
-     * Writes what has changed, one record at a time so that lock renewals do not queue behind it. The next poll repeats
-     * a write that failed or that another node overwrote.
+     * Writes the activity and the changed jobs, one record at a time so that lock renewals do not queue behind the
+     * writes. The next poll repeats a write that failed or that another node overwrote.
      */
     private Future<Void> save(CronHealth stored) {
         Future<Void> written =

@@ -65,7 +65,7 @@ record CronStreak(Instant settled, List<Instant> errors, List<Instant> misses, S
     }
 
     /**
-     * Adds a job's rows. A {@code running} row is no result: it may be left from a killed process.
+     * Adds a job's rows. {@code running} rows are ignored, because a killed process may have left them.
      *
      * @param completeSince successes before this time may have been deleted before any node saw them
      */
@@ -105,7 +105,7 @@ record CronStreak(Instant settled, List<Instant> errors, List<Instant> misses, S
         return newest(concat(List.of(settled), concat(errors, misses)));
     }
 
-    /** The first error or missed run since the last success. There must be one. */
+    /** The first error or missed run since the last success. Requires at least one failure. */
     Instant firstFailure() {
         return Collections.min(concat(errors, misses));
     }
@@ -134,7 +134,7 @@ record CronStreak(Instant settled, List<Instant> errors, List<Instant> misses, S
         return new JsonArray(times.stream().map(Instant::getEpochSecond).toList());
     }
 
-    /** Empty if it is malformed. */
+    /** Empty if the JSON is malformed. */
     static Optional<CronStreak> fromJson(JsonObject json) {
         if (CronActivity.isTime(json.getValue("settled"))
                 && json.getValue("errors") instanceof JsonArray errors

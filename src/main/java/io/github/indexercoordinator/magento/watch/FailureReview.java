@@ -32,8 +32,10 @@ final class FailureReview {
     }
 
     /**
+     * Whether later runs have completed the rebuilds of a failed run.
+     *
      * @param builds the indexes that the job's own command builds
-     * @param related the states of the indexes that its locks cover
+     * @param related the states of the indexes that the job's locks cover
      */
     static boolean isRepaired(RunInfo failed, Collection<String> builds, Map<String, IndexerState> related) {
         // Magento stores whole seconds.

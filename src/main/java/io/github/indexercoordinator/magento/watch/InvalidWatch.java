@@ -49,7 +49,7 @@ final class InvalidWatch {
     private final InstantSource wallClock;
 
     /**
-     * Creates a watch for those given jobs that are enabled and rebuild a Magento indexer.
+     * Creates a watch for each given job that is enabled and rebuilds a Magento indexer.
      *
      * @param waits the same instance for each poll
      * @param locks reads a lock's status by name
@@ -106,7 +106,11 @@ final class InvalidWatch {
         });
     }
 
-    /** @param busy the locks of jobs that are running, have been triggered, or wait for their turn */
+    /**
+     * The state of one poll.
+     *
+     * @param busy the locks of jobs that are running, have been triggered, or wait for their turn
+     */
     private record Poll(
             Map<String, IndexerState> invalidOrWorking,
             Map<String, LockStatus> locks,
@@ -161,9 +165,9 @@ final class InvalidWatch {
     }
 
     /**
-     * Whether a job whose last run was deferred is due. It is due once the application locks are free, even if its
-     * index is valid by then, because its dependent jobs and its ping still need a result. While the locks are held, it
-     * runs only to record a new invalidation. It does not even do that after a takeover, which must remain the job's
+     * Whether a job whose last run was deferred is due. The job is due once the application locks are free, even if its
+     * index is valid by then, because its dependent jobs and its ping still need a result. While the locks are held,
+     * the job runs only to record a new invalidation. The exception is a deferred takeover, which must remain the job's
      * last run for {@link LockProblems}.
      */
     private Future<Boolean> isDueAfterDeferral(
@@ -189,7 +193,7 @@ final class InvalidWatch {
     }
 
     /**
-     * Whether the index is invalid, or the job's last run was interrupted and has left a related index marked as
+     * Whether the index is invalid, or the job's last run did not succeed and may have left a related index marked as
      * working.
      */
     private boolean needed(String indexer, Map<String, IndexerState> invalidOrWorking, RunInfo last) {

@@ -91,8 +91,8 @@ record LockProblems(
     }
 
     /**
-     * The time since which the index has waited for the lock. Empty if no run has tried to rebuild it, as when its job
-     * is paused.
+     * The time since which the index has waited for the lock. Empty if the index is neither locked nor marked as
+     * working, and no run has been blocked, for example because its job is paused.
      */
     private Optional<Instant> waitingSince(String indexer, List<RunInfo> blocked) {
         if (stateOf(indexer).working() || (blocked.isEmpty() && held.indexes().containsKey(indexer))) {

@@ -21,7 +21,11 @@ final class LockSightings {
         possibleHolders.keySet().retainAll(held);
     }
 
-    /** @param current the runs in the lock's group, read after the lock */
+    /**
+     * Records the possible holders of a lock, unless the lock has been seen before.
+     *
+     * @param current the runs in progress in the lock's group, read after the lock
+     */
     void note(Lock lock, List<RunInfo> current) {
         possibleHolders.putIfAbsent(lock, starts(current));
     }

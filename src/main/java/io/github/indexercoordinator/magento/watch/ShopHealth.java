@@ -30,7 +30,7 @@ import java.util.TreeSet;
 public record ShopHealth(ShopJobs jobs, Optional<ShopDatabase> database, Duration markGrace) {
 
     private static final Duration INVALID_GRACE = Duration.ofMinutes(10);
-    /** Allows for the delay after a job's wait for another run, because only one of the next polls triggers the job. */
+    /** Allows for the time from the end of the run for which a job has waited until a later poll triggers the job. */
     private static final Duration TURN_GRACE = Duration.ofMinutes(3);
 
     private static final int FAILED_REBUILDS = 3;
@@ -65,7 +65,7 @@ public record ShopHealth(ShopJobs jobs, Optional<ShopDatabase> database, Duratio
                         : Future.failedFuture(cause));
     }
 
-    /** Whether the database has answered, but a table or a grant is missing. */
+    /** Whether the database has responded, but a table or a grant is missing. */
     static boolean isSetupError(Throwable cause) {
         return cause instanceof LinkFailure error && SETUP_ERRORS.contains(error.code());
     }

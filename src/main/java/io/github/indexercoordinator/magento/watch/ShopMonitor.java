@@ -35,8 +35,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the shop's state twice a minute. It triggers invalid indexers and extension jobs, requests indexer discovery,
- * and keeps the list of the shop's problems.
+ * Polls the shop's database. Twice a minute, it requests indexer discovery and triggers the extension jobs if they are
+ * due. Once a minute and after each new report, it also triggers the invalid indexers and updates the list of the
+ * shop's problems.
  */
 public final class ShopMonitor extends VerticleBase {
     /** The local event bus address on which indexer discovery is requested. */
@@ -65,7 +66,11 @@ public final class ShopMonitor extends VerticleBase {
     private volatile String triggeredMinute = "";
     private volatile Optional<List<Problem>> problems = Optional.empty();
 
-    /** @param fleetProblems the problems that are open now */
+    /**
+     * Creates the monitor.
+     *
+     * @param fleetProblems the problems that are open now
+     */
     public ShopMonitor(
             Supplier<ShopJobs> jobs,
             Optional<ShopDatabase> database,

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Decides when pending changes may trigger a view update. It uses the job's ledger and the lock store's clock, so all
- * nodes reach the same decision. Times are in milliseconds.
+ * Decides when pending changes may trigger a view update. It relies mainly on the job's ledger and the lock store's
+ * clock, so the nodes usually reach the same decision. Times are in milliseconds.
  */
 final class WatchPacing {
     /** Resting for twice the length of the last run limits runs to a third of the time. */
@@ -27,7 +27,11 @@ final class WatchPacing {
     /** A view that a run did not advance gets one more run after this delay, and then only the scheduled runs. */
     private static final long STALL_DELAY = 10_000;
 
-    /** @param stalls the number of runs that started after the change was seen and left the view at this version */
+    /**
+     * A view's version, and the job's fencing token when that version was last recorded.
+     *
+     * @param stalls the number of runs that started after the change was seen and left the view at this version
+     */
     private record Progress(long version, long fence, int stalls) {}
 
     private final Map<String, Progress> progress = new HashMap<>();
@@ -57,8 +61,8 @@ final class WatchPacing {
         }
         // The recorded end may come from another node's clock. This node's observations limit the error.
         long ended = Math.max(lastSeenRunning, Math.min(last.endedAtMillis(), firstSeenEnded));
-        // After a sliced backlog, only the last slice counts, up to LONG_RUN. Any run would have had to do that work,
-        // so it calls for no long rest.
+        // After a sliced backlog, only the last slice counts, up to LONG_RUN. The scheduled run would have done the
+        // same work, so no long rest is needed.
         long length = Math.max(
                 0,
                 SavedProgress.of(job.ledger())
@@ -66,8 +70,8 @@ final class WatchPacing {
                         .orElse(ended - last.startedAtMillis()));
         long start = Math.max(now, ended + Math.max(REST_FACTOR * length, stalls * STALL_DELAY));
         if (last.origin() == TriggerOrigin.CHANGELOG) {
-            // The start may come from the clock of a different lock store, which must not prolong the wait if it is
-            // ahead.
+            // The recorded start may come from a different lock store. If that store's clock is ahead, it must not
+            // prolong the wait.
             start = Math.max(start, Math.min(last.startedAtMillis(), firstSeenEnded) + spacing.toMillis());
         }
         boolean crowdsScheduledRun = length > LONG_RUN && (1 + REST_FACTOR) * length > MINUTE - start % MINUTE;
