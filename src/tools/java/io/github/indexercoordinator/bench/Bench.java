@@ -4,8 +4,8 @@ import io.github.indexercoordinator.testing.Site;
 import java.util.List;
 
 /**
- * Runs the benchmarks and prints a Markdown table. Exits 1 if a result is wrong or a count exceeds its limit, but never
- * because of a slow timing.
+ * Runs the benchmarks and prints a Markdown table. Exits 1 if a part throws an exception, a result is wrong, or a count
+ * exceeds its limit. Timings are only printed.
  */
 public final class Bench {
     private static final List<String> PARTS = List.of(

@@ -23,8 +23,8 @@ final class BenchNodes {
     }
 
     /**
-     * The same settings with Redlock on these three servers. The servers must all be unused, or the nodes would treat
-     * the empty ones as having lost their data.
+     * Like {@link #settings(Site)}, with Redlock on these three servers. The servers must all be unused, or the nodes
+     * would treat the empty ones as having lost their data.
      */
     static String redlock(Site site, List<RedisProcess> servers) throws Exception {
         List<String> uris = servers.stream().map(RedisProcess::uri).toList();

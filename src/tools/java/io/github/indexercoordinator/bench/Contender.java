@@ -126,7 +126,8 @@ final class Contender implements AutoCloseable {
     }
 
     /**
-     * Milliseconds from a single trigger to the job's first line, or to the end of a command; empty if it is skipped.
+     * Milliseconds from a single trigger until the job's code starts, or until its command ends; empty if the trigger
+     * is skipped.
      */
     OptionalDouble latency(String job) throws Exception {
         long skippedBefore = skippedTriggers();
@@ -169,7 +170,7 @@ final class Contender implements AutoCloseable {
         return ticks * MILLIS_PER_TICK;
     }
 
-    /** Starts counting the requests to the store. Calling the result stops the count and returns it. */
+    /** Starts counting the requests to the store. The returned callable stops the count and returns it. */
     Callable<Long> countRequests() throws Exception {
         MysqlProbe database = mysql;
         if (database != null) {

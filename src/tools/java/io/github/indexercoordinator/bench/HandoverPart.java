@@ -12,7 +12,7 @@ import java.util.Objects;
 
 /**
  * Measures how soon another of three nodes restarts a run after its node gets SIGTERM (a handoff) or SIGKILL (a
- * takeover). Uses the clock of Redis.
+ * takeover). Compares timestamps of Redis and of the nodes, which all run on this host.
  */
 final class HandoverPart implements Bench.Part {
     private static final String INDEXER = "catalog_product_price";

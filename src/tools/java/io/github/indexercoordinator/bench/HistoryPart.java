@@ -127,7 +127,7 @@ final class HistoryPart implements Bench.Part {
         return site.node("web1").process().info().totalCpuDuration().orElseThrow();
     }
 
-    /** The configuration of web2 names a different directory, so the command has to use the relay. */
+    /** The output is in web1's history directory, so a command with web2's configuration has to use the relay. */
     private static void remoteRead(CommandScript script, Report report) throws Exception {
         call(script, "web1", "trigger", "--wait", "ten");
         Samples times = time(() -> {

@@ -6,7 +6,7 @@ import io.github.indexercoordinator.testing.NotificationSink;
 import io.github.indexercoordinator.testing.Site;
 import java.time.Duration;
 
-/** The time from a failure to the webhook call, with default settings. */
+/** Measures the time from a failure to the webhook call, with default settings. */
 final class NotifyPart implements Bench.Part {
     @Override
     public void measure(Site site, Report report) throws Exception {

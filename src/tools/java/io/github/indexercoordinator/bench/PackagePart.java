@@ -14,7 +14,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The size, start time and idle memory of the tarball that {@code scripts/package} built. */
+/**
+ * Measures the sizes of the packages that {@code scripts/package} built, and the start time and idle memory of a node
+ * from the tarball.
+ */
 final class PackagePart implements Bench.Part {
     private static final Path DIST = Path.of("target", "dist");
     private static final int STARTS = 5;

@@ -31,7 +31,7 @@ public final class PeerProcess {
     private final AtomicLong ended = new AtomicLong();
     private final AtomicLong skipped = new AtomicLong();
     private volatile Consumer<String> scheduler = job -> {};
-    // The monotonic clock is the same in all processes of a host.
+    // These times can be compared between JVMs, because all processes of a host share the monotonic clock.
     private volatile long triggeredAt;
     private volatile long startedAt;
     private volatile long endedAt;

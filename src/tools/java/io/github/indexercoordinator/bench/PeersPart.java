@@ -67,7 +67,7 @@ final class PeersPart implements Bench.Part {
             contender.latency(job).ifPresent(millis);
         }
         Samples latency = Samples.of(millis.build().toArray());
-        // Counting slows Redis down, so it has a round of its own.
+        // Requests are counted in a separate round, because counting slows Redis down.
         Callable<Long> requests = contender.countRequests();
         double runs = (double) contender.loop(1).runs();
         return "latency %.1f ms (p95 %.1f); %s runs/s; per run %s ms of CPU and %.1f requests; %d triggers skipped"

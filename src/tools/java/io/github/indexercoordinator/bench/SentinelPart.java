@@ -6,7 +6,7 @@ import io.github.indexercoordinator.testing.RedisGroup;
 import io.github.indexercoordinator.testing.Site;
 import java.util.Locale;
 
-/** The time from a replica's promotion until three nodes have moved all their connections to it. */
+/** Measures the time from a replica's promotion until three nodes have moved all their connections to it. */
 final class SentinelPart implements Bench.Part {
     private enum Fault {
         KILLED,

@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 final class WeekPart implements Bench.Part {
     private static final Duration LIMIT = Duration.ofMinutes(5);
     /**
-     * The status of a request without a response. This is not a failure, because the node closes a connection that
-     * waits for 20 s, and a slow machine can take that long. A crash is checked separately.
+     * The status of a request without a response. This is not a failure, because the node closes a connection that is
+     * idle for 20 s, and a response can take that long on a slow machine. A crash is checked separately.
      */
     private static final int NO_RESPONSE = 0;
 
