@@ -115,8 +115,11 @@ final class MagentoCommand extends Subcommand {
         }
         if (copied) {
             removeFromModuleList(directory.resolve("app/etc/config.php"));
+            say("deleted " + moduleDirectory + "; Magento now uses only its own lock provider");
+        } else {
+            say("disabled the module; Magento now uses only its own lock provider");
+            say("if Composer installed the module, remove its files with Composer");
         }
-        say("deleted " + moduleDirectory + "; Magento now uses only its own lock provider");
         say("in production mode, run: bin/magento setup:di:compile");
         return ExitCode.DONE.value();
     }

@@ -54,6 +54,14 @@ final class MagentoCommandTest {
     }
 
     @Test
+    void uninstallClaimsNoDeletionOfAModuleThatItDidNotCopy() throws Exception {
+        CommandResult result = run("magento uninstall " + shop);
+        assertThat(result.exitCode()).isZero();
+        assertThat(result.out()).contains("disabled the module").doesNotContain("deleted");
+        assertThat(shop.resolve("told")).hasContent("module:disable IndexerCoordinator_Locks");
+    }
+
+    @Test
     void installSucceedsOnABuildServerWithoutConfiguration() throws Exception {
         Files.delete(shop.resolve("app/etc/env.php"));
         assertThat(run("magento install " + shop).exitCode()).isZero();
