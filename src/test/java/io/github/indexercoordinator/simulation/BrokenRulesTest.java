@@ -75,7 +75,7 @@ final class BrokenRulesTest {
     void lockSimulationDetectsBrokenRule(String rule, String type, String right, String wrong, String fleet)
             throws Exception {
         compile(type, right, wrong);
-        // The correct code's counts cover all schedules, so it suffices if the broken code exceeds them in fewer.
+        // The baseline counts cover all schedules, so a higher count from fewer schedules already shows a regression.
         Predicate<Map<String, Long>> isNoticed = broken -> has(broken, "FAULT")
                 || broken.entrySet().stream().anyMatch(found -> isWorse(found.getKey(), found.getValue(), fleet));
 
@@ -114,7 +114,10 @@ final class BrokenRulesTest {
         assertTrue(has(broken, fault), () -> "not detected: " + broken);
     }
 
-    /** Counts the findings of the broken code, and stops after the batch that reveals it. */
+    /**
+     * Simulates the broken code in batches of schedules until its findings satisfy {@code isNoticed}, or until all
+     * schedules have run.
+     */
     private Map<String, Long> simulateUntil(Predicate<Map<String, Long>> isNoticed, String fleet, long batch)
             throws IOException, ReflectiveOperationException {
         Map<String, Long> found = new TreeMap<>();

@@ -17,7 +17,10 @@ import java.util.stream.Stream;
  * only counted, as docs/internals/testing.md explains.
  */
 final class Checker {
-    /** Nodes treat a broadcast trigger as received 60 ms earlier, and their clocks advance in steps. */
+    /**
+     * Tolerance for a trigger that arrives just after a run has started. Nodes backdate a broadcast trigger by 60 ms,
+     * and their clocks advance in steps of 10 ms.
+     */
     private static final long GRACE = 90 * MS;
 
     final PolicyChecker policies;
@@ -65,15 +68,15 @@ final class Checker {
         triggers.add(trigger);
     }
 
-    /** Marks the job's triggers so far as needing no run. */
+    /** Marks all triggers sent for the job so far as needing no run. */
     void excuse(String indexer) {
         policies.excuse(indexer);
         triggers.stream().filter(trigger -> trigger.indexer.equals(indexer)).forEach(trigger -> trigger.excused = true);
     }
 
     /**
-     * Checks a "duplicate" response immediately, because a later run would hide a lost trigger. The triggers of instant
-     * fleets have ids, so no grace period applies.
+     * Checks a "duplicate" response immediately, because a later run would hide a lost trigger. In an {@link
+     * Fleet#instant} fleet every trigger has an id, so no grace period applies.
      */
     void calledDuplicate(SentTrigger sentTrigger) {
         if (fleet.instant() && faults == 0 && !done(sentTrigger, 0) && !coveredByUnreleasedRun(sentTrigger)) {
@@ -97,7 +100,7 @@ final class Checker {
         if (next.node.draining && !next.exec) {
             findings.note("FAULT a draining node started a run");
         }
-        // All jobs are in one group.
+        // All jobs are in one group, so any other running command is an overlap.
         commands.stream().filter(Command::isRunning).forEach(other -> overlap(other, next));
         if (!next.exec) {
             fence(next);
@@ -145,7 +148,8 @@ final class Checker {
         for (Server server : servers) {
             if (tenures.holds(first, server) && tenures.holds(second, server)) {
                 common = true;
-                // A restart excuses nothing, unless an optional MySQL has granted the second run on its own.
+                // Data loss in a restart counts here only if MySQL granted the second run. Otherwise only a flush
+                // counts.
                 long lossAt = grantedByMysql(second) ? server.forgotAt : server.flushedAt;
                 // A frozen node starts its command long after the grant, so either lock may be the one that was lost.
                 forgot |= !strict
@@ -182,7 +186,7 @@ final class Checker {
     }
 
     private void fence(Command next) {
-        // Such a token would cover triggers that arrive after the run has started.
+        // A fencing token in the future would cover triggers that arrive after the run has started.
         if (!fleet.jumps() && servers.stream().allMatch(server -> server.clock() < next.fence)) {
             findings.note("FAULT fence in the future");
         }
@@ -208,7 +212,7 @@ final class Checker {
 
     // Checks that run twice a second
 
-    /** A lock whose run is over, or never started, must be gone within a TTL. */
+    /** Checks that the lock of a run that has ended, or never started, disappears within one TTL. */
     void sample() {
         Set<String> present = new HashSet<>();
         for (Server server : servers) {
@@ -290,7 +294,10 @@ final class Checker {
         }
     }
 
-    /** Whether enough stores lost data after this moment to erase a write. A required MySQL never does. */
+    /**
+     * Whether enough stores lost data after this moment to erase a write. Always false with a required MySQL, which
+     * keeps its data.
+     */
     private boolean forgottenSince(long moment) {
         return !fleet.required()
                 && servers.stream().filter(server -> server.forgotAt >= moment).count() >= quorum();
@@ -319,7 +326,10 @@ final class Checker {
                 && sentTrigger.revokedRunHeldLock;
     }
 
-    /** Checks that every run has one {@code lock-won} event and, unless its node died, one {@code released} event. */
+    /**
+     * Checks that no run event is published twice, and that a run has both {@code lock-won} and {@code released}.
+     * Events may be missing for an exec, or if the run's node died.
+     */
     private void events(Server redis) {
         redis.contradicted.forEach(token -> findings.note("FAULT lock-won and released disagree"));
         redis.publishCounts.forEach((event, times) -> {

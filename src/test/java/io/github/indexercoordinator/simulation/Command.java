@@ -23,7 +23,7 @@ final class Command implements GuardedProcess {
     long endedAt = -1;
     boolean exitedNormally;
     int exitCode;
-    /** The local port of its database connection. */
+    /** The local port of the command's database connection. */
     int port;
 
     long statementEnd;

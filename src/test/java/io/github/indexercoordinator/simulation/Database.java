@@ -6,7 +6,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The server on which a stopped command leaves table maintenance running. A session's id is its command's port. */
+/**
+ * A simulated database in which a stopped command leaves a table maintenance statement that cannot be killed. A
+ * session's id is the local port of its command.
+ */
 final class Database extends FakeSessions {
     private final Checker checker;
 

@@ -26,7 +26,7 @@ final class Faults {
         this.servers = servers;
         this.nodes = nodes;
         this.checker = checker;
-        // A trigger without an id that arrives a moment after the revocation counts as received before it.
+        // Also excuses triggers of the next 100 ms, because nodes can backdate them to before the revocation.
         servers.forEach(server -> server.onRevocation = job -> world.after(100 * MS, () -> checker.excuse(job)));
     }
 
@@ -78,7 +78,7 @@ final class Faults {
         }
     }
 
-    /** Some rules matter in few of the mixed schedules, so they have a fleet with a single kind of fault. */
+    /** Picks the next fault. Some fleets have a single kind, because mixed faults rarely exercise certain rules. */
     private int kind() {
         if (fleet.stalls()) {
             return STALL;
@@ -124,7 +124,7 @@ final class Faults {
                 server.forget(world.chance(0.7));
             }
         }
-        // Random faults rarely start a node just after Redis, as the reboot of a server that runs both does.
+        // Simulates a reboot of a host that runs both Redis and a node, which random faults rarely produce.
         if (fleet.defaults() && world.chance(0.5)) {
             kill(nodes.get(0), time + world.upTo(500 * MS));
         }

@@ -15,8 +15,8 @@ import java.util.stream.Stream;
  * The stores, settings and faults of a simulated fleet.
  *
  * @param name the stores followed by options, as in {@code redis+mysql!,queue}. A {@code !} makes MySQL required, and
- *     {@code redlock5} means five Redis servers with a majority quorum. Without options, the fleet has three nodes and
- *     {@code whenBusy: skip}.
+ *     {@code redlock5} means five Redis servers with a majority quorum. Jobs have {@code whenBusy: skip} unless the
+ *     name contains {@code queue}.
  * @param redis the number of Redis servers
  * @param faults the maximum number of random faults in one schedule
  */
@@ -30,7 +30,7 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
     private static final int STORM = 20;
     private static final int FLUSHES = 3;
 
-    /** The fleets with random faults. */
+    /** The fleets with random schedules. Those named {@code calm} have no faults. */
     static final List<Fleet> ALL = List.of(
             of("redis"),
             of("redis,queue"),
@@ -107,7 +107,7 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
         return name.contains("shop");
     }
 
-    /** Whether job a often fails and is retried, and job b follows it on two of the nodes. */
+    /** Whether job {@code a} often fails and is retried, and job {@code b}, limited to two nodes, runs after it. */
     boolean followsUp() {
         return name.contains("follow");
     }
@@ -125,7 +125,10 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
                 Secret.NONE);
     }
 
-    /** Whether runs and the gaps between triggers are shorter than one step of the nodes' clocks. */
+    /**
+     * Whether runs last at most 2 ms and triggers come in bursts, so that the nodes' clocks, which advance in steps of
+     * 10 ms, often cannot order them.
+     */
     boolean instant() {
         return name.contains("instant");
     }
@@ -160,7 +163,7 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
         return name.contains("takeover");
     }
 
-    /** Whether a restarted node frees its predecessor's locks. The other fleets cover the ordinary expiry. */
+    /** Whether a restarted node frees the locks of its previous process. The other fleets test the ordinary expiry. */
     boolean expiresEarly() {
         return queue || timesTakeovers();
     }

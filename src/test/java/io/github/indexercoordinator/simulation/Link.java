@@ -53,7 +53,10 @@ final class Link implements LockStore {
         return knowsOfRestart() ? Duration.ofMillis(server.age() / MS) : FOREVER;
     }
 
-    /** Only with {@code redis.waitAfterStart} does a node know of a restart from before its first connection. */
+    /**
+     * Whether the node knows of the server's last restart. It detects a restart from before its first connection only
+     * with {@code redis.waitAfterStart}.
+     */
     boolean knowsOfRestart() {
         return !node.fleet.defaults() || connectedBeforeRestart;
     }

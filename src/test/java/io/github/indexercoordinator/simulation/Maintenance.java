@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /** Stops a run whose statement then lasts for several TTLs, and checks when the next run starts. */
 final class Maintenance {
-    /** Covers polling, jitter and a restart. */
+    /** Time allowed for polling, jitter and a node restart. */
     private static final long SLACK = Fleet.TTL + 1500 * MS;
 
     private final World world;

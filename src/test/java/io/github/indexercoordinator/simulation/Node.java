@@ -67,7 +67,7 @@ final class Node {
     boolean dead;
     boolean draining;
 
-    /** The length of its commands; random if 0. */
+    /** The duration of this node's commands, in µs; random if 0. */
     long runLength;
 
     /** How long the statement of a stopped command lasts; random if 0. */
@@ -84,7 +84,7 @@ final class Node {
     /** The ledger memory of execs, by life and job. */
     private final Map<String, LedgerMemory> execMemories = new HashMap<>();
 
-    /** The first attempts that this node has started and not released. */
+    /** The commands that this node has started as the first attempt of a run, and whose runs it has not released. */
     private final List<Command> unreleased = new ArrayList<>();
 
     private Map<String, JobWorker> indexers = Map.of();
@@ -234,8 +234,8 @@ final class Node {
     }
 
     /**
-     * Kills the node and starts it again. Random faults rarely hit a running exec, so half of the resumable execs
-     * schedule such a restart.
+     * Kills the node and starts it again within 3 s. Half of the resumable execs schedule this, because random faults
+     * rarely hit a running exec.
      */
     private void restart() {
         checker.fault();
@@ -438,7 +438,9 @@ final class Node {
         reconnectAt(server, world.now() + world.upTo(800 * MS));
     }
 
-    /** Loses the connection now, and reconnects as soon as the server is back. */
+    /**
+     * Drops the subscription now. Reconnect attempts start at {@code time} and repeat until the server is reachable.
+     */
     void reconnectAt(Server server, long time) {
         run(life, () -> indexers.values().forEach(worker -> worker.onStoreDown(server.name)));
         subscribed.remove(server);

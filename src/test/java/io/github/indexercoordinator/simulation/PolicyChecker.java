@@ -11,14 +11,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Checks the promises of {@code onInterrupt: fail}, {@code nodes}, {@code retries} and {@code after}. */
+/** Checks the guarantees of {@code onInterrupt: fail}, {@code nodes}, {@code retries} and {@code after}. */
 final class PolicyChecker {
     private final World world;
     private final Fleet fleet;
     private final List<Server> servers;
     private final Findings findings;
     private final List<Start> starts = new ArrayList<>();
-    /** By job, when a run was last revoked or given up. */
+    /** By job, when a run was last revoked, given up or abandoned. */
     private final Map<String, Long> excusedAt = new HashMap<>();
 
     private final Set<String> promisedRetry = new HashSet<>();

@@ -31,7 +31,7 @@ final class Server {
     boolean readOnly;
     long startedAt = -1;
     long forgotAt = -1;
-    /** When it last lost data without a restart, as by FLUSHALL or eviction. */
+    /** When the server last lost data without a restart, as with FLUSHALL or eviction. */
     long flushedAt = -1;
 
     long jumpedAt = -1;

@@ -53,7 +53,7 @@ final class SimulationTest {
                 .isLessThanOrEqualTo((long) percent * schedules));
         assertTrue(found.of("runs") > schedules, () -> "hardly anything was run: " + found.lines());
         if (fleet.instant()) {
-            // The clock cannot order these triggers and runs, and in doubt a trigger gets its own run.
+            // The clock cannot order these triggers and runs, so each trigger may get its own run.
             assertThat(found.of("runs")).isLessThanOrEqualTo(found.of("triggers"));
             return;
         }
@@ -72,7 +72,10 @@ final class SimulationTest {
         assertThat(Simulate.found(fleet.name(), 1, SCHEDULES / 10).faults()).isEmpty();
     }
 
-    /** Continues after the seeds of this class and of {@code DueRunsTest}, while the JVM is warm. */
+    /**
+     * Simulates the seeds that follow those of the other tests here and in {@code DueRunsTest}. It is in this class to
+     * use the warm JVM.
+     */
     @ParameterizedTest
     @CsvSource(delimiter = '~', textBlock = """
         # These fleets' guarantees have no exception.

@@ -9,9 +9,9 @@ import io.vertx.core.Future;
 import java.util.List;
 import java.util.Optional;
 
-/** Checks what nodes do about a run whose store they cannot reach. Each seed has one scripted fault. */
+/** Checks how nodes treat a run whose lock is in a store that they cannot reach. Each seed has one scripted fault. */
 final class Splits {
-    /** Longer than a race that waits for the timeouts of a store that is down. */
+    /** Longer than an attempt to take the locks that has to wait for the timeouts of an unreachable store. */
     private static final long SLACK = 2000 * MS;
 
     private final World world;
@@ -22,7 +22,7 @@ final class Splits {
     private final Node holder;
     private final Node other;
 
-    /** The store that the holder keeps and the other nodes lose. */
+    /** The store that always gets the holder's lock, and from which the other nodes are cut off. */
     private final Server kept;
 
     private int triggers;
@@ -140,7 +140,7 @@ final class Splits {
         pass(2 * Fleet.TTL);
     }
 
-    /** What the other node would report now. */
+    /** The abandoned run, if any, that {@code other} would report now. */
     private Optional<AbandonedRun> abandoned() {
         Future<LockStatus> status = new LockOperations(other.stores()).status("a");
         pass(2 * Fleet.TIMEOUT);

@@ -5,9 +5,12 @@ import static io.github.indexercoordinator.simulation.World.MS;
 import java.util.List;
 import java.util.Optional;
 
-/** Checks when an interrupted run is repeated. Each seed has one scripted fault, so that the time is known. */
+/** Checks how soon an interrupted run is repeated. Each seed has one scripted fault, so the expected time is known. */
 final class Takeovers {
-    /** Covers jitter, a reconnect, and the timeouts of a store that is down. It is shorter than the recovery time. */
+    /**
+     * Time allowed for jitter, a reconnect, and the timeouts of a store that is down. Shorter than {@link
+     * Fleet#RECOVERY}.
+     */
     private static final long SLACK = 1300 * MS;
 
     private final World world;
@@ -56,7 +59,7 @@ final class Takeovers {
         expectRepeat("reconnects", 0, world.now() + Fleet.TTL + allowed);
     }
 
-    /** Enough Redis servers to leave no quorum restart or fail over without their data. */
+    /** Crashes the holder while a majority of the Redis servers lose their data in a restart or a failover. */
     private void crashAndLoseData(Node holder) {
         holder.die();
         long back = world.now() + Fleet.TTL;

@@ -62,7 +62,10 @@ final class Tenures {
         return lastDisturbance.getOrDefault(token, 0L);
     }
 
-    /** Records whether the attempt that granted this run, one read and two rounds of writes, missed the server. */
+    /**
+     * Records whether the run's node failed to reach the server while it acquired the locks. Acquiring them takes up to
+     * three timeouts: one read and two rounds of writes.
+     */
     void granted(Command run, Server server) {
         String caller = run.node.id() + " " + run.indexer;
         long failedAt = lastFailure.getOrDefault(caller + " " + server.name, Long.MIN_VALUE);
@@ -98,7 +101,8 @@ final class Tenures {
     }
 
     /**
-     * Whether a run had a lease in a server that has since expired. A frozen node's leases expire one after the other.
+     * Whether the run had a lease in the server and that lease has expired. A frozen node's leases expire at different
+     * times.
      */
     boolean ranOut(Command run, Server server) {
         return of(run.token, server).renewed >= 0 && !holds(run, server);

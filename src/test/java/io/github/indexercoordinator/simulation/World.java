@@ -23,7 +23,11 @@ public final class World {
         }
     }
 
-    /** @param traced whether to print a trace */
+    /**
+     * Creates a world whose random numbers are determined by the seed.
+     *
+     * @param traced whether to print a trace
+     */
     public World(long seed, boolean traced) {
         random = new Random(seed * 7919 + 17);
         this.traced = traced;

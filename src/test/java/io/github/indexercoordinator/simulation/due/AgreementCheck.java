@@ -42,7 +42,7 @@ final class AgreementCheck {
     }
 
     private void check() {
-        // Only a running node copies anything, and a new one first waits for lock holders.
+        // Only a running node repairs a store, and a newly started node first waits for lock holders.
         if (history.liveNodes().stream().noneMatch(node -> node.host.startedAt < CHECKED_AT - MINUTE)) {
             return;
         }

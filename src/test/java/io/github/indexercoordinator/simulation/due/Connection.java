@@ -43,7 +43,10 @@ final class Connection implements LockStore, RecordStore {
         this.role = role;
     }
 
-    /** Without {@code redis.waitAfterStart}, only a process that was connected before a restart knows of it. */
+    /**
+     * Records a restart of the server. Without {@code redis.waitAfterStart}, a process detects only the restarts that
+     * happen after it has connected.
+     */
     void serverRestarted(Store restarted) {
         if (restarted.equals(store)) {
             restartSeenAt = world.now();
@@ -71,8 +74,8 @@ final class Connection implements LockStore, RecordStore {
     }
 
     /**
-     * The real probe also tries a write. The first one always succeeds here, because the monitor would otherwise fall
-     * back to the machine's clock.
+     * Fails if the store is not writable, because the real probe also tries a write. The first probe always succeeds,
+     * because the monitor would otherwise fall back to the machine's clock.
      */
     private Future<View> probe() {
         boolean fails = probed && !store.isWritableFrom(host.machine);

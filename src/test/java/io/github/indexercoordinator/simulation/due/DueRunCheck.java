@@ -18,7 +18,10 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** The rule: each due run is covered by a run of its job, is cancelled by an operator, or a problem names the job. */
+/**
+ * Checks that each due run is covered by a run of its job, cancelled by an operator, or reported by a problem that
+ * names the job.
+ */
 final class DueRunCheck {
     /** How long a trigger may take from its sender to a node's decision. */
     private static final long DELIVERY = 50 * MS;
@@ -31,7 +34,10 @@ final class DueRunCheck {
     private final List<Due> all = new ArrayList<>();
     private final List<Due> open = new ArrayList<>();
     private final Map<String, Long> firstCalls = new HashMap<>();
-    /** The jobs with a queued dependent run. It takes place even if another run has started since the success. */
+    /**
+     * The jobs with a queued dependent run. That run takes place even if the job has started another run since the
+     * upstream job succeeded.
+     */
     private final Set<String> acceptedDependents = new HashSet<>();
 
     enum Cause {
@@ -40,7 +46,7 @@ final class DueRunCheck {
         CALL("call of exec --slot"),
         /** A crontab line that {@code expectEvery} describes did not fire. */
         EXPECTED("expected run"),
-        /** The job must run again, by a retry or otherwise, or be reported. */
+        /** A run failed, so the job must run again, by a retry or otherwise, or be reported. */
         FAILURE("failure or retry"),
         DEPENDENT("dependent run");
 
@@ -57,7 +63,7 @@ final class DueRunCheck {
         final Cause cause;
         final long at;
         final String id;
-        /** Whether a node has promised a run. */
+        /** Whether a node has accepted the trigger, and so must ensure that a run covers it. */
         boolean accepted;
 
         boolean droppedByPause;
@@ -124,7 +130,7 @@ final class DueRunCheck {
         firstCalls.putIfAbsent(job + " " + slotId, world.now());
     }
 
-    /** A slot becomes due with the first call that is skipped silently, or that waits. */
+    /** Records the response to a call. A slot becomes due with the first call that waits or is skipped silently. */
     void called(String job, String slotId, boolean paused) {
         boolean known = all.stream().anyMatch(due -> due.job.equals(job) && due.id.equals(slotId));
         if (!known) {
@@ -134,7 +140,7 @@ final class DueRunCheck {
         }
     }
 
-    /** Drops what was due for the job before an operator cancelled it. A failure must still be reported. */
+    /** Drops the job's due runs, because an operator has cancelled them. A failure must still be reported. */
     void cancelled(String job) {
         open.removeIf(due -> due.job.equals(job) && due.cause != Cause.FAILURE);
     }
@@ -146,7 +152,7 @@ final class DueRunCheck {
         }
     }
 
-    /** Whether a run that starts now has a reason that no earlier run has served. */
+    /** Whether a run that starts now is justified by a due run that no earlier run has covered. */
     boolean needsRun(String job) {
         boolean followsUpstream = acceptedDependents.remove(job);
         return followsUpstream
@@ -179,10 +185,10 @@ final class DueRunCheck {
             return coversCall(work, due);
         }
         if (work.kind != Work.Kind.RUN) {
-            // An exec of one job makes up for a run that was missed, but not for one that a node has promised.
+            // An exec of one job covers a missed run, but not a run that a node has accepted.
             return !due.accepted && due.cause != Cause.DEPENDENT && !work.isRunning() && work.endedAt >= due.at;
         }
-        // Revoking a run cancels what it would have covered. An abandoned run has a message of its own.
+        // Revoking a run cancels the due runs that it would have covered. An abandoned run is notified separately.
         if (!work.completed() && !work.stoppedByOperator() && !work.abandoned) {
             return false;
         }
@@ -204,7 +210,7 @@ final class DueRunCheck {
         return withinMinInterval || lockHeldUntil(work, job) >= due.at;
     }
 
-    /** A call is skipped during any run of the job, and until the lock of a dead one has expired. */
+    /** A call is skipped during any run of the job, and until the lock of a crashed run has expired. */
     private boolean coversCall(Work work, Due due) {
         boolean repeated =
                 work.kind == Work.Kind.RUN && !work.completed() && !work.stoppedByOperator() && !work.abandoned;
@@ -229,7 +235,7 @@ final class DueRunCheck {
 
     /** Classifies a due run that never happened and that no problem names. */
     void lost(Due due) {
-        // A run that was never stored is still expected by every node that remembers the job.
+        // A due run that no store recorded is still expected by every node that remembers the job.
         boolean stored =
                 due.accepted || due.droppedByPause || due.cause == Cause.FAILURE || due.cause == Cause.DEPENDENT;
         if (stored ? facts.forgottenByAll(due.job, due.at) : facts.noNodeSurvivedDataLoss()) {
@@ -245,7 +251,10 @@ final class DueRunCheck {
         }
     }
 
-    /** Whether a store that never received a run's release could still show its lock, while another had lost it. */
+    /**
+     * Whether one store may have missed a run's release and still shown its lock, while another store had lost the
+     * record of that release.
+     */
     private boolean metLostRelease(Due call) {
         long ttl = jobs.apply(call.job).ttl().toMillis() * MS;
         return facts.any(work -> work.countsFor(call.job)
@@ -267,7 +276,10 @@ final class DueRunCheck {
                         && later.startedAt >= failed.startedAt));
     }
 
-    /** The overdue rule expects no slot until shortly after a run has started, or the schedule was first stored. */
+    /**
+     * Whether the overdue rule treats the slot as served. The rule expects no slot until shortly after a run has
+     * started or the schedule was first stored.
+     */
     private boolean isTakenForServed(Due slot) {
         long recently = slot.at - CLOCK_TOLERANCE;
         return facts.stores.scheduleStoredAt(slot.job) >= recently

@@ -9,14 +9,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Simulates the first seeds of each topology. {@code scripts/simulate due} runs many more, and {@code --seed=SEED due}
- * prints the trace of one.
+ * Simulates the first seeds of each topology. {@code scripts/simulate due} runs many more, and {@code scripts/simulate
+ * --seed=SEED due} prints the trace of a single seed.
  */
 @Tag("slow")
 final class DueRunsTest {
     private static final int HISTORIES = 100;
 
-    /** The situations that must occur, because histories in which nothing happens would pass too. */
+    /**
+     * The situations that must occur at least once. Otherwise the test would pass on histories in which nothing
+     * happens.
+     */
     private static final List<String> SITUATIONS = List.of(
             "healthy histories",
             "due: slot",

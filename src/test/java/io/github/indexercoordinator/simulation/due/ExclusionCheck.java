@@ -11,8 +11,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Checks that work that shares a lock does not overlap, that no healthy lease is lost, and that a trigger id completes
- * only one run.
+ * Checks that runs and execs that share a lock do not overlap, that no healthy lease is lost, and that no trigger id or
+ * slot runs twice.
  */
 final class ExclusionCheck {
     /** A lease with less time left is about to be given up because it could not be renewed. */

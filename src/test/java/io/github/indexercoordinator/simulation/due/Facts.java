@@ -9,7 +9,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** What really happened in a history. The checks compare the nodes' behavior with this, and never with a ledger. */
+/**
+ * What actually happened in a history. The checks compare the nodes' behavior with this record instead of trusting the
+ * ledgers.
+ */
 final class Facts {
     final List<Work> works = new ArrayList<>();
     /** Every node process that was ever started. */
@@ -62,7 +65,7 @@ final class Facts {
         return works.stream().filter(work -> work.token.equals(token)).findFirst();
     }
 
-    /** The first data loss that erased a write of this time. */
+    /** The first data loss that erased a write made at the given time. */
     Optional<Store.DataLoss> lossOf(long writtenAt) {
         return stores.losses().stream()
                 .filter(loss -> loss.keptUntil() <= writtenAt && writtenAt <= loss.at())
@@ -84,7 +87,10 @@ final class Facts {
                 .anyMatch(loss -> nodeHosts.stream().noneMatch(host -> host.isAlive() && host.startedAt < loss.at()));
     }
 
-    /** Whether the store lost a job's state of this time, and no node that had read it is still running. */
+    /**
+     * Whether a store lost data after a job's state was written at the given time, and no node that had read that state
+     * is still running.
+     */
     boolean forgottenByAll(String job, long writtenAt) {
         return stores.losses().stream()
                 .filter(loss -> writtenAt <= loss.at())

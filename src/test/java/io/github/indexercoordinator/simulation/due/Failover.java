@@ -13,14 +13,16 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * One node is cut off over a slot, and the store then fails over to a replica that lacks its newest writes. The cut-off
- * node reaches that replica first. The rule: neither its waiting slot nor its catch-up repeats a run that had finished,
- * because the other nodes reconnect within one recovery time.
+ * Checks that a failover does not repeat a finished run.
+ *
+ * <p>One node is cut off from the store while a slot is due. The store then fails over to a replica that lacks the
+ * newest writes, and the cut-off node reaches that replica first. Neither the node's waiting slot nor its catch-up may
+ * repeat the run, because the other nodes reconnect within one recovery time.
  */
 final class Failover {
     /** The default heartbeat, and the time for its reply. */
     private static final long RECOVERY_TIME = 10 * SECOND + Connection.TIMEOUT;
-    /** How much later than the connection for writes the one for reads can return. */
+    /** The maximum delay between the reconnect of the write connection and that of the read connection. */
     private static final long READ_DELAY = 2 * SECOND;
 
     private final History history;
@@ -42,7 +44,7 @@ final class Failover {
         world.at(slot - SECOND - world.upTo(10 * SECOND), () -> cut(cutOff));
         world.at(slot - 100 * MS - world.upTo(10 * SECOND), store::saveSnapshot);
         if (slotWithCatchUp.isPresent() && world.chance(0.7)) {
-            // The restart loses the waiting slot, so that only the catch-up asks for it.
+            // The restart discards the waiting slot, so that only the catch-up requests the run.
             world.at(slot + SECOND, () -> history.stopNode(0, 0).onSuccess(stopped -> history.startNode(0)));
         }
         world.at(slot + 20 * SECOND + world.upTo(35 * SECOND), () -> {
@@ -73,7 +75,9 @@ final class Failover {
         }
     }
 
-    /** A node's jobs learn of the connection for writes, and not of the one for reads. */
+    /**
+     * Reconnects the write connection first and the read connection later. Job workers are notified only of the former.
+     */
     private void reconnect(String machine) {
         onNode(machine, node -> node.writesReconnected(store));
         world.after(world.upTo(READ_DELAY), () -> {
@@ -90,7 +94,10 @@ final class Failover {
                 .forEach(action);
     }
 
-    /** Checks the {@code lock-won} of a run that is starting. A retry keeps the id of its slot, but not its source. */
+    /**
+     * Checks the {@code lock-won} event of a run that is starting. A retry keeps the id of its slot, but has a
+     * different source.
+     */
     void started(JsonObject lockWon) {
         String source = lockWon.getString("source");
         boolean isOfSlot = "schedule".equals(source) || "catch-up".equals(source);
@@ -103,7 +110,9 @@ final class Failover {
         }
     }
 
-    /** Counts the situation that the rule is about, so that a test can require it. */
+    /**
+     * Counts requests for a run whose record the failover has lost, so that a test can require this situation to occur.
+     */
     void decided(Trigger trigger) {
         if (hasLostRun(trigger.job(), trigger.id().orElse(""))) {
             history.facts.count("lost run requested again by " + trigger.source());

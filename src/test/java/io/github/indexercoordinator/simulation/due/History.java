@@ -35,7 +35,10 @@ import java.util.stream.IntStream;
  * has happened or is reported. A due run that is still open after the delay of the slowest health rule is a fault.
  */
 public final class History {
-    /** The minimum length of a history. It lets the last disruption end and false recoveries appear. */
+    /**
+     * The minimum length of a history. It allows time for the last disruption to end and for false recoveries to
+     * appear.
+     */
     private static final long SHORTEST = Scenario.LENGTH + 90 * SECOND;
     /** The maximum length of a history. It covers the hour after which a waiting job is reported. */
     private static final long LONGEST = SHORTEST + 75 * MINUTE;
@@ -117,7 +120,10 @@ public final class History {
         return healthy;
     }
 
-    /** Whether an {@code exec} may hang, and a trigger that a pause dropped must be notified and not just shown. */
+    /**
+     * Whether this is a long history. In a long history an {@code exec} may hang, and a trigger dropped by a pause must
+     * cause a notification as well as a problem.
+     */
     boolean isLong() {
         return isLong;
     }
@@ -151,7 +157,10 @@ public final class History {
         return node.problems().stream().anyMatch(problem -> names(problem, due));
     }
 
-    /** A deployment stops the clock of {@code expectEvery}. If it hangs, that problem concerns every job. */
+    /**
+     * Whether the problem reports this due run. A deployment suspends {@code expectEvery}, so a hung deployment
+     * accounts for the expected runs of every job.
+     */
     private static boolean names(Problem problem, DueRunCheck.Due due) {
         boolean hungDeployment = problem.key().equals(new Problem.Key("hung", "deployment"));
         return problem.subject().equals(due.job) || (hungDeployment && due.cause == DueRunCheck.Cause.EXPECTED);
@@ -181,7 +190,7 @@ public final class History {
         }
     }
 
-    /** A ledger keeps only its last run, and the next run did not know of this one. */
+    /** Whether a run on the other side of a split replaced this one in the ledger, which keeps only the last run. */
     private boolean wasReplacedInSplit(Work work) {
         return facts.works.stream()
                 .filter(next ->
@@ -193,7 +202,7 @@ public final class History {
 
     // The configuration
 
-    /** The file on disk, which commands and starting nodes read. */
+    /** The configuration file on disk, which CLI commands and starting nodes read. */
     Configuration configuration() {
         return setup.configuration(nodeName(0), jobAdded);
     }
@@ -234,7 +243,9 @@ public final class History {
         return IntStream.range(0, setup.nodes).mapToObj(History::nodeName).toList();
     }
 
-    /** A server for a command or a fault. With one store, all servers are alike. */
+    /**
+     * Picks the server for a command or a fault. With one store the choice does not matter, so it is the first server.
+     */
     String anyMachine() {
         return nodeName(stores.areSeveral() ? world.random.nextInt(setup.nodes) : 0);
     }
@@ -290,7 +301,7 @@ public final class History {
         return Host.time(Host.instant(time).truncatedTo(ChronoUnit.MINUTES)) + MINUTE;
     }
 
-    /** The distance between the times that can be slots. */
+    /** The interval at which slots can occur. */
     private long tick() {
         return setup.hasInterval ? 5 * SECOND : MINUTE;
     }
@@ -321,7 +332,9 @@ public final class History {
         }
     }
 
-    /** A slot that has waited is decided by an event instead of a reply. */
+    /**
+     * Handles an event that a node publishes. The decision on a waiting slot arrives as an event instead of a reply.
+     */
     void published(Host node, JsonObject event, boolean stopping) {
         waitingSlots.decided(node, event, stopping).ifPresent(slot -> record(node, slot.trigger(), slot.at(), event));
         if (event.getString("event").equals("lock-won")) {
@@ -386,7 +399,9 @@ public final class History {
         }
     }
 
-    /** A success that its node could not record is repeated, so dependent runs are due only from the release. */
+    /**
+     * A successful run is repeated if its node could not record it, so dependent runs become due only at the release.
+     */
     void released(CoordinatorEvent.Released event) {
         facts.withToken(event.run().ownerToken()).ifPresent(work -> released(work, event.succeeded()));
     }

@@ -16,7 +16,10 @@ import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** One operating system process: a node from its start to its exit, or a command line. It provides time and tokens. */
+/**
+ * One operating system process: a node from its start to its exit, or a CLI command. It provides clocks, timers and
+ * owner tokens.
+ */
 final class Host implements Timers {
     /** The wall clock at the start of every history. */
     static final Instant START = Instant.parse("2026-12-14T01:59:30Z");
@@ -30,7 +33,7 @@ final class Host implements Timers {
 
     private final World world;
     private final int pid;
-    /** By job and store, when this process's worker received replies about it, and so knew the stored state. */
+    /** By job and store, the times at which this process received a reply with the job's stored state. */
     private final Map<String, Map<String, NavigableSet<Long>>> reads = new HashMap<>();
 
     private long exitedAt = Work.NEVER;

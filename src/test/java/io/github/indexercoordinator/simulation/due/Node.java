@@ -48,8 +48,8 @@ import java.util.Set;
 /** One node process. It connects the production classes as the real node's verticles do. */
 final class Node {
     /**
-     * A real node polls every 3 s, which is too slow to simulate. With a longer interval than this one, the monitor
-     * would conclude that its node was frozen.
+     * A real node polls every 3 s, which would make the simulation too slow. With a longer interval than this, the
+     * monitor would conclude that its node was frozen.
      */
     private static final long HEALTH_INTERVAL = 8900 * MS;
     /** Lets the notifier send the messages that have waited for its batch window. */
@@ -281,7 +281,7 @@ final class Node {
         lockConnections.forEach(connection -> connection.serverRestarted(store));
     }
 
-    /** The connection to a store has failed or recovered. */
+    /** Handles the failure or recovery of the connection to a store. */
     void storeChanged(Store store) {
         storesChanged();
         if (store.isWritableFrom(host.machine)) {
@@ -297,7 +297,10 @@ final class Node {
         requestRound();
     }
 
-    /** Checks for retries and dependent runs. A real node does this every second, which is too slow to simulate. */
+    /**
+     * Checks for retries and dependent runs. A real node does this every second, which would make the simulation too
+     * slow.
+     */
     void checkFollowUps() {
         followUps.watch(live.current());
     }
@@ -308,7 +311,7 @@ final class Node {
 
     // Health and notifications
 
-    /** The problems that this node showed last. */
+    /** The problems in this node's latest health report. */
     List<Problem> problems() {
         return report.map(HealthReport::problems).orElse(List.of());
     }

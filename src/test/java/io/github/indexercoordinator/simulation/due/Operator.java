@@ -31,7 +31,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the command line: {@code pause}, {@code resume}, {@code exec}, {@code release --force} and {@code cancel}. */
+/**
+ * Simulates an operator who runs {@code pause}, {@code resume}, {@code silence}, {@code exec}, {@code release --force}
+ * and {@code cancel}.
+ */
 final class Operator {
     private static final Duration DEPLOYMENT_WAIT = Duration.ofMinutes(20);
     /** A wait so short that it often times out while a job is still running. */
@@ -47,7 +50,7 @@ final class Operator {
     enum Script {
         SUCCEEDS,
         FAILS,
-        /** As the documented deployment script does, it pauses all jobs before it exits. */
+        /** The command pauses all jobs before it fails, like the documented deployment script. */
         FAILS_AND_PAUSES,
         /** The {@code exec} process is killed, while it waits or while the command runs. */
         IS_KILLED,
@@ -130,7 +133,7 @@ final class Operator {
                 })
                 .onFailure(cause -> {
                     if (cause instanceof LockOperations.UnconfirmedException) {
-                        // The operator asked for it, and it takes effect once a node reads that server.
+                        // Counts as cancelled, because it takes effect once a node reads a store that has it.
                         world.trace("CANCELLED %s in a minority of the stores", job);
                         history.dueRuns.cancelled(job);
                         history.problems.cancelled(job);

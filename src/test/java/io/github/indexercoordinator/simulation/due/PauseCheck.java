@@ -19,13 +19,15 @@ final class PauseCheck {
 
     private final World world;
     private final Facts facts;
-    /** For each job, the newest order before its last run, and all orders since. */
+    /** For each job, the newest order before its last run, and all orders since that run. */
     private final Map<String, List<Order>> orders = new HashMap<>();
 
-    /** The jobs whose newest order was reported as unconfirmed, so it may or may not take effect. */
+    /** The jobs whose newest order was reported as unconfirmed, and so may or may not take effect. */
     private final Set<String> unconfirmed = new HashSet<>();
 
     /**
+     * One pause or resume.
+     *
      * @param until the end of the pause; for a resume, the same as {@code at}
      * @param missedBy the stores that did not receive the order
      */
@@ -53,7 +55,7 @@ final class PauseCheck {
         return world.now() < newest(job).until();
     }
 
-    /** Whether the newest order is a pause that clearly contains this recent time. */
+    /** Whether the newest order is a pause that includes the given time, with a margin for decisions in progress. */
     boolean wasPausedAt(String job, long time) {
         Order order = newest(job);
         return order.at() + inFlight() < time && time < order.until() - IN_FLIGHT;
@@ -93,7 +95,7 @@ final class PauseCheck {
         }
     }
 
-    /** A backup lock holds a decision up until its write times out. */
+    /** How long a decision can be in progress. A backup lock delays a decision until its write times out. */
     private long inFlight() {
         boolean heldUp = facts.stores.all.stream()
                 .anyMatch(store -> store.heldUpWriteSince(world.now() - 2 * Connection.TIMEOUT));

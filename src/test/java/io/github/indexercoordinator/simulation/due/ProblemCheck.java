@@ -25,9 +25,9 @@ import java.util.function.Predicate;
 
 /** Checks that every problem and notification has a real cause, and is resolved only on evidence of recovery. */
 final class ProblemCheck {
-    /** A report may rest on a cached reading of about this age. */
+    /** A report can be based on cached data of about this age. */
     private static final long STALENESS = 30 * SECOND;
-    /** With several stores, the first one shows a run a moment before its command starts. */
+    /** With several stores, a run appears in the first store a moment before its command starts. */
     private static final long GRANT_TO_START = 50 * MS;
 
     /** After this many interruptions in a row, a run is given up and counts as a failure. */
@@ -183,7 +183,7 @@ final class ProblemCheck {
     }
 
     private void checkCause(Problem problem) {
-        // During a rolling reload the configurations do differ. That is displayed, and not notified.
+        // Configurations differ during a rolling reload. The problem is then shown, but not notified.
         boolean rollout = problem.kind().equals("config-mismatch") && problem.quiet();
         if (healthy && !rollout) {
             facts.fault("healthy fleet raised " + problem.kind(), problem.summary());
@@ -200,8 +200,8 @@ final class ProblemCheck {
     }
 
     /**
-     * Checks only that the named run has started. A node cannot distinguish a run that died from one whose process died
-     * just after the grant or could not store the result.
+     * Checks only that the named run has started. A node cannot distinguish an interrupted run from a run whose process
+     * died just after the grant or could not store the result.
      */
     private void checkInterrupted(Problem problem) {
         Optional<Work> named = facts.works.stream()
@@ -249,7 +249,7 @@ final class ProblemCheck {
                 .anyMatch(host -> host.name.equals(node) && facts.stores.wereSplit(host.exitedAt(), world.now()));
     }
 
-    /** Whether the problem rested on state that the store had lost, and that a node or the deployment restored. */
+    /** Whether the problem was caused by a store's loss of state that a node or the deployment later restored. */
     private boolean wasFalseAlarm(Problem.Key key) {
         String subject = key.subject();
         return switch (key.kind()) {
@@ -281,7 +281,10 @@ final class ProblemCheck {
                 work.countsFor(job) && work.startedAt + allowed > world.now() && facts.lostDataSince(work.startedAt));
     }
 
-    /** Whether no later run of the job has completed, or no later deployment has succeeded. */
+    /**
+     * Whether the failure is unresolved. A later successful deployment resolves a failed deployment, and any later
+     * completed run of the job resolves other work.
+     */
     private boolean isOpen(Work failed) {
         Predicate<Work> replaces = failed.kind == Work.Kind.DEPLOYMENT
                 ? work -> work.kind == Work.Kind.DEPLOYMENT && work.outcome == Work.Outcome.SUCCEEDED
@@ -303,7 +306,7 @@ final class ProblemCheck {
         };
     }
 
-    /** Whether such work has succeeded since this time, or its newest result is a success. */
+    /** Whether any matching work has succeeded since the given time, or the last one to complete was a success. */
     private boolean succeeded(Predicate<Work> relevant, long since) {
         return facts.any(relevant.and(work -> work.outcome == Work.Outcome.SUCCEEDED && work.endedAt >= since))
                 || facts.works.stream()

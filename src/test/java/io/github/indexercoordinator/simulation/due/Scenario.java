@@ -134,7 +134,7 @@ final class Scenario {
         }
     }
 
-    /** Two servers have the same {@code exec --slot} line, and one of them is sometimes late. */
+    /** Simulates two servers with the same {@code exec --slot} crontab line. The second server is sometimes late. */
     private void planSlotCalls(String job) {
         for (long slot = 30 * SECOND; slot < LENGTH; slot += 30 * SECOND) {
             for (long lateness : List.of(5 * MS, world.chance(0.5) ? 5 * MS : 20 * SECOND)) {
@@ -234,7 +234,9 @@ final class Scenario {
         world.after(world.upTo(20 * SECOND), intervention);
     }
 
-    /** A pause keeps a trigger or a retry pending until an {@code exec} has started, which is then revoked. */
+    /**
+     * Uses a pause to keep a trigger or a retry pending until an {@code exec} has started, and then revokes the exec.
+     */
     private void abortedExec() {
         String job = anyJob();
         if (world.chance(0.5)) {
@@ -252,8 +254,8 @@ final class Scenario {
     }
 
     /**
-     * Pauses and resumes a job around a data loss. Nodes remember the order that the store lost, but the newer order
-     * must still win.
+     * Pauses and resumes a job around a data loss. Nodes remember the pause or resume that the store lost, but the
+     * newer command must still take precedence.
      */
     private void ordersAroundDataLoss() {
         String job = anyJob();
@@ -264,7 +266,7 @@ final class Scenario {
         }
         world.after(2 * SECOND, () -> trigger(job));
         world.after(40 * SECOND, faults::loseData);
-        // The store is back by then, and sometimes no node has restored the old order yet.
+        // The store is up again by then, but sometimes no node has restored the lost pause or resume yet.
         long newOrder = 52 * SECOND + world.upTo(20 * SECOND);
         world.after(
                 newOrder, endsPaused ? () -> operator.pause(job, Duration.ofMinutes(2)) : () -> operator.resume(job));
@@ -294,7 +296,7 @@ final class Scenario {
         int index = world.random.nextInt(history.setup.nodes);
         long downtime = SECOND + world.upTo(world.chance(0.5) ? 10 * SECOND : 3 * MINUTE);
         if (world.chance(0.6)) {
-            // Random times rarely hit a run, or one with another trigger queued behind it.
+            // Starts a run first. A fault at a random time rarely hits a run, let alone a run with a queued trigger.
             String job = history.jobs().stream()
                     .filter(history::isAtMostOnce)
                     .findFirst()

@@ -43,7 +43,7 @@ final class Setup {
     /** Whether two jobs keep their groups busy all the time, so that a job of all groups needs a reservation. */
     final boolean congested;
 
-    /** Whether a job has slots between full minutes. They are multiples of five seconds. */
+    /** Whether a job has slots between full minutes. Such slots fall on multiples of five seconds. */
     final boolean hasInterval;
 
     private final Random random;
@@ -109,7 +109,7 @@ final class Setup {
         return "schedule: '" + random.nextInt(3) + " 2 * * *'";
     }
 
-    /** The longest that a job's command usually takes. */
+    /** The maximum duration of the job's command, in µs. */
     long longestRun(String job) {
         return job.startsWith("busy") ? 3 * MINUTE : 30 * SECOND;
     }

@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** One process of {@code exec --slot}. Like the real one, it repeats its request for as long as it has to wait. */
+/** One {@code exec --slot} process. Like the real command, it repeats its request while it has to wait. */
 final class SlotCaller implements Exec.Workload {
     /** The slot ids differ from those of a schedule, so each slot is a separate due run. */
     private static final TriggerSlot SLOT = new TriggerSlot(Duration.ofSeconds(30));
@@ -58,7 +58,7 @@ final class SlotCaller implements Exec.Workload {
         calledAt = world.now();
         history.dueRuns.calling(job, call.slotId());
         givesUpAt = calledAt + (history.isHealthy() || world.chance(0.8) ? 60 * MINUTE : 5 * SECOND);
-        // The short limit stands for an explicit --wait, which has no grace period.
+        // The 5 s limit simulates an explicit --wait, which has no grace period.
         Duration grace =
                 Timetable.graceOfCall(history.settings(job), host.wallClock().instant());
         graceEndsAt = givesUpAt - calledAt < MINUTE ? calledAt : calledAt + grace.toMillis() * MS;

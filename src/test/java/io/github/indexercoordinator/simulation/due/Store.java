@@ -36,7 +36,7 @@ final class Store {
     private final BiConsumer<Store, JsonObject> subscribers;
     private final Set<String> cutOffMachines = new HashSet<>();
 
-    /** The writes that a backup lock holds up. */
+    /** The writes that are blocked by a backup lock. */
     private final List<Runnable> blocked = new ArrayList<>();
 
     private final Set<String> announced = new HashSet<>();
@@ -48,7 +48,7 @@ final class Store {
     private long snapshotAt = -1;
     private long lastBlockedAt = Long.MIN_VALUE;
 
-    /** The history of whether all servers could write to the store, keyed by the time of each change. */
+    /** Whether all machines could write to the store, keyed by the time of each change. */
     private final NavigableMap<Long, Boolean> usable = new TreeMap<>(Map.of(Long.MIN_VALUE, true));
 
     enum State {
@@ -107,7 +107,11 @@ final class Store {
         }
     }
 
-    /** @param subscribers receives the published events */
+    /**
+     * Creates an empty store that is up.
+     *
+     * @param subscribers receives the published events
+     */
     Store(World world, String name, long clockOffset, BiConsumer<Store, JsonObject> subscribers) {
         this.world = world;
         this.name = name;
@@ -135,7 +139,7 @@ final class Store {
         }
     }
 
-    /** Returns false if the machine was cut off already. */
+    /** Cuts the machine off from this store. Returns false if it was already cut off. */
     boolean cutOff(String machine) {
         boolean changed = cutOffMachines.add(machine);
         noteUsability();
@@ -151,7 +155,7 @@ final class Store {
         usable.put(world.now(), state == State.UP && cutOffMachines.isEmpty());
     }
 
-    /** Whether any server could not write to the store at some time in this period. */
+    /** Whether any machine was unable to write to the store at some time in this period. */
     boolean wasUnusable(long from, long to) {
         return usable.subMap(usable.floorKey(from), true, to, true).containsValue(false);
     }

@@ -7,7 +7,7 @@ import static io.github.indexercoordinator.simulation.World.SECOND;
 import io.github.indexercoordinator.simulation.World;
 import java.util.List;
 
-/** Injects faults into the lock stores, and into the connections between a store and a single server. */
+/** Injects faults into the lock stores, and into the connections between a store and a single machine. */
 final class StoreFaults {
     /** With several stores, the time by which every fault has ended. */
     static final long END = Scenario.LENGTH + 10 * SECOND;
@@ -22,7 +22,7 @@ final class StoreFaults {
         stores = history.stores;
     }
 
-    /** Causes an outage or a data loss in one store, for all servers. */
+    /** Causes an outage or a data loss in one store, which affects all machines. */
     void disruptStore() {
         Store store = anyOf(stores.all);
         if (store.redis && world.chance(stores.areSeveral() ? 0.2 : 0.5)) {
@@ -46,13 +46,13 @@ final class StoreFaults {
         return world.upTo(world.chance(0.6) ? 20 * SECOND : 2 * MINUTE);
     }
 
-    /** Cuts the connection between one server and one store for a while. */
+    /** Temporarily cuts the connection between one machine and one store. */
     void cutLink() {
         history.facts.count("links cut");
         cutLink(anyLength());
     }
 
-    /** Denies one server access to one store until the faults end. */
+    /** Denies one machine access to one store until the faults end. */
     void wrongPassword() {
         history.facts.count("wrong passwords");
         cutLink(END);

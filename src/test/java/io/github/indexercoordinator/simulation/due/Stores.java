@@ -18,7 +18,11 @@ final class Stores {
 
     private final World world;
 
-    /** @param subscribers receives each published event, and the store that published it */
+    /**
+     * Creates the stores of the setup's topology.
+     *
+     * @param subscribers receives each published event, and the store that published it
+     */
     Stores(World world, Setup setup, BiConsumer<Store, JsonObject> subscribers) {
         this.world = world;
         List<String> names =
@@ -85,7 +89,7 @@ final class Stores {
                 .toList();
     }
 
-    /** When a node first recorded that runs of this job are expected. */
+    /** When the last of the stores first recorded that runs of this job are expected. */
     long scheduleStoredAt(String job) {
         return all.stream()
                 .mapToLong(store -> store.scheduleStoredAt(job))
@@ -94,8 +98,8 @@ final class Stores {
     }
 
     /**
-     * Whether each of two optional stores was unusable for some server during this period. A process that had only one
-     * of them may then have missed what another process wrote to the other.
+     * Whether each of two optional stores was unusable for some machine during this period. A process that reached only
+     * one store may then have missed what another process wrote to the other store.
      */
     boolean wereSplit(long from, long to) {
         return areSeveral() && quorum == 1 && all.stream().allMatch(store -> store.wasUnusable(from, to));

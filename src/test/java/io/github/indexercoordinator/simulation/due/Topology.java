@@ -7,7 +7,7 @@ import java.util.Optional;
 public enum Topology {
     /** Redis or MySQL. */
     ONE_STORE("due"),
-    /** Both stores are optional. */
+    /** Redis and MySQL, both optional. */
     REDIS_AND_MYSQL("due,redis+mysql"),
     /** Three Redis servers. */
     REDLOCK("due,redlock");

@@ -11,13 +11,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The rule: a slot waits for a lock store until its grace period ends or its node stops. It then runs only if it would
- * have run on time, and if no run has started since.
+ * Checks that a slot waits for a lock store until its grace period ends or its node stops. A slot that has waited may
+ * run only if the job was not paused at the slot's time, and no run has covered the slot since.
  */
 final class WaitingSlotCheck {
     /** The time allowed for the last attempt after the grace period, including its timeouts. */
     private static final long LAST_TRY = 3 * SECOND + 4 * Connection.TIMEOUT;
-    /** A slot that is decided sooner is on time. */
+    /** A slot that is decided within this time counts as on time. */
     private static final long LATE = 2 * SECOND + 2 * Connection.TIMEOUT;
     /** How long after a slot a run may start and still not cover it. */
     private static final long DELIVERY = 100 * MS;
@@ -32,7 +32,11 @@ final class WaitingSlotCheck {
 
     private record Key(Host node, String job) {}
 
-    /** @param paused whether the job was paused at the slot's time */
+    /**
+     * A slot that is waiting, or has waited, for a lock store.
+     *
+     * @param paused whether the job was paused at the slot's time
+     */
     record Slot(Trigger trigger, long at, boolean paused) {
         String id() {
             return trigger.id().orElseThrow();
@@ -62,8 +66,8 @@ final class WaitingSlotCheck {
     }
 
     /**
-     * Checks a node's {@code lock-won}, {@code queued} or {@code skipped}, and returns the waiting slot that the event
-     * decides.
+     * Checks a node's {@code lock-won}, {@code queued} or {@code skipped} event, and returns the waiting slot that the
+     * event decides, if any.
      */
     Optional<Slot> decided(Host node, JsonObject event, boolean stopping) {
         Key key = new Key(node, event.getString("indexer"));
@@ -79,7 +83,7 @@ final class WaitingSlotCheck {
         return Optional.of(slot);
     }
 
-    /** Checks the {@code lock-won} of a run that is starting. Retries and repeats keep the id of their slot. */
+    /** Checks the {@code lock-won} event of a run that is starting. Retries and repeats keep the id of their slot. */
     void started(JsonObject lockWon) {
         String job = lockWon.getString("indexer");
         Slot slot = waited.get(job + " " + lockWon.getString("triggerId"));

@@ -9,12 +9,12 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.List;
 
-/** A fake command, and the record of what it really did. Like the real guard, it stops when its lease runs out. */
+/** A fake command, and the record of what it actually did. Like a guarded command, it stops when its lease expires. */
 final class Work implements GuardedProcess {
     static final long NEVER = Long.MAX_VALUE / 2;
 
     final Kind kind;
-    /** The jobs whose locks or groups it holds. */
+    /** The jobs whose locks or groups the command holds. */
     final List<String> jobs;
 
     final List<String> locks;
@@ -22,13 +22,13 @@ final class Work implements GuardedProcess {
     final String token;
     final long startedAt;
     long endedAt = NEVER;
-    /** When its node had recorded the result and released the lock. */
+    /** When the node recorded the result and released the lock. */
     long releasedAt = NEVER;
-    /** When an operator revoked or cancelled it. */
+    /** When an operator revoked or cancelled the run. */
     long stoppedByOperatorAt = NEVER;
 
     Outcome outcome = Outcome.RUNNING;
-    /** Whether it is an at-most-once run, or an {@code exec --slot}, that was interrupted. */
+    /** Whether this is an interrupted at-most-once run or an interrupted {@code exec --slot}. */
     boolean abandoned;
 
     /** Whether the command was signalled to stop. It then counts as interrupted, even if it still exits normally. */
@@ -40,7 +40,7 @@ final class Work implements GuardedProcess {
     /** The trigger id in the run's {@code lock-won} event, or empty. */
     String triggerId = "";
 
-    /** The jobs that its node's configuration lacked when it started. */
+    /** The jobs that were missing from the node's configuration when the command started. */
     List<String> unknownJobs = List.of();
 
     private final World world;
@@ -82,7 +82,7 @@ final class Work implements GuardedProcess {
         return kind == Kind.RUN && jobs.contains(job);
     }
 
-    /** Whether its outcome counts as a result of this job. */
+    /** Whether the command's outcome counts as a result of the given job. */
     boolean countsFor(String job) {
         return (kind == Kind.RUN || kind == Kind.EXEC_OF_ONE_JOB) && jobs.contains(job);
     }
