@@ -9,8 +9,8 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 
 /**
- * Reads a report from {@code GET /api/status} that the node evaluated after the call. A busy node responds with its
- * previous report, so a single request cannot show that a problem is absent.
+ * Reads a report from {@code GET /api/status} that the node evaluated after {@link #read} was called. A busy node
+ * responds with its previous report, so a single request cannot show that a problem is absent.
  */
 public final class CurrentStatus {
     /** The first report can be old, and the evaluation of the second can have started before the call. */

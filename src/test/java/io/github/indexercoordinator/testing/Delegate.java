@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The object behind a decorator. It checks that the decorator forwards each method of their interface, because the
- * compiler accepts a decorator that omits a default method.
+ * A fake for the object behind a decorator. It checks that the decorator forwards each method of the interface, because
+ * the compiler accepts a decorator that omits a default method.
  */
 public final class Delegate<T> {
     private final Class<T> type;
@@ -32,7 +32,10 @@ public final class Delegate<T> {
 
     private record Call(String method, List<Object> arguments) {}
 
-    /** The samples supply arguments and results for types that have no built-in sample. */
+    /**
+     * Creates a fake of the given interface. The samples supply arguments and results for types that have no built-in
+     * sample.
+     */
     public Delegate(Class<T> type, Object... samples) {
         this.type = type;
         this.samples.addAll(0, List.of(samples));

@@ -35,7 +35,7 @@ public final class DisguisedRedis implements AutoCloseable {
                 clusterOfOne(folder), reply -> reply.replace("$7\r\ncluster\r\n", "$10\r\nstandalone\r\n"));
     }
 
-    /** A cluster of one server, whose reply to {@code CLUSTER SLOTS} has this RESP value as the endpoint. */
+    /** Starts a cluster of one server whose reply to {@code CLUSTER SLOTS} has the given RESP value as its endpoint. */
     public static DisguisedRedis withEndpoint(Path folder, String endpoint) throws Exception {
         return new DisguisedRedis(clusterOfOne(folder), reply -> reply.replace("$0\r\n\r\n:", endpoint + ":"));
     }

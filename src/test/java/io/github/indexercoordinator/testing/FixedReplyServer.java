@@ -12,7 +12,11 @@ public final class FixedReplyServer implements AutoCloseable {
     private final ServerSocket listener;
     private final byte[] answer;
 
-    /** @param answer the reply to each packet, or empty for no reply */
+    /**
+     * Starts the server on a free port.
+     *
+     * @param answer the reply to each packet, or empty for no reply
+     */
     public FixedReplyServer(String answer) throws IOException {
         this.answer = answer.getBytes(StandardCharsets.ISO_8859_1);
         this.listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());

@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Two Galera members behind HAProxy. Clients reach the first member. The second has enough weight to keep the quorum
- * alone.
+ * Two Galera members behind HAProxy. Clients reach the first member, and the second is the backup. The second has
+ * enough weight to keep the quorum alone.
  */
 public final class GaleraCluster extends ServerProcess {
     private static final Path PROVIDER = Path.of("/usr/lib/galera/libgalera_smm.so");
@@ -21,7 +21,7 @@ public final class GaleraCluster extends ServerProcess {
     private final List<MariadbProcess> members = new ArrayList<>();
     private final int port = Ports.free();
 
-    /** Starts everything, or skips the test if Galera or HAProxy is not installed. */
+    /** Starts both members and HAProxy, or skips the test if Galera or HAProxy is not installed. */
     public void start(Path folder) throws Exception {
         Optional<Path> haproxy = Stream.of((System.getenv("PATH") + ":/usr/sbin").split(":", -1))
                 .map(directory -> Path.of(directory, "haproxy"))

@@ -6,7 +6,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A directory on a network mount that does not respond until {@link #recover}. Skips the test without FUSE. */
+/**
+ * A FUSE mount that hangs like an unreachable network mount until {@link #recover} is called. Skips the test if FUSE is
+ * unavailable.
+ */
 public final class HungMount implements AutoCloseable {
     private final Path directory;
     private final Process server;
@@ -24,7 +27,7 @@ public final class HungMount implements AutoCloseable {
         return directory;
     }
 
-    /** Answers the waiting requests and all later ones, as an empty directory. */
+    /** Makes the mount behave as an empty directory, for the pending requests and all later ones. */
     public void recover() throws IOException {
         server.outputWriter().append('\n').flush();
     }

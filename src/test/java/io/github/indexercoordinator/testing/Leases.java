@@ -2,7 +2,10 @@ package io.github.indexercoordinator.testing;
 
 import org.junit.jupiter.api.TestInfo;
 
-/** Chooses the TTL in a class where only some tests are about expiry. A short lease can expire on a busy machine. */
+/**
+ * Chooses the lock TTL for a test class in which only some tests cover expiry. The other tests get a long TTL, because
+ * a short lease can expire on a busy machine.
+ */
 public final class Leases {
     /** Tags a test that waits for a lease to expire, or that holds a lock for longer than its TTL. */
     public static final String EXPIRY = "expiry";

@@ -25,7 +25,11 @@ public final class LogCapture implements AutoCloseable {
         this(source.getName());
     }
 
-    /** @param source a class, or a package with all its classes */
+    /**
+     * Starts capturing the entries of one logger, at level INFO and above.
+     *
+     * @param source the name of a class, or of a package with all its classes
+     */
     public LogCapture(String source) {
         logger = (Logger) LoggerFactory.getLogger(source);
         before = logger.getLevel();

@@ -16,7 +16,7 @@ public final class MockServer implements AutoCloseable {
     private final ServerSocket listener;
     private final List<Socket> clients = new CopyOnWriteArrayList<>();
 
-    /** The server's side of one connection, which is closed afterwards. */
+    /** Implements the server side of one connection. The connection is closed when {@code serve} returns. */
     public interface Protocol {
         void serve(Socket client) throws Exception;
     }

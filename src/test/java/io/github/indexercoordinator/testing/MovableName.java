@@ -28,11 +28,11 @@ public final class MovableName implements AutoCloseable {
     private final Path hosts;
     private final Vertx vertx;
 
-    /** The name starts at the address of the test servers. */
+    /** Initially resolves the name to 127.0.0.1, where the test servers listen. */
     public MovableName(Path folder) throws IOException {
         hosts = folder.resolve("hosts");
         moveBack();
-        // Commands that ran in this JVM switch to the JDK resolver, which ignores these options.
+        // A CLI command run in this JVM may have selected the JDK resolver, which ignores these options.
         System.clearProperty("vertx.disableDnsResolver");
         vertx = Vertx.vertx(new VertxOptions()
                 .setAddressResolverOptions(new AddressResolverOptions()
@@ -47,7 +47,7 @@ public final class MovableName implements AutoCloseable {
         return vertx;
     }
 
-    /** Makes a port of the second address lead to the test server with {@code serverPort}. */
+    /** Forwards connections to {@code port} on the second address to the test server on {@code serverPort}. */
     public void forward(int port, int serverPort) {
         NetClient client = vertx.createNetClient();
         answer(vertx.createNetServer()

@@ -106,7 +106,7 @@ public final class ObservedFleet {
         return report().problems().stream().map(VirtualMonitor::label).toList();
     }
 
-    /** Why a problem that is no longer listed has ended. */
+    /** The reason why a problem that is no longer listed has ended. */
     public Resolution resolution(Problem ended) {
         return report().resolutions().apply(ended);
     }
@@ -141,7 +141,7 @@ public final class ObservedFleet {
         return Eventually.answer(fleet.operations().status(job));
     }
 
-    /** Does what {@code release --force} does. */
+    /** Revokes the job's lock, like {@code release --force}. */
     public void revoke(String job) {
         Eventually.answer(revoker().revoke(status(job).holder().orElseThrow(), /* now= */ false, "ops"));
     }
@@ -171,7 +171,7 @@ public final class ObservedFleet {
         return new Exec.Order(target, wait, wait, RunInfo.exec("shell", kind), /* resumes= */ false);
     }
 
-    /** An {@code exec --slot} that is called now. Pass it to {@link #attempt} for each of its tries. */
+    /** Creates an {@code exec --slot} call made at the current time. Pass it to {@link #attempt} for each attempt. */
     public SlotCall slotCall() {
         String id = new TriggerSlot(Duration.ofMinutes(1)).id(fleet.wallClock().instant());
         return new SlotCall(id, fleet.time().now(), "");

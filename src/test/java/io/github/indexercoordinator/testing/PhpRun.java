@@ -36,7 +36,8 @@ public final class PhpRun {
     }
 
     /**
-     * Starts a run that recovers when a pass dies. Other instances stop at that point, as if their node had died too.
+     * Starts a run that recovers when a pass dies. A run created by a constructor stops instead, as if its node had
+     * died too.
      */
     public static PhpRun survivingDeaths(List<String> command, Path root) {
         return new PhpRun(command, root, Integer.MAX_VALUE, /* survivesDeaths= */ true);

@@ -10,7 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** The stand-in shop with the fake PHP application of {@code src/test/php/application}, on a Unix socket. */
+/**
+ * A {@link StandInShop} with the fake PHP application in {@code src/test/php/application}, which connects to the
+ * database through a Unix socket.
+ */
 public record PhpShop(StandInShop database, Path root) {
     private static final Path APPLICATION = Path.of("src/test/php/application").toAbsolutePath();
 
@@ -19,7 +22,7 @@ public record PhpShop(StandInShop database, Path root) {
         return open(MariadbProcess.shared(), name, root);
     }
 
-    /** Skips the test if PHP or its MySQL driver is missing. */
+    /** Opens a shop on the given server. Skips the test if PHP or its MySQL driver is missing. */
     public static PhpShop open(MariadbProcess server, String name, Path root) throws Exception {
         assumeTrue(
                 new ProcessBuilder("sh", "-c", "php -m | grep -q pdo_mysql")
@@ -77,7 +80,7 @@ public record PhpShop(StandInShop database, Path root) {
         database.execute(statement.formatted(isSalable, product));
     }
 
-    /** Lists "document" and "price", if the product has them on this website. */
+    /** Lists the product's index rows on this website: "document", "price", both or neither. */
     public List<String> indexRows(int website, int product) throws Exception {
         return database.query("""
                 SELECT 'document' FROM m2_document WHERE website_id = %1$d AND entity_id = %2$d
@@ -85,7 +88,10 @@ public record PhpShop(StandInShop database, Path root) {
                 ORDER BY 1""".formatted(website, product));
     }
 
-    /** Adds a page cache to the storefront, and warms it. Product N costs 10 N, and category 3 lists the cheapest. */
+    /**
+     * Adds a page cache to the storefront, and warms it. Product N costs 10 * N, and category 3 lists the three
+     * cheapest products.
+     */
     public void addPages() throws Exception {
         database.execute("""
                 INSERT INTO m2_catalog_category_entity VALUES (2, '1/2'), (3, '1/2/3'), (4, '1/2/4');
@@ -154,7 +160,7 @@ public record PhpShop(StandInShop database, Path root) {
 
     /**
      * Runs the stand-in for {@code indexer:reindex} during each rebuild by a node, as a frequent crontab line would.
-     * Call this without arguments to turn that off.
+     * Call this without arguments to disable it.
      */
     public void reindexDuringEachRebuild(String... arguments) throws IOException {
         set("periodic-reindex", String.join(" ", arguments));

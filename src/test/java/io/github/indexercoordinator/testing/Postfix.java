@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.concurrent.TimeUnit;
 
-/** Debian's Postfix on loopback. It knows only {@link #RECIPIENT}, and relays nothing. */
+/** Debian's Postfix on loopback. It accepts mail only for {@link #RECIPIENT}, and relays nothing. */
 public final class Postfix implements AutoCloseable {
     public static final String RECIPIENT = "ops@example.test";
     private static final Path MASTER = Path.of("/usr/lib/postfix/sbin/master");
@@ -50,8 +50,8 @@ public final class Postfix implements AutoCloseable {
     private final Process master;
 
     /**
-     * Starts Postfix in a folder that other users can enter. Skips the test if Postfix is not installed or the user is
-     * not root.
+     * Starts Postfix in the given folder, which must be accessible to other users. Skips the test if Postfix is not
+     * installed or the user is not root.
      */
     public Postfix(Path folder) throws Exception {
         assumeTrue(Files.exists(MASTER), "postfix is not installed");

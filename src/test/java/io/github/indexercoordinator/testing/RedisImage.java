@@ -13,8 +13,8 @@ public final class RedisImage {
     private RedisImage() {}
 
     /**
-     * Starts the image, or skips the test if the image is unavailable. A machine without a container engine or a
-     * registry must not hang.
+     * Starts a container of the image, or skips the test if the image is not present. Pulling it could hang on a
+     * machine that cannot reach a registry.
      */
     public static GenericContainer<?> start(String tag) throws Exception {
         assumePresent(tag);

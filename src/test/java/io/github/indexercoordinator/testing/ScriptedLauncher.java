@@ -123,7 +123,7 @@ public final class ScriptedLauncher implements CommandLauncher {
                     Set.of(new TcpConnection(new InetSocketAddress(host, 50_000), new InetSocketAddress(host, port))));
         }
 
-        /** Sets the result of all further scans for its connections. */
+        /** Sets the result of all further calls of {@link #connections}. */
         public void scansAs(Future<Set<TcpConnection>> result) {
             connections = result;
         }

@@ -29,7 +29,10 @@ public final class SilenceableStore implements LockStore {
     /** Replies to writes are delayed until this future completes. */
     public volatile Future<?> writeReplies = Future.succeededFuture();
 
-    /** Called before each write reaches the store, to change the store between a node's read and its write. */
+    /**
+     * Called before each write reaches the store, so that a test can change the store between a node's read and its
+     * write.
+     */
     public volatile Consumer<Write> beforeWrite = write -> {};
     /** The owner tokens whose session locks were released, in order. */
     public final List<String> releasedSessionLocks = new CopyOnWriteArrayList<>();
@@ -60,7 +63,11 @@ public final class SilenceableStore implements LockStore {
         return age;
     }
 
-    /** @param clock µs since 1970 */
+    /**
+     * Creates an empty store.
+     *
+     * @param clock the store's time, in µs since 1970
+     */
     public SilenceableStore(String name, LongSupplier clock) {
         this.name = name;
         this.clock = clock;
@@ -91,7 +98,7 @@ public final class SilenceableStore implements LockStore {
         write(lock, ledger.encode(), token, left);
     }
 
-    /** Stores a lock, and this ledger for its job. */
+    /** Stores a lock together with the given ledger for its job. */
     public void running(String lock, String token, JsonObject ledger, Duration left) {
         write(lock, ledger.encode(), token, left);
     }

@@ -13,7 +13,8 @@ import org.junit.platform.launcher.TestIdentifier;
 
 /**
  * Appends each skipped test or class, with its reason, to the file named by {@code SKIPPED_TESTS_LOG}. CI compares that
- * file with the expected skips. Maven's reports omit a class whose {@code @BeforeAll} assumption fails.
+ * file with the expected skips. Maven's reports cannot be used, because they omit a class whose {@code @BeforeAll}
+ * assumption fails.
  */
 public final class SkippedTestLog implements TestExecutionListener {
     @Override

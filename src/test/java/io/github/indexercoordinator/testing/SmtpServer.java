@@ -103,7 +103,7 @@ public final class SmtpServer implements AutoCloseable {
             case "AUTH" -> command.startsWith("AUTH PLAIN") ? "235 accepted" : "535 invalid token";
             case "MAIL" ->
                 mode == Mode.STARTTLS_ONLY && !encrypted ? "530 5.7.0 Must issue a STARTTLS command first" : "250 ok";
-            // Like Postfix, which delays this rejection until the first recipient.
+            // Postfix also delays the rejection of an unqualified host name until the first recipient.
             case "RCPT" ->
                 transcript().contains("EHLO unqualified")
                         ? "504 5.5.2 Helo command rejected: need fully-qualified hostname"

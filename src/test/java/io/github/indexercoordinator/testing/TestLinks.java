@@ -12,15 +12,15 @@ import java.util.function.Function;
 
 /**
  * Closes the store connections that a test opens without a node. {@code Vertx.close()} deliberately leaves them open,
- * so that a node can release its locks first. Netty logs an error for each one that outlives the event loops.
+ * so that a node can release its locks first. Netty logs an error for each connection that outlives the event loops.
  */
 public final class TestLinks {
-    /** Vert.x holds its close hooks only weakly. */
+    /** Keeps the close hooks reachable, because Vert.x holds only weak references to them. */
     private static final Set<Closeable> HOOKS = ConcurrentHashMap.newKeySet();
 
     private TestLinks() {}
 
-    /** Returns {@code link}, which is now closed before {@code vertx} stops its event loops. */
+    /** Arranges for {@code link} to be closed before {@code vertx} stops its event loops, and returns {@code link}. */
     @CanIgnoreReturnValue
     public static <T> T closedWith(Vertx vertx, T link, Function<T, Future<Void>> close) {
         Closeable hook = new Closeable() {

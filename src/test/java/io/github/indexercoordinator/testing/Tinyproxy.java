@@ -8,7 +8,8 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Debian's tinyproxy on loopback, with a login. It is the only process for which {@link #HOST} resolves, to loopback.
+ * Debian's tinyproxy on loopback, which requires a login. {@link #HOST} resolves to loopback inside the proxy's
+ * process, and does not resolve in any other process.
  */
 public final class Tinyproxy implements AutoCloseable {
     public static final String HOST = "hooks.example.test";

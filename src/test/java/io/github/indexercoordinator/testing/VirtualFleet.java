@@ -99,12 +99,15 @@ public final class VirtualFleet {
         launcher.onStart(commands::add);
     }
 
-    /** Gives the nodes that start from now on this database server. */
+    /** Sets the database server of the nodes that are started after this call. */
     public void useDatabase(DatabaseSessions server) {
         database = Optional.of(server);
     }
 
-    /** Sets what a node with the given name finds when it reads the members before a handoff. */
+    /**
+     * Sets the check that a node makes before a handoff: whether a node that started later may run the job. The
+     * function receives the name of the checking node.
+     */
     public void youngerNodeMayRun(Function<String, Future<Boolean>> read) {
         youngerNodeMayRun = read;
     }
@@ -129,7 +132,7 @@ public final class VirtualFleet {
         return Files.writeString(folder.resolve("c.yaml"), "defaults: { command: [work] }\n" + yaml);
     }
 
-    /** The configuration of the last {@link #start}, as a process with this node name loads it. */
+    /** The configuration of the last {@link #start} or {@link #reload}, as loaded by the node with this name. */
     public Configuration configuration(String name) throws Exception {
         return load(folder.resolve("c.yaml"), name);
     }
@@ -188,17 +191,17 @@ public final class VirtualFleet {
                 .toList();
     }
 
-    /** Lets the command at this index of {@link #runs()} exit. */
+    /** Makes the command at this index of {@link #runs()} exit with the given code. */
     public void exit(int run, int code) {
         commands.get(run).exit(code);
     }
 
-    /** Calls this for each command that starts from now on. */
+    /** Runs an action for each command that starts from now on. Those commands no longer appear in {@link #runs()}. */
     public void onStart(Consumer<ScriptedLauncher.Command> work) {
         launcher.onStart(work);
     }
 
-    /** Passes the events of the node with this name to the listener, which replaces an earlier one. */
+    /** Passes the node's events, except heartbeats, to the listener. Replaces any earlier listener for that node. */
     void onEvent(String node, Consumer<CoordinatorEvent> listener) {
         listeners.put(node, listener);
     }
@@ -208,7 +211,10 @@ public final class VirtualFleet {
         return commands.get(run);
     }
 
-    /** Records a successful socket lock of this program on the job, or an {@code exec} if the program is empty. */
+    /**
+     * Records in the job's ledger that the program took the lock through the local socket and succeeded. An empty
+     * program name records an {@code exec} instead.
+     */
     public void lockBriefly(String job, String program) {
         LockStatus status = operations().status(job).result();
         LockObservation free = observation(false, false, status.clockMicros(), time.now());

@@ -38,7 +38,12 @@ public final class VirtualMonitor {
     private boolean stopped;
     private String lastMail = "";
 
-    /** @param target receives {@code opened KIND SUBJECT}, also for a reminder, or {@code RESOLUTION KIND SUBJECT} */
+    /**
+     * Starts polling immediately.
+     *
+     * @param target receives each notification as {@code opened KIND SUBJECT} or {@code RESOLUTION KIND SUBJECT}. A
+     *     reminder is passed as {@code opened}.
+     */
     public VirtualMonitor(
             VirtualFleet fleet,
             LiveConfiguration live,
@@ -63,7 +68,7 @@ public final class VirtualMonitor {
         pollRegularly();
     }
 
-    /** The monitoring rounds of a node that has no Redis connection of its own. */
+    /** Creates the poller that runs the monitoring rounds of a node without a Redis connection. */
     public static PollerBridge poller(
             LiveConfiguration live,
             LockOperations locks,

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 
-/** A clock and timers that advance only when the test says so. */
+/** A clock and timers that advance only when the test advances them. */
 public final class VirtualTime implements BootClock, Timers {
     private final PriorityQueue<Armed> armed =
             new PriorityQueue<>(Comparator.comparing((Armed timer) -> timer.at).thenComparing(timer -> timer.number));
