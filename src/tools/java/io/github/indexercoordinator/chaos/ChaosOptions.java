@@ -15,7 +15,7 @@ record ChaosOptions(Duration time, int nodes, Stores stores, long seed) {
     enum Stores {
         /** Redis and MySQL, either of which is sufficient. Two runs may overlap in the documented cases. */
         EITHER,
-        /** As {@link #EITHER}, but the two stores fail in turns, so that there is no split. */
+        /** Like {@link #EITHER}, but the two stores never fail at the same time, so that there is no split. */
         FALLBACK,
         /** Redis and MySQL, with MySQL required. */
         REQUIRED,
@@ -35,9 +35,9 @@ record ChaosOptions(Duration time, int nodes, Stores stores, long seed) {
         }
 
         /**
-         * The lock TTL. With a fallback, a finished run's lock must be able to outlast the restart of a store. With a
-         * fallback or with MySQL only, a lock must also outlast the restart of its node, which can then take it over
-         * early.
+         * The lock TTL. It is longer for {@link #FALLBACK}, so that the lock of a finished run can outlast a store's
+         * restart. For {@link #FALLBACK} and {@link #MYSQL}, a lock must also outlast its node's restart, so that the
+         * node can take the run over early.
          */
         Duration ttl() {
             return Duration.ofSeconds(this == FALLBACK || this == MYSQL ? 8 : 4);

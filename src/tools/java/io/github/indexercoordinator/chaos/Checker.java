@@ -14,10 +14,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds violated guarantees in what the commands recorded. The nodes' logs only excuse work that a node has visibly
- * refused or given up.
+ * Checks the runs that the commands recorded against the guarantees. The nodes' logs are used only to excuse triggers
+ * and runs that a node refused, skipped or gave up.
  *
- * @param runs of all jobs, in order of their starts
+ * @param runs the runs of all jobs, in order of their start times
  */
 record Checker(List<RecordedRun> runs, List<String> log) {
     private static final long MINUTE = 60_000_000;
@@ -29,7 +29,7 @@ record Checker(List<RecordedRun> runs, List<String> log) {
         return Pattern.compile("msg=skipped .*triggerId=(\\S+) .*reason=(" + reasons + ")\\b");
     }
 
-    /** Violations that no later run can repair. */
+    /** The violations that a later run cannot fix, such as overlaps. */
     List<String> unsafeRuns() {
         return unsafeRuns((first, second) -> false);
     }
@@ -120,7 +120,7 @@ record Checker(List<RecordedRun> runs, List<String> log) {
                 : Optional.of("no dependent run after: " + run);
     }
 
-    /** Minutes between two times in which the scheduled job neither ran nor was caught up. */
+    /** The minutes in the given period in which the scheduled job did not run, either on time or as a catch-up. */
     List<String> lostSlots(long from, long until) {
         List<String> found = new ArrayList<>();
         for (long minute = from / MINUTE + 1; minute <= until / MINUTE; minute++) {

@@ -15,20 +15,23 @@ import java.util.stream.Stream;
 /**
  * Finds runs that were killed or repeated although no fault made that necessary.
  *
- * @param runs of all jobs, in order of their starts
- * @param log the lines of all nodes
+ * @param runs the runs of all jobs, in order of their start times
+ * @param log the log lines of all nodes
  */
 record DisruptionChecker(List<RecordedRun> runs, List<String> log, FaultLog faults) {
     private static final Set<String> TIMEOUTS = Set.of("expired", "stores-silent");
 
-    /** A command that records nothing for this many microseconds shows that the host was overloaded. */
+    /** A gap of this many microseconds in a command's record indicates that the host was overloaded. */
     private static final long OVERLOAD = 500_000;
 
     /** Why a run was killed or repeated. */
     enum Verdict {
-        /** Nothing explains it. */
+        /** No fault explains the kill or repeat. */
         VIOLATION,
-        /** The node could not use enough stores, or there was a second holder. */
+        /**
+         * The node could not renew its lease or store the result, the host was overloaded, or there was a second
+         * holder.
+         */
         UNAVOIDABLE,
         /** A split or a data loss. */
         DOCUMENTED_EXCEPTION
@@ -48,7 +51,7 @@ record DisruptionChecker(List<RecordedRun> runs, List<String> log, FaultLog faul
             return Instant.EPOCH.until(Instant.parse(field("ts")), ChronoUnit.MICROS);
         }
 
-        /** The fencing token is the stores' time at the grant. */
+        /** The time of the grant, which the fencing token records. */
         long grantedAt() {
             return Long.parseLong(field("fence"));
         }

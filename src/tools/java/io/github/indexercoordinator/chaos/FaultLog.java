@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 /**
  * The faults that were injected, and what they can explain. Times are microseconds of the host's wall clock.
  *
- * @param stores the setup that they were injected into
+ * @param stores the lock stores of the fleet
  */
 record FaultLog(Stores stores, List<Fault> faults) {
     /** How long a node may need to reconnect after a fault. */
@@ -24,7 +24,7 @@ record FaultLog(Stores stores, List<Fault> faults) {
         }
     }
 
-    /** The store of a target; empty for a node. */
+    /** The store that a fault's target refers to; empty if the target is a node. */
     static String storeOf(String target) {
         return target.replaceFirst("^web\\d+-?", "");
     }
@@ -52,8 +52,8 @@ record FaultLog(Stores stores, List<Fault> faults) {
     }
 
     /**
-     * Whether a documented exception applies to this period: a split, or a data loss that no other store makes up for.
-     * Both require faults in two stores, so close together that the stores had no time to converge in between.
+     * Whether a documented exception applies to this period: a split, or a data loss that no other store compensates
+     * for. Both require faults in two stores, so close together that the stores had no time to converge in between.
      */
     boolean hasException(long start, long end) {
         return faults.stream()

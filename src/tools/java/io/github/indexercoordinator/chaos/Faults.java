@@ -166,7 +166,7 @@ final class Faults {
         if (now() >= nextRestart) {
             restartBusyNode();
         }
-        // The restart comes first, so that even a short test has one.
+        // No other fault is injected before the first restart, so that even a short test includes a restart.
         if (counts.isEmpty() || System.nanoTime() < next) {
             return;
         }
@@ -193,7 +193,10 @@ final class Faults {
         }
     }
 
-    /** With a fallback, a store fails only in its turn, which starts once the stores have had time to converge. */
+    /**
+     * Whether the store may fail now. With {@link Stores#FALLBACK} the stores take turns, and a turn starts once they
+     * have had time to converge.
+     */
     private boolean hasTurn(String store) {
         if (rig.stores() != Stores.FALLBACK || store.isEmpty()) {
             return true;
@@ -329,7 +332,7 @@ final class Faults {
         };
     }
 
-    /** Restarts Redis with its data. The locks of runs that finish during the downtime return with the server. */
+    /** Restarts Redis with its data, which restores the locks of runs that finished during the downtime. */
     private Step restartRedis(String target) throws Exception {
         redis(target).saveAndStop();
         return () -> redis(target).start();

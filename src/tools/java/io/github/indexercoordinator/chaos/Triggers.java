@@ -44,11 +44,11 @@ final class Triggers {
         String node = rig.names().get(random.nextInt(rig.names().size()));
         Job job = Job.TRIGGERED.get(random.nextInt(Job.TRIGGERED.size()));
         if (job == Job.IMPORT && rig.checker().missingFollowUp().isPresent()) {
-            return; // A new run would hide a lost retry or follow-up.
+            return; // A new run would hide a lost retry or dependent run.
         }
         sent++;
         long at = System.currentTimeMillis() * 1000;
-        // Like a published trigger, one in three reaches every node, so that they race for it.
+        // One trigger in three goes to every node, like a published trigger, so that the nodes race for it.
         for (String receiver : random.nextInt(3) == 0 ? rig.names() : List.of(node)) {
             send(receiver, job, "t-" + sent, at);
         }
@@ -62,8 +62,8 @@ final class Triggers {
                 .POST(HttpRequest.BodyPublishers.ofString(
                         JsonObject.of("id", id).encode()))
                 .build();
-        // A slow acceptance also promises a run, but waiting for it here would delay the faults. A request without a
-        // response promises nothing.
+        // Sent asynchronously, because waiting for a slow response would delay the faults. A late acceptance still
+        // requires a run, but a request without a response does not.
         var unused = client.sendAsync(request, HttpResponse.BodyHandlers.discarding())
                 .thenAccept(response -> {
                     if (response.statusCode() == HttpURLConnection.HTTP_ACCEPTED) {
