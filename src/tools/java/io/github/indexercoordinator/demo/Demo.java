@@ -22,7 +22,10 @@ public final class Demo {
         this.site = site;
     }
 
-    /** Takes one option of {@code scripts/demo}, or {@code --stay}, which that script passes in a terminal. */
+    /**
+     * Runs the demo. The argument is one option of {@code scripts/demo}, or {@code --stay}, which that script passes
+     * when it runs in a terminal.
+     */
     public static void main(String[] args) throws Exception {
         Narrator narrator = new Narrator(System.out, Boolean.getBoolean("colour"));
         Demo demo = new Demo(narrator, Site.untilExit("indexer-demo", narrator::silence));

@@ -13,8 +13,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The part of the demo in which Redis crashes. The current run continues under its MySQL lock, and MySQL grants the
- * next one.
+ * The part of the demo in which Redis crashes. The current run continues under its MySQL lock, and the next run takes
+ * its lock in MySQL.
  */
 final class FallbackStory {
     private static final JsonArray BOTH = new JsonArray().add("redis").add("mysql");

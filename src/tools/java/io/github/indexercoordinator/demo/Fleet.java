@@ -18,7 +18,7 @@ final class Fleet {
     static final String GROUP = "catalog";
     static final List<String> OF_GROUP = List.of("cataloginventory_stock", "catalogsearch_fulltext");
     static final long TTL_MILLIS = 4000;
-    /** All nodes include this file. */
+    /** The file with the jobs, which every node's configuration includes. */
     static final String JOBS_FILE = "jobs.yaml";
 
     private final Site site;
@@ -34,7 +34,7 @@ final class Fleet {
         copyWork();
         Files.writeString(site.folder().resolve(JOBS_FILE), jobs());
         site.startNodes(settings(), "web1", "web2", "web3");
-        // A node is ready as soon as it has MySQL, but would miss a published trigger until it has subscribed.
+        // A node is ready as soon as it reaches MySQL, but misses published triggers until it has subscribed.
         eventually(
                 "all nodes have subscribed",
                 () -> site.redis()

@@ -109,7 +109,7 @@ final class MagentoStory {
         for (StandInMagento server : servers.values()) {
             server.setBuildSeconds(2);
         }
-        // Use an id. So soon after the last round, a trigger without one would count as a duplicate.
+        // The trigger needs an id. Without one, it would count as a duplicate so soon after the last round.
         trigger("nightly");
         JsonObject won = events.next("lock-won");
         eventually("the build is under way", () -> shop.state(PRICE).equals("working"));

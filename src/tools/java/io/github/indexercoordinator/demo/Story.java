@@ -38,7 +38,7 @@ final class Story {
         this.redis = redis;
     }
 
-    /** The short demo, which ends with three running nodes. */
+    /** Runs the short demo, which leaves three nodes running. */
     void showTakeover() throws Exception {
         JsonObject won = race();
         narrator.act(KILL_SCENE);
@@ -156,8 +156,8 @@ final class Story {
         node.process().destroy();
         narrator.say("kill -TERM " + node.process().pid() + " (" + node.name() + ")");
         check("interrupted".equals(events.next("released").getString("outcome")), "the run is reported as interrupted");
-        // The guard may still be exiting after its last report. It also carries the run id, so search for the variable,
-        // which only the command's processes have.
+        // The guard may still be exiting after its last report, and a search for the run id alone would find it. Only
+        // the command's processes have this environment variable.
         check(
                 ProcessFinder.of("INDEXER_RUN_ID=" + runId(running)).isEmpty(),
                 "all processes of the run exit before the lock is released");

@@ -4,7 +4,7 @@ import io.github.indexercoordinator.testing.EventFeed;
 import io.github.indexercoordinator.testing.Site;
 import io.vertx.core.json.JsonObject;
 
-/** The part of the demo in which a trigger meets a running job, a busy group or a pause. */
+/** The part of the demo in which a trigger arrives while its job is running, its group is busy or the job is paused. */
 final class TurnsStory {
     private final Site site;
     private final Narrator narrator;
@@ -68,7 +68,7 @@ final class TurnsStory {
         redis.show("PUBLISH", "indexer:trigger", indexer);
     }
 
-    /** Without an id, a node cannot tell a second message from a late delivery of the first. */
+    /** Without an id, a node cannot distinguish a second trigger from a late delivery of the first. */
     private void triggerWithId(String id) throws Exception {
         redis.show(
                 "PUBLISH",
