@@ -128,7 +128,7 @@ public final class BrowserPage {
         Eventually.eventually(expression, LIMIT, () -> Boolean.TRUE.equals(value(expression)));
     }
 
-    /** Waits until an element shows a text. */
+    /** Waits until an element that matches the selector contains the text. */
     public void awaitText(String selector, String text) throws Exception {
         try {
             await("[...document.querySelectorAll(%s)].some((node) => node.textContent.includes(%s))"

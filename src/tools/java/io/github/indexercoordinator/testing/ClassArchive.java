@@ -14,8 +14,9 @@ import java.util.List;
  */
 public final class ClassArchive {
     /**
-     * The archive applies only to a JVM whose class path starts with this jar. Do not use it with a link to the jar:
-     * the program would look for its configuration beside this path.
+     * The built jar. The archive applies only to a JVM whose class path starts with this path. Do not use the archive
+     * with a link to the jar, because the program would look for its configuration beside this path instead of the
+     * link.
      */
     public static final Path JAR = Path.of("target", "indexer-coordinator.jar").toAbsolutePath();
 
@@ -26,7 +27,10 @@ public final class ClassArchive {
 
     private ClassArchive() {}
 
-    /** False in the quick tests, and outside the build, where the jar may be older than the classes. */
+    /**
+     * Whether the archive is used. False in the quick tests, and outside the build, where the jar may be older than the
+     * classes.
+     */
     static boolean isUsed() {
         return !FILE.isEmpty() && !Boolean.getBoolean("class.archive.skip");
     }
@@ -47,10 +51,11 @@ public final class ClassArchive {
     }
 
     /**
-     * Copies the jar into a directory, with an archive beside it as in the packages. The archive names the jar by a
-     * relative path, so that it fits every such copy.
+     * Copies the jar into a directory, with an archive beside it as in the packages. The archive refers to the jar by a
+     * relative path, so that copies at the same relative path can share it.
      *
-     * @param workingDirectory where the launcher will be called; elsewhere the JVM ignores the archive
+     * @param workingDirectory the directory from which the launcher will be called; elsewhere the JVM ignores the
+     *     archive
      */
     public static void installJar(Path directory, Path workingDirectory) throws IOException {
         Path jar = Files.copy(JAR, directory.resolve(JAR.getFileName()), StandardCopyOption.COPY_ATTRIBUTES);
@@ -99,7 +104,10 @@ public final class ClassArchive {
         }
     }
 
-    /** Runs a job on a node, and archives the classes of the node and the command in the file {@code arguments[0]}. */
+    /**
+     * Runs a job on a node with the {@code trigger} command, and writes an archive of the classes that both processes
+     * loaded to the file {@code arguments[0]}.
+     */
     public static void main(String[] arguments) throws Exception {
         CachedDirectory.deleteTree(PARTS);
         Files.createDirectories(PARTS);

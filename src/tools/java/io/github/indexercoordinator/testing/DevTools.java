@@ -19,7 +19,10 @@ final class DevTools {
     // A screenshot arrives as a single message.
     private static final int MAX_MESSAGE_BYTES = 64 * 1024 * 1024;
 
-    /** Vert.x closes a client, and its connections, once it has been garbage collected. */
+    /**
+     * Keeps the client reachable, because Vert.x closes a client and its connections once it has been garbage
+     * collected.
+     */
     @SuppressWarnings("UnusedVariable")
     private final WebSocketClient client;
 

@@ -33,7 +33,7 @@ public final class EventFeed implements AutoCloseable {
         this(connection, "", listener);
     }
 
-    /** Listens to a fleet that has a {@code namespace}. */
+    /** Subscribes to the events of a fleet that has a {@code namespace}. */
     public EventFeed(RespConnection connection, String namespace, Consumer<JsonObject> listener) throws IOException {
         String channels = namespace + CHANNELS;
         this.connection = connection;
@@ -51,7 +51,7 @@ public final class EventFeed implements AutoCloseable {
         try {
             while (connection.read() instanceof List<?> message) {
                 JsonObject event = new JsonObject(String.valueOf(message.get(3)));
-                if (event.containsKey("event")) { // other messages are requests for a run's output
+                if (event.containsKey("event")) { // Other messages are requests for a run's output.
                     received.add(event);
                 }
             }
@@ -63,7 +63,7 @@ public final class EventFeed implements AutoCloseable {
 
     /**
      * Waits for the next event of one of these kinds, from any node. Each event is returned only once. Events of other
-     * kinds are kept for later calls, and every event read is passed to the constructor's callback.
+     * kinds are kept for later calls. Every event that is read is also passed to the listener.
      */
     @CanIgnoreReturnValue
     public JsonObject next(String... kinds) throws InterruptedException {

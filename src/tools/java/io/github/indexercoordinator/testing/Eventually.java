@@ -13,7 +13,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /** Waits for conditions by polling, with a time limit. */
 public final class Eventually {
-    /** Allows for several JVMs that start at once on a busy machine. */
+    /** Long enough for several JVMs to start at once on a busy machine. */
     static final Duration START_LIMIT = Duration.ofMinutes(3);
 
     private static final Duration LIMIT = Duration.ofMinutes(1);
@@ -73,7 +73,7 @@ public final class Eventually {
             if (waited > limit.toNanos()) {
                 throw new AssertionError("not within " + limit.toSeconds() + " s: " + what);
             }
-            // Polling slows down during a long wait, so that it leaves the CPU to the tests that run beside it.
+            // Poll less often during a long wait, to leave the CPU to tests that run in parallel.
             LockSupport.parkNanos(Math.max(interval.toNanos(), Math.min(waited / 20, SLOW_INTERVAL.toNanos())));
         }
     }

@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
- * A TCP proxy on loopback that injects network faults between clients and a server. A fault affects only the
- * connections that exist when it is injected, so that a client can recover by reconnecting.
+ * A TCP proxy on loopback that injects network faults between clients and a server. Drops, holds and latency affect
+ * only the connections that exist when they are injected, so that a client can recover by reconnecting.
  */
 public final class FaultProxy implements AutoCloseable {
     private final ServerSocket listener;
@@ -71,7 +71,7 @@ public final class FaultProxy implements AutoCloseable {
         serverPort = port;
     }
 
-    /** Resets the connections. */
+    /** Resets all open connections. */
     public void reset() {
         each(ProxiedConnection::reset);
     }

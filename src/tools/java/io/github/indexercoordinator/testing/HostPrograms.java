@@ -2,7 +2,7 @@ package io.github.indexercoordinator.testing;
 
 import java.io.IOException;
 
-/** Finds out what this host can run. */
+/** Checks which programs this host can run. */
 public final class HostPrograms {
     private HostPrograms() {}
 

@@ -14,7 +14,7 @@ import java.util.Optional;
 public final class LockInputs {
     private LockInputs() {}
 
-    /** A read that every store has answered, with the same clock. */
+    /** An observation in which all stores responded and reported the same clock. */
     public static LockObservation observation(boolean jobTaken, boolean groupTaken, long clockMicros, Duration readAt) {
         return new LockObservation(
                 jobTaken, /* unrecordedHolder= */ false, groupTaken, clockMicros, clockMicros, readAt, List.of());

@@ -34,17 +34,23 @@ public final class MariadbProcess extends ServerProcess {
         this(MariadbProgram.found(), options);
     }
 
-    /** MariaDB 10.2. */
+    /** Creates a MariaDB 10.2 server without starting it. */
     public static MariadbProcess old() {
         return new MariadbProcess(MariadbProgram.old());
     }
 
-    /** MySQL 8.0 from {@code MYSQL_80_HOME}. Skips the test if that is not set. */
+    /**
+     * Creates a MySQL 8.0 server from {@code MYSQL_80_HOME} without starting it. Skips the test if the variable is not
+     * set.
+     */
     public static MariadbProcess mysql80(String... options) {
         return mysql("MYSQL_80_HOME", options);
     }
 
-    /** MySQL 8.4 from {@code MYSQL_84_HOME}. Skips the test if that is not set. */
+    /**
+     * Creates a MySQL 8.4 server from {@code MYSQL_84_HOME} without starting it. Skips the test if the variable is not
+     * set.
+     */
     public static MariadbProcess mysql84(String... options) {
         return mysql("MYSQL_84_HOME", options);
     }
@@ -109,7 +115,7 @@ public final class MariadbProcess extends ServerProcess {
                 "--socket=" + socket(),
                 "--pid-file=" + folder.resolve("pid"),
                 "--init-file=" + folder.resolve("init.sql"),
-                // Each start deletes the temporary files in this directory, including those of other servers.
+                // A starting server deletes the temporary files in its tmpdir, so servers must not share one.
                 "--tmpdir=" + folder,
                 "--skip-name-resolve",
                 "--innodb-buffer-pool-size=32M"));
@@ -129,7 +135,10 @@ public final class MariadbProcess extends ServerProcess {
         return this;
     }
 
-    /** Creates an empty data directory for Galera's rsync daemon, which runs as nobody when root starts it. */
+    /**
+     * Creates an empty data directory for Galera's rsync daemon, which runs as the user {@code nobody} when root starts
+     * it.
+     */
     void prepareForStateTransfer() throws IOException {
         Path data = Files.createDirectory(folder.resolve("data"));
         if (System.getProperty("user.name").equals("root")) {
@@ -148,7 +157,7 @@ public final class MariadbProcess extends ServerProcess {
         return log.contains("ready for connections");
     }
 
-    /** Its Unix socket. */
+    /** The path of the server's Unix socket. */
     public Path socket() {
         return folder.resolve("s.sock");
     }

@@ -18,7 +18,11 @@ public final class MysqlProbe implements AutoCloseable {
     private final Pool pool;
     private final SqlConnection session;
 
-    /** @param uri the URI of a database, which is created if it does not exist */
+    /**
+     * Opens the session.
+     *
+     * @param uri the URI of a database, which is created if it does not exist
+     */
     public MysqlProbe(Vertx vertx, String uri) throws Exception {
         MySQLConnectOptions options = MySQLConnectOptions.fromUri(uri);
         String database = options.getDatabase();
@@ -89,7 +93,7 @@ public final class MysqlProbe implements AutoCloseable {
         }
     }
 
-    /** Whether some session runs, or waits to run, a statement with this text. */
+    /** Whether any session is running, or waiting to run, a statement that contains this text. */
     public boolean runs(String text) throws Exception {
         for (Row process : queryRows("SHOW FULL PROCESSLIST")) {
             String statement = process.getString("Info");

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class NodeProcess {
     public static final String TOKEN = "not-a-secret";
-    /** The limit that {@code scripts/indexer-coordinator} gives a node. Tests use half of it. */
+    /** The heap limit that {@code scripts/indexer-coordinator} gives a node. By default, tests use half of it. */
     public static final String LAUNCHER_MAX_HEAP = "-Xmx256m";
 
     private final String name;

@@ -30,7 +30,11 @@ final class Pump {
         this.lastSpeaker = lastSpeaker;
     }
 
-    /** @param lastSpeaker the socket that sent data last, shared by both directions of the connection */
+    /**
+     * Starts copying data on a new thread.
+     *
+     * @param lastSpeaker the socket that sent data last, shared by both directions of the connection
+     */
     static Pump start(Socket from, Socket to, AtomicReference<Socket> lastSpeaker) {
         Pump pump = new Pump(from, to, lastSpeaker);
         Thread thread = new Thread(pump::run, "fault-proxy-pump");

@@ -24,7 +24,11 @@ public final class RedisCluster implements AutoCloseable {
         this(Duration.ofSeconds(1));
     }
 
-    /** @param nodeTimeout the time after which an unreachable primary is replaced by its replica */
+    /**
+     * Creates a cluster without starting it.
+     *
+     * @param nodeTimeout the time after which an unreachable primary is replaced by its replica
+     */
     public RedisCluster(Duration nodeTimeout) throws IOException {
         for (int i = 0; i < 2 * PRIMARIES; i++) {
             servers.add(new RedisProcess(
@@ -37,11 +41,11 @@ public final class RedisCluster implements AutoCloseable {
         }
     }
 
-    /** Starts everything, and returns once every server knows the whole cluster. */
+    /** Starts the servers and forms the cluster. Returns once every server knows the whole cluster. */
     public void start() throws Exception {
         for (RedisProcess server : servers) {
             server.start();
-            // As redis-cli does. Equal epochs would have to be resolved by gossip, one pair at a time.
+            // Assign distinct epochs, as redis-cli does. Gossip would resolve equal epochs only one pair at a time.
             server.command("CLUSTER", "SET-CONFIG-EPOCH", "" + (servers.indexOf(server) + 1));
         }
         for (int i = 0; i < PRIMARIES; i++) {
@@ -124,7 +128,7 @@ public final class RedisCluster implements AutoCloseable {
         }
     }
 
-    /** The replica of a primary. */
+    /** The initial replica of one of the initial primaries. */
     public RedisProcess replica(RedisProcess primary) {
         return servers.get(servers.indexOf(primary) + PRIMARIES);
     }

@@ -75,7 +75,7 @@ public final class RedisGroup implements AutoCloseable {
         }
     }
 
-    /** Starts everything, and returns once the sentinels know each other and the replica. */
+    /** Starts the servers and the sentinels, and returns once the sentinels know each other and the replica. */
     public void start() throws Exception {
         for (RedisProcess server : servers) {
             server.start();
@@ -134,7 +134,7 @@ public final class RedisGroup implements AutoCloseable {
         return servers.get(1);
     }
 
-    /** Whether the former replica is now a primary. */
+    /** Whether the initial replica is now a primary. */
     public boolean isReplicaPromoted() {
         return countLines(second(), "role:master", "INFO", "replication") > 0;
     }

@@ -3,12 +3,12 @@ package io.github.indexercoordinator.testing;
 import java.io.IOException;
 import java.util.List;
 
-/** Sends signals as an operator does. */
+/** Sends signals to processes with {@code kill}. */
 public final class Signal {
     /**
-     * The command prefix that resets ignored signals for a program that must receive them. A build ignores HUP under
-     * nohup and INT in the background of a script. Its children inherit that, and a JVM cannot handle a signal that is
-     * ignored.
+     * The command prefix that resets ignored signals, for a program that must receive them. A build ignores HUP under
+     * {@code nohup}, and INT as a background job of a script. Its child processes inherit this, and a JVM cannot handle
+     * an ignored signal.
      */
     public static final List<String> RESET_ALL = findResetCommand();
 
@@ -41,7 +41,7 @@ public final class Signal {
             throw new AssertionError("no process for signal " + name);
         }
         try {
-            // Bash has its own kill. The program of that name is part of procps, which slim containers lack.
+            // Use Bash's built-in kill. The kill program is part of procps, which slim containers lack.
             int code = new ProcessBuilder(
                             "bash", "-c", "kill -s \"$1\" -- \"$2\"", "kill", name, Long.toString(process))
                     .inheritIO()

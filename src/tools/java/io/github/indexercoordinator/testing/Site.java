@@ -112,7 +112,7 @@ public final class Site implements AutoCloseable {
         }
     }
 
-    /** The nodes started so far. */
+    /** The nodes that have been started and not yet removed by {@link #end(NodeProcess)} or {@link #stopNodes()}. */
     public synchronized List<NodeProcess> nodes() {
         return List.copyOf(nodes);
     }

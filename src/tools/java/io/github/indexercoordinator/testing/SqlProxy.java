@@ -56,17 +56,23 @@ public final class SqlProxy implements AutoCloseable {
         return responseBytes.get();
     }
 
-    /** Runs an action before each prepared statement reaches the server. It receives the raw values. */
+    /**
+     * Runs an action before each prepared statement is executed. The action receives the raw packet, which contains the
+     * parameter values.
+     */
     public void beforeExecute(Consumer<String> action) {
         beforeExecute = action;
     }
 
-    /** Changes each statement that is not prepared. Its length must stay the same. */
+    /** Rewrites each statement that is not prepared. The rewritten statement must have the same length. */
     public void rewriteQueries(UnaryOperator<String> change) {
         rewrite = change;
     }
 
-    /** A task ends with an exception when its socket is closed. */
+    /**
+     * Runs a task on another thread. Its result is ignored, because every task ends with an exception when its socket
+     * is closed.
+     */
     private void inBackground(Callable<?> task) {
         var unused = threads.submit(task);
     }

@@ -114,7 +114,7 @@ public final class StandInShop {
                 .get(0));
     }
 
-    /** An indexer's state: {@code valid}, {@code invalid}, {@code working}. */
+    /** An indexer's state: {@code valid}, {@code invalid} or {@code working}. */
     public String state(String indexer) throws Exception {
         return query("SELECT status FROM @PREFIX@indexer_state WHERE indexer_id = '" + indexer + "'")
                 .get(0);
