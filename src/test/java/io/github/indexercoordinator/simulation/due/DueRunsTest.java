@@ -78,7 +78,7 @@ final class DueRunsTest {
     }
 
     @Test
-    void theFallbackKeepsEveryGuarantee() {
+    void redisWithMysqlFallbackKeepsEveryGuarantee() {
         Findings found = Simulate.found(Topology.REDIS_AND_MYSQL.fleet(), 1, HISTORIES / 2);
 
         assertFaultless(found, WITH_SEVERAL_STORES);
