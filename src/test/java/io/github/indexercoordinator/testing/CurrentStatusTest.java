@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 final class CurrentStatusTest {
     @Test
-    void skipsThePreviousReportAndTheEvaluationInProgress() throws Exception {
+    void readSkipsPreviousReportAndEvaluationInProgress() throws Exception {
         Iterator<String> responses = Stream.of("previous", "previous", "in progress", "in progress", "current")
                 .map(at -> JsonObject.of("at", at).encode())
                 .iterator();
