@@ -132,7 +132,7 @@ final class ClientLock implements Exec.Workload, GuardedProcess {
     @Override
     public void extend(GuardTerm term) {
         until = term.killBy();
-        client.ifPresent(identity -> files.save(new ClientLockFiles.Entry(names, token, until, identity)));
+        client.ifPresent(identity -> files.save(new ClientLockFiles.Entry(names, token, clock.now(), until, identity)));
     }
 
     /** Called when the lease is lost. The client may not know that yet, so it counts as running until its deadline. */

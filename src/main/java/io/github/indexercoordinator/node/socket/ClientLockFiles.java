@@ -29,8 +29,18 @@ record ClientLockFiles(Path directory) {
     /** The current format. A file without a {@code format} field also has this format. */
     private static final int FORMAT = 2;
 
-    /** @param until when the lease expires, by the boot clock */
-    record Entry(List<String> names, String token, Duration until, ClientIdentity client) {}
+    /**
+     * The stored form of one client's locks.
+     *
+     * @param savedAt when the entry was saved, by the boot clock; zero in a file of version 1.1 or older
+     * @param until when the lease expires, by the boot clock
+     */
+    record Entry(List<String> names, String token, Duration savedAt, Duration until, ClientIdentity client) {
+        /** Whether the lease has expired, or the boot clock has gone back because the host has rebooted. */
+        boolean isOver(Duration now) {
+            return until.compareTo(now) < 0 || now.compareTo(savedAt) < 0;
+        }
+    }
 
     /** Updates an entry's file. Keeps unknown fields, and does not touch a file in a newer format. */
     void save(Entry entry) {
@@ -55,6 +65,7 @@ record ClientLockFiles(Path directory) {
         json.put("format", FORMAT)
                 .put("names", new JsonArray(entry.names()))
                 .put("token", entry.token())
+                .put("savedAt", entry.savedAt().toMillis())
                 .put("until", entry.until().toMillis())
                 .put("pid", entry.client().pid())
                 .put("connection", entry.client().connection())
@@ -116,7 +127,8 @@ record ClientLockFiles(Path directory) {
                 lifeline);
         List<String> names =
                 json.getJsonArray("names").stream().map(String::valueOf).toList();
-        return new Entry(names, token, Duration.ofMillis(json.getLong("until")), client);
+        Duration savedAt = Duration.ofMillis(json.getLong("savedAt", 0L));
+        return new Entry(names, token, savedAt, Duration.ofMillis(json.getLong("until")), client);
     }
 
     private static JsonObject contentOrEmpty(Path file) {

@@ -60,7 +60,7 @@ final class OrphanedLocks {
     void resumeAll(ClientLockFiles files, SocketLocks locks) throws IOException {
         for (ClientLockFiles.Entry entry : files.load()) {
             boolean dead = entry.client().visible() && entry.client().process().isEmpty();
-            if (dead || entry.until().compareTo(clock.now()) < 0) {
+            if (dead || entry.isOver(clock.now())) {
                 files.delete(entry.token());
             } else {
                 resume(entry, locks);

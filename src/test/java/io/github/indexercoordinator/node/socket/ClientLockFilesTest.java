@@ -23,7 +23,11 @@ final class ClientLockFilesTest {
             {"names":["report"],"token":"web1:7:%s","until":9000,"pid":42,"connection":"1","start":5}
             """.formatted(RUN);
     private static final ClientLockFiles.Entry ENTRY = new ClientLockFiles.Entry(
-            List.of("report"), "web1:7:" + RUN, Duration.ofSeconds(9), new ClientIdentity(42, "1", 5, "", ""));
+            List.of("report"),
+            "web1:7:" + RUN,
+            Duration.ZERO,
+            Duration.ofSeconds(9),
+            new ClientIdentity(42, "1", 5, "", ""));
 
     @TempDir
     private Path directory;

@@ -6,15 +6,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.testing.CoordinatorProcess;
 import io.github.indexercoordinator.testing.MariadbProcess;
 import io.github.indexercoordinator.testing.MysqlProbe;
 import io.github.indexercoordinator.testing.Program;
 import io.github.indexercoordinator.testing.Signal;
+import io.vertx.core.json.JsonObject;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -105,6 +108,32 @@ final class DoorIT extends DoorSite {
             assertTrue(String.valueOf(next.request("lock 0 price")).startsWith("no price is held by web1"));
         }
         assertEquals(List.of(), List.of(folder.resolve("web1-holds").toFile().list()));
+    }
+
+    @Test
+    void lockOfAClientInAnotherContainerIsNotResumedAfterAReboot() throws Exception {
+        CoordinatorProcess node = node("web1", SHORT);
+        Process program = program("python");
+        assertEquals("True", say(program, "lock"));
+        String run = OwnerToken.runId(probe.command("get", KEY));
+        node.close();
+        program.destroyForcibly().onExit().join();
+        simulateContainerAndReboot(folder.resolve("web1-holds").resolve(run));
+
+        node("web1", SHORT);
+        try (Program next = new Program(socket("web1"))) {
+            assertThat(next.request("lock 20 price")).startsWith("ok ");
+        }
+    }
+
+    /** Hides the client's process, and moves the file's times to a boot that lasted a month longer than this one. */
+    private static void simulateContainerAndReboot(Path file) throws IOException {
+        JsonObject json = new JsonObject(Files.readString(file));
+        json.put("start", ClientIdentity.NOT_VISIBLE).put("lifeline", "abcdef");
+        for (String time : List.of("savedAt", "until")) {
+            json.put(time, json.getLong(time, 0L) + Duration.ofDays(30).toMillis());
+        }
+        Files.writeString(file, json.encode());
     }
 
     @ParameterizedTest
