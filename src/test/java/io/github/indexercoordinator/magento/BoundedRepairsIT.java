@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Repairs end although their cause recurs, and an index that stays unrepaired is recorded. */
+/**
+ * An index that a concurrent manual reindex may have left stale is rebuilt (repaired) a limited number of times, even
+ * if the cause recurs. An index that stays unrepaired is recorded.
+ */
 @Tag("slow")
 final class BoundedRepairsIT extends ManualReindexFixture {
     private static final String INVENTORY = "inventory";
@@ -281,7 +284,10 @@ final class BoundedRepairsIT extends ManualReindexFixture {
         assertThat(rebuildsUntilQuiet()).containsExactly(RULE, PRICE, SEARCH);
     }
 
-    /** Returns the manual rebuild, which is still running. */
+    /**
+     * Runs a coordinator rebuild that overlaps a manual rebuild of the same shared index. Returns the manual rebuild,
+     * which is still running.
+     */
     private Paused twinOutlastsOurRebuild() throws Exception {
         shop.set("shared-rules", "on");
         invalidate(RULE);
@@ -353,7 +359,9 @@ final class BoundedRepairsIT extends ManualReindexFixture {
                 .formatted(minute, index));
     }
 
-    /** The indexes that the nodes rebuild until a scheduled run finds nothing invalid. */
+    /**
+     * Alternates view updates and rebuilds until no index is invalid, and returns the indexes that the nodes rebuilt.
+     */
     private List<String> rebuildsUntilQuiet() throws Exception {
         int earlier = shop.rebuilds().size();
         scheduledRun();
@@ -369,7 +377,7 @@ final class BoundedRepairsIT extends ManualReindexFixture {
                 .toList();
     }
 
-    /** Each unrepaired index, followed by the foreign indexes that it names. */
+    /** Returns each unrepaired index, followed by the indexes whose manual rebuilds are recorded as the cause. */
     private List<String> unrepaired() throws Exception {
         return shop.database().query("""
                 SELECT CONCAT(SUBSTRING_INDEX(flag_code, 'unrepaired_', -1), ' ', JSON_EXTRACT(flag_data, '$.foreign'))

@@ -11,7 +11,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What visitors see through the page cache, while search or a view fails and afterwards. */
+/**
+ * Tests the pages that visitors get from the page cache during and after a failure of the search engine or of a view.
+ */
 @Tag("slow")
 final class CachedPagesIT extends PhpScriptFixture {
     private static final Map<String, Object> BEFORE =

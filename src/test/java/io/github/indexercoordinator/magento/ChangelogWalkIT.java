@@ -39,7 +39,8 @@ final class ChangelogWalkIT extends PhpScriptFixture {
     @Test
     void viewThatAsksForOneBatchOfVersionsLosesNothing() throws Exception {
         shop.set("view-asks-for-one-batch", "on");
-        // These versions exceed one batch, but their entities make no backlog.
+        // The rows span more than one batch of versions, but have too few distinct entities to count as a large
+        // backlog.
         for (int round = 0; round < 10; round++) {
             changeMany(GRID, 250);
         }

@@ -9,8 +9,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * An index that was built too early because of a concurrent manual reindex is rebuilt exactly once. This needs no
- * setting.
+ * An index that was built too early because of a concurrent manual reindex is rebuilt. This works without {@code
+ * use_application_lock}.
  */
 @Tag("slow")
 final class CollisionRepairIT extends ManualReindexFixture {

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An extension's indexer that declares no dependency still never overtakes the catalog indexes that precede it. */
+/**
+ * An extension's indexer is not updated ahead of the catalog indexes that precede it in Magento's order, even if it
+ * declares no dependency on them.
+ */
 @Tag("slow")
 final class ExtensionViewsIT extends PhpScriptFixture {
 
@@ -40,7 +43,9 @@ final class ExtensionViewsIT extends PhpScriptFixture {
                 .noneMatch(line -> line.startsWith("index " + earlier));
     }
 
-    /** Each update of search is followed by a new price, so that the catalog is never without changes. */
+    /**
+     * Makes each update of the search view's state add a price change, so that the catalog always has pending changes.
+     */
     private void startSteadyFeed() throws Exception {
         sql("""
                 CREATE TRIGGER steady AFTER UPDATE ON m2_mview_state FOR EACH ROW

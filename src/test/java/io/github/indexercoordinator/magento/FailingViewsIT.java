@@ -216,7 +216,10 @@ final class FailingViewsIT extends PhpScriptFixture {
         assertThat(purged()).isEmpty();
     }
 
-    /** Lets each attempt of one run fail. Then removes the fault and clears the trace. */
+    /**
+     * Changes the entity and makes every attempt of one run to update the view fail. Then removes the fault and clears
+     * the trace.
+     */
     private void postpone(String view, int entity) throws Exception {
         shop.set("fault-before-" + view, "always-throw");
         shop.change(view, entity);

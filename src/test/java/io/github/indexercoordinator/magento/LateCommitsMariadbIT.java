@@ -5,7 +5,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 
-/** Late commits on MariaDB. */
+/** Runs {@link LateCommitsContract} on MariaDB. */
 @Tag("slow")
 final class LateCommitsMariadbIT extends LateCommitsContract {
     @AutoClose

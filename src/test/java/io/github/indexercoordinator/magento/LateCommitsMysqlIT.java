@@ -5,7 +5,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 
-/** Late commits on MySQL 8.4. */
+/** Runs {@link LateCommitsContract} on MySQL 8.4. */
 @Tag("slow")
 final class LateCommitsMysqlIT extends LateCommitsContract {
     @AutoClose

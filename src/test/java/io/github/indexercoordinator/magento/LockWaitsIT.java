@@ -7,7 +7,10 @@ import io.github.indexercoordinator.testing.MysqlProbe;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A view that waits for a database lock is postponed, and fails the run only if it stays behind. */
+/**
+ * A view that waits for a database lock is postponed. The run fails only after the view has been postponed for 10
+ * minutes.
+ */
 @Tag("slow")
 final class LockWaitsIT extends PhpScriptFixture {
     private static final String POSTPONED = PRICE + ": postponed";

@@ -9,7 +9,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests how the next pass is chosen. */
 @Tag("gate")
 final class PassPlanIT {
-    /** Prints the pass that follows each result. Brackets hold its views, and "!" marks a final attempt. */
+    /**
+     * PHP code that prints the pass that follows each result. Brackets enclose the views of a pass, and "!" marks a
+     * final attempt.
+     */
     private static final String RUN = """
             $plan = new PassPlan();
             foreach (explode(' ', $argv[2]) as $result) {

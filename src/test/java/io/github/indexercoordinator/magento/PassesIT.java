@@ -9,7 +9,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Each PHP process behaves like one of cron's, so state that an extension keeps in memory loses no change. */
+/**
+ * Tests how a run is divided into passes. Each pass is a new PHP process, as under cron, so that state that an
+ * extension keeps in memory cannot cause a lost change.
+ */
 @Tag("slow")
 final class PassesIT extends PhpScriptFixture {
     private static final String CLEANUP = "cron/index/indexer_clean_all_changelogs";

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class PhpPackageIT {
     private static final Path SOURCES = Path.of("src/main/resources/magento").toAbsolutePath();
     private static final Path FAKES = Path.of("src/test/php").toAbsolutePath();
-    /** The limits of Linux, with the default stack size. */
+    /** Linux's limits on the size of one argument and of a whole command, with the default stack size. */
     private static final int ARGUMENT_BYTES = 128 * 1024;
 
     private static final int COMMAND_BYTES = 2 * 1024 * 1024;
@@ -154,7 +154,8 @@ final class PhpPackageIT {
 
         List<String> command = PhpScript.UPDATE_VIEWS.command(List.of(wrapper.toString()), List.of());
 
-        // The fake application has no database here, which it notices only after the script has started it.
+        // The fake application fails because it has no database here. A stack frame from the package proves that the
+        // script ran.
         assertThat(execute(command)).contains("indexer-coordinator://Shop/Shop.php(");
         assertThat(String.join(" ", command).length()).isLessThan(ARGUMENT_BYTES * 3 / 4);
     }
@@ -169,7 +170,7 @@ final class PhpPackageIT {
         return run(List.of("php", "-d", "display_errors=1"), script, arguments);
     }
 
-    /** Runs the package with this source in place of {@code update-views.php}, and returns the output. */
+    /** Runs the package with {@code script} in place of {@code update-views.php}, and returns the output. */
     private String run(List<String> php, String script, List<String> arguments) throws Exception {
         List<String> command = new ArrayList<>(PhpScript.UPDATE_VIEWS.command(php, arguments));
         byte[] compressed = new DeflaterInputStream(new ByteArrayInputStream(script.getBytes(UTF_8))).readAllBytes();

@@ -69,7 +69,7 @@ abstract class PhpScriptFixture {
         return run(0, PhpScript.UPDATE_VIEWS, "--views-only");
     }
 
-    /** Unlike the other runs, this one continues after a pass has died. */
+    /** Runs the view update and, unlike the other run methods, continues after a pass has crashed. */
     @CanIgnoreReturnValue
     String survivingRun(int exitCode, String... arguments) throws Exception {
         PhpRun php =
@@ -84,7 +84,7 @@ abstract class PhpScriptFixture {
         shop.set("trace", "");
     }
 
-    /** The tags that were purged so far, in that order. */
+    /** Returns the cache tags purged so far, in order. */
     List<String> purged() throws IOException {
         return shop.trace().stream()
                 .filter(line -> line.startsWith("purge "))
@@ -126,7 +126,10 @@ abstract class PhpScriptFixture {
         return php.output();
     }
 
-    /** Stops the clock, and adds the newer walker, all views and 9,000 products. Needs MariaDB. */
+    /**
+     * Stops the clock, selects the changelog walker of Magento 2.4.7, adds the storefront's views and extends the
+     * catalog to 9,000 products. Needs MariaDB.
+     */
     void prepareForSlices() throws Exception {
         shop.set("walker", "standard");
         shop.set("time", "1900000000");
@@ -185,7 +188,7 @@ abstract class PhpScriptFixture {
         shop.change(STOCK, product);
     }
 
-    /** What the last scheduled run has stored for {@code doctor}. */
+    /** Returns the report that the last scheduled run stored for {@code doctor}. */
     JsonObject report() throws Exception {
         // The database client doubles each backslash.
         return new JsonObject(shop.database()
@@ -194,7 +197,7 @@ abstract class PhpScriptFixture {
                 .replace("\\\\", "\\"));
     }
 
-    /** The entities that view updates have indexed so far, in that order. */
+    /** Returns the entities that updates of the view have indexed so far, in order. */
     List<Integer> indexed(String view) throws IOException {
         String start = "index " + view + " ";
         return shop.trace().stream()

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** How often view updates purge the page cache. */
+/** Tests when, and how often, view updates purge the page cache. */
 @Tag("slow")
 final class PurgePacingIT extends PhpScriptFixture {
     private static final String CATEGORY = "purge cat_c_3";
@@ -43,7 +43,7 @@ final class PurgePacingIT extends PhpScriptFixture {
                 .containsOnlyOnce("PURGE");
     }
 
-    /** Magento's search view purges only categories. */
+    /** Slows down the price view, and adds a search view that registers no product tags, like Magento's own. */
     private void addSlowPricesAndSearch() throws Exception {
         shop.addStorefront();
         shop.set("search-has-no-tags", "on");

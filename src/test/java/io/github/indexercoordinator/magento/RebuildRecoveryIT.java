@@ -30,7 +30,7 @@ final class RebuildRecoveryIT extends PhpScriptFixture {
         run(0, PhpScript.REINDEX_INVALID, indexer);
     }
 
-    /** Leaves the same traces as {@code bin/magento indexer:reindex}. */
+    /** Changes the state tables in the same way as {@code bin/magento indexer:reindex}. */
     private void reindexPricesByHand() throws Exception {
         shop.database().execute("""
                 UPDATE m2_mview_state SET version_id = (SELECT MAX(version_id) FROM m2_catalog_product_price_cl),
@@ -43,7 +43,7 @@ final class RebuildRecoveryIT extends PhpScriptFixture {
         shop.database().execute("UPDATE m2_mview_state SET status = '%s' WHERE view_id = '%s'".formatted(status, view));
     }
 
-    /** The grid indexes product 1 while its price cannot be indexed. */
+    /** Makes the grid view index product 1 while the price view is suspended. */
     private void gridOvertakesPrices() throws Exception {
         setView(PRICE, "suspended");
         shop.change(PRICE, 1);

@@ -16,8 +16,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Products return to prices, search and listings when they become salable without a trigger. Each stock has the number
- * of its website. Product 1 is the only child of product 100, and category 3 has all products.
+ * Products return to the price index, search and listings when they become salable without a changelog entry. Each
+ * stock has the same id as its website. Product 1 is the only child of product 100, and category 3 contains all
+ * products.
  */
 @Tag("slow")
 final class SalableAgainIT extends PhpScriptFixture {
@@ -270,7 +271,7 @@ final class SalableAgainIT extends PhpScriptFixture {
     void bundleThatStaysOutOfStockIsCheckedOnceThroughOneChild() throws Exception {
         makeBundle(100);
         sql("INSERT INTO m2_catalog_product_relation (parent_id, child_id) VALUES (100, 2), (100, 3)");
-        // The stock view now leaves the bundle as it is.
+        // From here on, the fake stock view does not change the bundle's status.
         shop.set("availability", "");
         shop.setSalable(2, 1, false);
         shop.setSalable(2, 100, false);
@@ -474,7 +475,7 @@ final class SalableAgainIT extends PhpScriptFixture {
         assertThat(salabilityChecks()).isEmpty();
     }
 
-    /** Version 1.1 retries each entry of the flag rows that it knows, and has no repair for the rule view. */
+    /** Version 1.1 retries every entry in the flag rows that it knows, but has no repair for the rule view. */
     @Test
     void skippedRepairOfTheRuleViewHasARowOfItsOwn() throws Exception {
         addRule(true, STOCK_CONDITION);
@@ -719,7 +720,8 @@ final class SalableAgainIT extends PhpScriptFixture {
 
     @Test
     void shopWithoutMultiSourceInventorySendsNoStockQuery() throws Exception {
-        // Each part of the repair first reads its record, so this record would fail the run if the repair started.
+        // Each part of the repair first reads the record of unsalable products, so this value would fail the run if the
+        // repair started.
         sql("UPDATE m2_flag SET flag_data = '{\"overflow\": true}' WHERE flag_code = 'indexer_coordinator_unsalable'");
         shop.set("storefront", "");
         shop.set("traced-statement", "cataloginventory_stock_item");
@@ -763,7 +765,10 @@ final class SalableAgainIT extends PhpScriptFixture {
                 CREATE TABLE m2_catalog_product_bundle_option SELECT %1$d AS parent_id""".formatted(product));
     }
 
-    /** Product 100 gets no quantity of its own, and the stock views leave its status to the consumer. */
+    /**
+     * Makes product 100 a bundle that has no quantity of its own and whose status is set by the queue consumer, not by
+     * the stock views.
+     */
     private void makeMultipack(int stock) throws Exception {
         makeBundle(100);
         sql("DELETE FROM m2_catalog_product_relation");
@@ -786,7 +791,10 @@ final class SalableAgainIT extends PhpScriptFixture {
         sql("INSERT INTO m2_catalogrule VALUES (%b, '{\"attribute\":\"%s\"}', NULL)".formatted(isActive, attribute));
     }
 
-    /** The rule view finds that the product is not salable, while the stock index says that it is. */
+    /**
+     * Makes the rule view remove the product's discount because the product is not salable, while the stock index still
+     * lists it as salable.
+     */
     private void loseDiscountUnnoticed(int stock, int product) throws Exception {
         sql("INSERT INTO m2_unavailable VALUES (%d, %d)".formatted(stock, product));
         shop.change(PRODUCT_RULES, product);

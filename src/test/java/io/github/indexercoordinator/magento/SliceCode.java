@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Runs PHP code with the classes of the folder {@code Slice} only, so without Magento or a database. */
+/**
+ * Runs PHP code that can load only the classes in the {@code Slice} directory, and needs neither Magento nor a
+ * database.
+ */
 final class SliceCode {
     private static final String PRELUDE = """
             namespace IndexerCoordinator\\Cron\\Slice;

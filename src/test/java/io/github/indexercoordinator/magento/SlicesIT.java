@@ -102,7 +102,10 @@ final class SlicesIT extends PhpScriptFixture {
         assertThat(indexed(PRICE)).containsAll(ALL);
     }
 
-    /** The rebuild has left rows below the view's version, which the run moves behind those of the shop. */
+    /**
+     * Simulates a manual rebuild that has left rows below the view's version. The run requeues these rows after the
+     * shop's newer changes.
+     */
     private void scheduledRunAfterManualRebuild() throws Exception {
         sql("UPDATE m2_mview_state SET version_id = %d WHERE view_id = '%s'".formatted(BACKLOG, PRICE));
         sql("INSERT INTO m2_%s_cl (entity_id) SELECT seq FROM seq_2001_to_2600".formatted(PRICE));
@@ -272,7 +275,7 @@ final class SlicesIT extends PhpScriptFixture {
     void runAlsoIndexesWhatItsSlicesCauseInLaterViews() throws Exception {
         changeFirst("catalogrule_product", BACKLOG);
         shop.change(PRICE, 1);
-        // Like the rule prices that Magento writes for a product's children.
+        // Simulates the rule prices that Magento writes for a product's children.
         sql("""
                 CREATE TRIGGER children AFTER DELETE ON m2_catalogrule_product_cl FOR EACH ROW
                 INSERT INTO m2_catalog_product_price_cl (entity_id)

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Verifies that the stand-in behaves like Magento's commands, including their faults. Otherwise, the tests that use the
- * stand-in would prove nothing.
+ * Verifies that {@link StandInMagento} behaves like Magento's commands, including their bugs. The tests that use it
+ * rely on this.
  */
 @Tag("slow")
 final class StandInMagentoIT {

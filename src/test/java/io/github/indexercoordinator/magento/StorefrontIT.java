@@ -16,7 +16,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A change reaches every index that depends on it, and only an accepted write counts as indexed. */
+/**
+ * A change reaches the indexes that depend on it, and a write that the search engine rejects is retried or reported.
+ */
 @Tag("slow")
 final class StorefrontIT extends PhpScriptFixture {
     private static final String BLOCKED = "429 cluster_block_exception";

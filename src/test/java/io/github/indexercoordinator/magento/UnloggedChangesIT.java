@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Changes that fire no trigger reach the indexes too. Product 100 is the parent of product 1. */
+/** Changes that fire no database trigger still reach the indexes. Product 100 is the parent of product 1. */
 @Tag("slow")
 final class UnloggedChangesIT extends PhpScriptFixture {
     private static final String RULES = "catalogrule_product";
@@ -218,7 +218,10 @@ final class UnloggedChangesIT extends PhpScriptFixture {
         assertThat(scheduledRun()).doesNotContain("invalidated");
     }
 
-    /** A rebuild may write the record of another suspended index at the same time, under a different lock. */
+    /**
+     * A rebuild, which holds a different lock, may write the {@code required_rebuild} flag of another suspended index
+     * at the same time.
+     */
     @Test
     void resumingAnIndexRewritesNoRecordOfAnotherIndex() throws Exception {
         addConfigurableProduct();
@@ -291,7 +294,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
         shop.set("cataloginventory/options/show_out_of_stock", "1");
     }
 
-    /** Stores as many ids as a record may hold, without that of product 1. */
+    /** Fills the named flag with the maximum number of ids. Product 1 is not among them. */
     private void fillRecord(String name) throws Exception {
         sql("""
                 SET SESSION group_concat_max_len = 10000000;
@@ -494,7 +497,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
         assertThat(indexed(SEARCH)).containsExactly(7);
     }
 
-    /** Only the category view has a database trigger on a product's websites. The attribute view has none. */
+    /** The category view has a database trigger on a product's websites, but the attribute view has none. */
     @Test
     void changeOfWebsitesReachesTheAttributeIndexOnce() throws Exception {
         shop.change(CATEGORIES, 1);
@@ -509,7 +512,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
     @CsvSource({
         "'', inventory, 501, true",
         "standard, inventory, 501, false",
-        // Editing a child saves its stock too. If that is unchanged, the inventory view's trigger does not fire.
+        // Editing a child also saves its stock. If the stock is unchanged, the inventory view's trigger does not fire.
         "'', catalogsearch_fulltext, 1, true",
         "'', cataloginventory_stock, 2, true",
         "standard, catalogsearch_fulltext, 1, false"
@@ -639,7 +642,10 @@ final class UnloggedChangesIT extends PhpScriptFixture {
         assertThat(indexed(STOCK)).as("a later update could meet a restock").isEmpty();
     }
 
-    /** Magento marks the parent before the child, and a correction in between would leave it sold out for good. */
+    /**
+     * Magento marks the parent as in stock before the child. A correction in between would leave the parent sold out
+     * permanently.
+     */
     @ParameterizedTest
     @CsvSource(textBlock = """
             default, 5, 0, 0, true
@@ -666,8 +672,8 @@ final class UnloggedChangesIT extends PhpScriptFixture {
     }
 
     /**
-     * A new or newly enabled child has no stock status until the stock view has indexed it. A disabled child never has
-     * one.
+     * A new or newly enabled child has no stock status until the stock view has indexed it. A disabled child gets no
+     * stock status at all.
      */
     @ParameterizedTest
     @CsvSource({"1, true, true", "1, false, true", "2, true, false"})
@@ -744,7 +750,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
                 CREATE TABLE m2_catalog_product_entity_int SELECT 1 AS entity_id, 9 AS attribute_id, 1 AS value""");
     }
 
-    /** The products whose price a scheduled run indexes, this many seconds after the start. */
+    /** Performs a scheduled run this many seconds after the start, and returns the products whose prices it indexed. */
     @CanIgnoreReturnValue
     private List<Integer> pricedAt(int seconds) throws Exception {
         shop.set("trace", "");
@@ -758,7 +764,11 @@ final class UnloggedChangesIT extends PhpScriptFixture {
         storeImportRows(product, ", \"custom_options\": null");
     }
 
-    /** @param columns JSON fields that follow the SKU */
+    /**
+     * Stores the rows of an import file with the given columns.
+     *
+     * @param columns JSON fields that follow the SKU
+     */
     private void storeImportRows(int product, String columns) throws Exception {
         sql("""
                 INSERT INTO m2_importexport_importdata VALUES

@@ -75,8 +75,8 @@ final class IndexerGraphTest {
     }
 
     /**
-     * The Magento stand-in declares the same indexers as Magento, so discovery must find the groups of the shipped
-     * configuration.
+     * The fake installation in {@code src/test/magento} declares the same indexers as Magento, so discovery must find
+     * the groups of the shipped configuration.
      */
     @Test
     void shippedGroupsMatchTheDiscoveredGroups() throws Exception {

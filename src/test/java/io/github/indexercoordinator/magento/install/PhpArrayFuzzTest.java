@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 /** Fuzzes the reader, because the web server's user can write {@code env.php}. */
 @Tag("slow")
 class PhpArrayFuzzTest {
-    /** The reader accepts any input without throwing. The directory of the seed inputs has this name too. */
+    /** The reader accepts any input without throwing. The directory of the seed inputs is named after this method. */
     @FuzzTest
     void itIsReadAsFarAsItIsPlain(byte[] file) {
         assertNotNull(PhpArrayReader.read(new String(file, StandardCharsets.UTF_8)));

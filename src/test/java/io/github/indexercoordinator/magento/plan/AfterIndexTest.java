@@ -20,7 +20,9 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code after: ["index:NAME"]} on nodes with the real plans, scripted commands and no shop database. */
+/**
+ * Tests {@code after: ["index:NAME"]} on nodes that have the real run plans, scripted commands and no shop database.
+ */
 final class AfterIndexTest {
     private static final String CRON = "index_cron";
     private static final String PRICE_UPDATED = "'views': {'price_view': true}";

@@ -49,7 +49,11 @@ final class ReindexPlanTest {
         return plan(REINDEX, before);
     }
 
-    /** @param before the run that this run repeats, or {@code RunInfo.NONE} */
+    /**
+     * Returns the start of a run of the job {@code price}.
+     *
+     * @param before the job's previous run, or {@code RunInfo.NONE}
+     */
     private RunStart run(RunInfo before) {
         String previous = before.equals(RunInfo.NONE) ? "" : "bbbb";
         RunInfo info = new RunInfo(
@@ -85,7 +89,7 @@ final class ReindexPlanTest {
                 new Random(1));
     }
 
-    /** A database in memory. */
+    /** An in-memory fake of the shop's database. */
     private final class Shop implements IndexerStates {
         @Override
         public Future<Optional<Map<String, IndexerState>>> of(Set<String> indexers) {

@@ -12,7 +12,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A price view with pending changes, under virtual time. */
+/** Tests {@link BacklogWatch} under virtual time, with a price view that has pending changes. */
 final class BacklogWatchTest implements BacklogWatch.Source {
     private static final String PRICE = "price";
 

@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests the cron health rules on a simulated {@code cron_schedule} table, which is cleaned up as Magento does. */
+/**
+ * Tests the cron health rules on a simulated {@code cron_schedule} table, from which old rows are deleted as in
+ * Magento.
+ */
 final class CronHealthTest {
     private static final int DAY = 24 * 60;
 

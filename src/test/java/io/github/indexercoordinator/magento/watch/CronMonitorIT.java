@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Monitors read a cron_schedule table in MariaDB, and share one record store. */
+/** Tests cron monitors that read a {@code cron_schedule} table in MariaDB and share one record store. */
 @Tag("gate")
 final class CronMonitorIT {
     private final Vertx vertx = Vertx.vertx();
@@ -74,7 +74,7 @@ final class CronMonitorIT {
         answer(vertx.close());
     }
 
-    /** Polls only when the test says so. */
+    /** Creates a monitor that polls only when the test calls {@code poll}. */
     private CronMonitor newNode() {
         CronMonitor monitor = new CronMonitor(
                 () -> configuration,

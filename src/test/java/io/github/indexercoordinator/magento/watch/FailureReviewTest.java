@@ -13,7 +13,10 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A rebuild of prices and search has failed between 10:00:00.5 and 10:00:30.5. */
+/**
+ * Tests when a failed rebuild or purge counts as repaired. The rebuild of prices and search ran from 10:00:00.5 to
+ * 10:00:30.5.
+ */
 final class FailureReviewTest {
     private static final long START = Instant.parse("2026-11-30T10:00:00.500Z").toEpochMilli();
 

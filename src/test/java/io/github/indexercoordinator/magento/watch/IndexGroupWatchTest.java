@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** When rows of the {@code index} group in {@code cron_schedule} are a problem. */
+/** Tests when rows of the {@code index} group in {@code cron_schedule} are reported as a problem. */
 final class IndexGroupWatchTest {
     private static final Instant START = Instant.parse("2030-01-01T00:00:00Z");
 

@@ -40,8 +40,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests which jobs {@link InvalidWatch} triggers. The indexers rule, price and search share a group, and grid has its
- * own.
+ * Tests which jobs {@link InvalidWatch} triggers. The indexers {@code rule}, {@code price} and {@code search} share a
+ * group, and {@code grid} has its own group.
  */
 final class InvalidWatchTest {
     private static final Instant NOW = Instant.parse("2026-11-30T10:00:20Z");

@@ -41,7 +41,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The order in which the nodes' polls trigger jobs of different groups whose indexes read each other. */
+/** Tests the order in which polls trigger the jobs of different groups when one job's index reads another's. */
 final class RebuildOrderTest {
     private static final String ATTRIBUTES = "catalog_product_attribute";
     private static final String CATEGORIES = "catalog_product_category";
@@ -65,7 +65,7 @@ final class RebuildOrderTest {
         Stream.of(CATEGORIES, PRICE, FEED).forEach(job -> groups.put(job, "catalog"));
     }
 
-    /** The pairs of {@code Views::UNDECLARED_SOURCES}, as dependent and source. */
+    /** Returns the (dependent, source) pairs of the PHP constant {@code Views::UNDECLARED_SOURCES}. */
     static Stream<Arguments> undeclaredSources() throws IOException {
         String views = Files.readString(Path.of("src/main/resources/magento/Changelog/Views.php"));
         String php = views + Files.readString(Path.of("src/main/resources/magento/Catalog/Products.php"));
@@ -313,7 +313,7 @@ final class RebuildOrderTest {
         return poll(waits);
     }
 
-    /** The jobs that a node triggers a minute later. */
+    /** Advances the clock by a minute, polls, and returns the jobs that the node triggered. */
     private List<String> poll(RebuildWaits ofNode) {
         now = now.plus(Duration.ofMinutes(1));
         triggered.clear();

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** When an invalid index becomes a problem. */
+/** Tests when an invalid index is reported as a problem. */
 @Tag("gate")
 final class ShopHealthIT {
     private static final String RULE = "catalogrule_rule";
@@ -58,7 +58,11 @@ final class ShopHealthIT {
         assertThat(invalidIndexes(fleet)).hasSize(open ? 1 : 0);
     }
 
-    /** @param idleMinutes the time since the other job's run ended, or null while that run is in progress */
+    /**
+     * An invalid index is not reported while it waits for the rebuild of a related index.
+     *
+     * @param idleMinutes the time since the other job's run ended, or null while that run is in progress
+     */
     @ParameterizedTest
     @CsvSource({
         "catalog_product_category, catalog_product_attribute, , true, false",

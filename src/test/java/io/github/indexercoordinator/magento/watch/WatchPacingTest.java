@@ -65,7 +65,7 @@ final class WatchPacingTest {
                 Map.of());
     }
 
-    /** Returns the number of runs, including the ten scheduled ones. */
+    /** Runs the simulation and returns the number of runs, including the ten scheduled runs. */
     private static int play(long length, long clockSkew, boolean advances) {
         WatchPacing pacing = new WatchPacing();
         long started = 1;
