@@ -30,7 +30,7 @@ final class LedgerCacheTest {
     private final SilenceableStore redis = store("redis");
     private final LedgerCache cache = cacheOf(redis);
 
-    /** Reads at once, and replies when the test completes the request's promise. */
+    /** A store that reads immediately, but replies only when the test completes the request's promise. */
     private record DelayedReplies(LockStore store, List<Promise<Void>> replies) implements LockStore {
         @Override
         public String name() {
@@ -186,7 +186,7 @@ final class LedgerCacheTest {
         return price(from.refresh(PRICE)).status().result();
     }
 
-    /** Each parse or merge would produce a new object. */
+    /** Compares by identity, because each parse or merge would produce a new object. */
     @Test
     void unchangedLedgerIsParsedOnceWhileItsLockStaysCurrent() {
         redis.setLedger("price", JsonObject.of("fence", 7));

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Finding the primary in a cluster that reports no host for it. */
+/** Tests how the primary is located in a Redis Cluster that reports no host name for it. */
 @Tag("gate")
 final class ClusterSlotIT {
     private final Vertx vertx = Vertx.vertx();

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Recognizing a job's connections to MySQL during a DNS fault. */
+/** Tests how a job's connections to MySQL are recognized while DNS lookups fail. */
 final class DatabaseAddressIT {
     private final Vertx vertx = Vertx.vertx();
     private final AtomicInteger lookups = new AtomicInteger();

@@ -3,11 +3,14 @@ package io.github.indexercoordinator.store.link;
 import java.net.UnknownHostException;
 import java.util.List;
 
-/** Failures that a test could otherwise cause only with traffic beyond loopback. */
+/** Creates failures that a test could otherwise cause only with network traffic that leaves the loopback interface. */
 public final class LinkFailures {
     private LinkFailures() {}
 
-    /** A failed name lookup of one server among several, wrapped as a connection reports it to its caller. */
+    /**
+     * Returns the failure that a connection reports to its caller when the name lookup of one of several servers has
+     * failed.
+     */
     public static LinkFailure unknownHost() {
         LinkFailure lookup = RedisErrors.of(new UnknownHostException("radis"));
         LinkFailure all = LinkFailure.combine(List.of(LinkFailure.notSent("connection refused"), lookup));

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Logins that fail in different phases of the handshake. */
+/** Tests MySQL logins that fail in different phases of the handshake. */
 @Tag("gate")
 final class MysqlHandshakeIT {
     private final Vertx vertx = Vertx.vertx();
@@ -106,7 +106,10 @@ final class MysqlHandshakeIT {
         assertThat(LinkAdvice.MYSQL.on(failure)).contains("max_connect_errors", "flush-hosts");
     }
 
-    /** The server picks one of three authentication methods for each unknown name, and each fails differently. */
+    /**
+     * The server picks one of three authentication methods for each unknown user name, and each method fails
+     * differently.
+     */
     @Test
     @Tag("slow")
     void unknownUserOfMysql84IsNamed() throws Exception {

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which sessions a node finds, and which of them it kills. */
+/** Tests which MySQL sessions a node finds, and which of them it kills. */
 @Tag("gate")
 final class MysqlSessionsIT {
     private static final String OWN_HOST = "SELECT HOST FROM information_schema.PROCESSLIST WHERE ID = CONNECTION_ID()";
@@ -69,7 +69,7 @@ final class MysqlSessionsIT {
                 Integer.parseInt(session.client().replaceFirst(".*:", "")));
     }
 
-    /** A connection that has this session's local address, but is not open. */
+    /** Returns a TCP connection that has this session's local address but is not open. */
     private static Set<TcpConnection> closed(Session session) {
         return Set.of(
                 new TcpConnection(addressOf(session), new InetSocketAddress(InetAddress.getLoopbackAddress(), 1)));
@@ -105,7 +105,7 @@ final class MysqlSessionsIT {
         assertThat(other.query("SELECT 1")).isEqualTo("1");
     }
 
-    /** This can happen after a restart of the server, when a later run gets the same session id and port. */
+    /** After a server restart, a later run can get the same session id and port as the stopped run. */
     @Test
     void sessionWhoseClientIsConnectedIsNoOrphan() throws Exception {
         String uri = MariadbProcess.shared().uri("shop");

@@ -49,7 +49,7 @@ class RedisLinkTest {
         }
     }
 
-    /** Otherwise, a faulty or malicious sentinel could crash every node. */
+    /** Without this limit, a faulty or malicious sentinel could crash every node. */
     @Test
     void floodOfMoveNoticesCausesOneAddressLookup(Vertx vertx) {
         var unused = new RedisLink(vertx, new UnresolvedServer(), new Random(1), LinkListener.NONE);

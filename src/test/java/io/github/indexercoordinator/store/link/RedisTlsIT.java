@@ -146,7 +146,8 @@ class RedisTlsIT {
 
     @Test
     void aServerWithoutTlsIsNamedAsAPossibleCause() throws Exception {
-        // This server never replies, like a Redis without TLS that takes the handshake for an unfinished command.
+        // This server never replies, like a Redis server without TLS, which treats the handshake as an incomplete
+        // command.
         try (ServerSocket plain = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
             RedisLink link = link(plain.getInetAddress().getHostAddress(), TlsSettings.STANDARD);
             eventually("refused", () -> !refusals.isEmpty());

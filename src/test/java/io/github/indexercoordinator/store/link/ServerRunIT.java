@@ -18,7 +18,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Which restarts of a real Redis count as a possible loss of data. The connection uses its Unix socket. */
+/**
+ * Tests which restarts of a real Redis server count as a possible data loss. The tests connect through its Unix socket.
+ */
 final class ServerRunIT {
     private final Vertx vertx = PacedAccepts.vertx(new VertxOptions(), null);
     private final ServerRun run = new ServerRun(false, "marker");

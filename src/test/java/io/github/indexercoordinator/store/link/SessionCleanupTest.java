@@ -15,7 +15,7 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** When the attempts to kill a stopped run's sessions are repeated, and when they end. */
+/** Tests when the attempts to kill a stopped run's sessions are repeated, and when they end. */
 final class SessionCleanupTest {
     private static final Session OWN = new Session(5, "10.0.0.1:40000");
 

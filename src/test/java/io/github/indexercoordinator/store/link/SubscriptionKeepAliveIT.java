@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Messages that arrive between a subscription's keep-alive and its reply. */
+/** Tests messages that arrive between a subscription's keep-alive request and the reply to that request. */
 @Tag("gate")
 final class SubscriptionKeepAliveIT {
     private final Vertx vertx = Vertx.vertx();

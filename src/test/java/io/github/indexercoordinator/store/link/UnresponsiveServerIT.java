@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A connection that times out must really be closed, or each reconnect would leave one more socket open. */
+/** A connection that times out must be closed, or each reconnect would leak a socket. */
 @Tag("gate")
 final class UnresponsiveServerIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);

@@ -22,7 +22,7 @@ final class MigratingStoreTest {
     private final PendingReads format1 = new PendingReads();
     private final LockStore migrating = new MigratingStore(store, format1, Duration.ofHours(1));
 
-    /** Answers a job's read when the test completes its promise. */
+    /** A source whose read of a job completes only when the test completes that job's promise. */
     private static final class PendingReads implements Format1Source {
         private final Map<String, Promise<Optional<Format1Job>>> reads = new HashMap<>();
 

@@ -25,7 +25,7 @@ final class DatabaseTaggingStoreTest {
         return store.readEach(PRICE).get(0).result().ledgerText();
     }
 
-    /** Each parse would produce a new string. */
+    /** Compares by identity, because each parse would produce a new string. */
     @ParameterizedTest
     @ValueSource(strings = {"staging", "production"})
     void unchangedLedgerIsParsedOnce(String database) {
@@ -36,7 +36,10 @@ final class DatabaseTaggingStoreTest {
         assertThat(store.read(PRICE).result().ledgerText()).isSameAs(first);
     }
 
-    /** Two methods are not forwarded, because MySQL publishes no events and reports no data loss. */
+    /**
+     * {@code publishesEvents} and {@code timeSinceDataLoss} are not forwarded, because MySQL publishes no events and
+     * reports no data loss.
+     */
     @Test
     void taggingStoreForwardsCallsThatConcernNoLedger() throws Exception {
         Delegate<LockStore> inner = new Delegate<>(LockStore.class);

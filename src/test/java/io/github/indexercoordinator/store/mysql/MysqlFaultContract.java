@@ -49,7 +49,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** How the store behaves under backups, refusals, proxies and lost connections, with the default timeouts. */
+/**
+ * Tests the MySQL lock store under backups, rejected writes, proxies and lost connections, with the default timeouts.
+ */
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // set before the tests
@@ -297,7 +299,7 @@ abstract class MysqlFaultContract {
 
             assertThat(answer(open(uri(proxy.port())).write(hold("a"))).applied())
                     .isTrue();
-            // The rule with which ProxySQL's documentation sends a SELECT to the primary.
+            // The query rule that ProxySQL's documentation uses to route a SELECT to the primary.
             assertThat(checks).singleElement().asString().matches("^SELECT.*FOR UPDATE$");
         }
     }
@@ -396,7 +398,10 @@ abstract class MysqlFaultContract {
         });
     }
 
-    /** Renews while another session has the GET_LOCK, and runs a fault before the given check of its holder. */
+    /**
+     * Asserts that a renewal succeeds while another session holds the GET_LOCK. The fault runs just before the store's
+     * query number {@code check} for the holder, counted from 1.
+     */
     private void assertRenewedDespite(int check, Callable<?> fault) throws Exception {
         try (SqlProxy proxy = new SqlProxy(server.port())) {
             MysqlLockStore store = open(uri(proxy.port()));
@@ -436,7 +441,10 @@ abstract class MysqlFaultContract {
                 .isEqualTo("winner");
     }
 
-    /** Wins the lock after a read has seen the free row, and before that read queries the holder of GET_LOCK. */
+    /**
+     * Runs {@code win} after a read has found the row free, and before that read queries the holder of the GET_LOCK.
+     * Returns the owner that the read reports.
+     */
     private String ownerWhenWonDuringRead(Runnable win) throws Exception {
         try (SqlProxy proxy = new SqlProxy(server.port())) {
             MysqlLockStore loser = open(uri(proxy.port()));

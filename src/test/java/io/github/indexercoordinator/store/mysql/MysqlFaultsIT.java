@@ -3,7 +3,10 @@ package io.github.indexercoordinator.store.mysql;
 import io.github.indexercoordinator.testing.MariadbProcess;
 import org.junit.jupiter.api.Nested;
 
-/** Runs the fault contract on both products, which differ in how they wait for locks and notice lost clients. */
+/**
+ * Runs {@link MysqlFaultContract} on MariaDB and MySQL, which differ in how they wait for locks and detect lost
+ * clients.
+ */
 final class MysqlFaultsIT {
     @Nested
     final class Mariadb extends MysqlFaultContract {

@@ -119,7 +119,7 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
         assertThat(batchLedgers()).containsExactly("{\"fence\":2}", "{\"fence\":1}");
         assertThat(batchLedgers()).containsExactly("{\"fence\":2}", "{\"fence\":1}");
 
-        // The write count and the length stay the same, and the text is that of another job.
+        // The write count and the length stay the same, and the new text equals another job's ledger.
         probe().query("UPDATE indexer_lock SET ledger = '{\"fence\":1}' WHERE name = 'indexer_lock:price'");
         probe().query("DELETE FROM indexer_lock WHERE name = 'indexer_lock:stock'");
 
@@ -299,7 +299,7 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
         }
     }
 
-    /** The jobs' rows sort before the group's, so each writer has already locked its own row when it waits. */
+    /** The jobs' rows sort before the group's row, so each writer has already locked its own row when it waits. */
     @Test
     void jobsThatWaitForTheSameGroupDoNotDeadlock() throws Exception {
         List<String> catalog = List.of("catalog", "group.catalog");
@@ -324,7 +324,7 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
 
     /**
      * Without FOR UPDATE, both writers would get a shared lock on the row, and deadlock when they upgrade it. The store
-     * repeats the write that loses, so only the server's count shows it.
+     * retries the write that loses, so only the server's deadlock counter reveals a deadlock.
      */
     private void assertOneAppliesWithoutDeadlock(String lock, Write first, Write second) throws Exception {
         String countDeadlocks = "SELECT count FROM information_schema.innodb_metrics WHERE name = 'lock_deadlocks'";
@@ -343,7 +343,8 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
 
     /** Starts the writes while another session's update is uncommitted, and commits once they all wait for a row. */
     private List<View> writeDuring(String update, Map<LockStore, Write> writes) throws Exception {
-        // InnoDB refreshes this table only after 100 ms without a read. It is current if it lists the new session.
+        // InnoDB refreshes {@code innodb_trx} only after 100 ms without a read. The table is current if it lists the
+        // new session.
         String allWait = "SELECT SUM(trx_mysql_thread_id = CONNECTION_ID()) > 0 AND SUM(trx_state = 'LOCK WAIT') >= "
                 + writes.size() + " FROM information_schema.innodb_trx";
         try (MysqlProbe rival = new MysqlProbe(vertx, serverUri())) {
@@ -424,7 +425,10 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
         assertThat(readView("price").ledgerText()).isEqualTo("{\"wanted\":1}");
     }
 
-    /** A read relies on this to distinguish a node that came and went from an external holder of the GET_LOCK. */
+    /**
+     * A read relies on this to distinguish an external holder of the GET_LOCK from a node that acquired and released
+     * the lock during the read.
+     */
     @Test
     void everyAppliedWriteIsVisibleAsAChangeOfItsRows() {
         free(NAMES, "", LEDGER_OF_A, "-", "");

@@ -18,10 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.testcontainers.containers.GenericContainer;
 
-/** Runs the lock store contract on each available version of MySQL and MariaDB. */
+/** Runs the lock store contract on several versions of MySQL and MariaDB. */
 @Tag("gate")
 final class MysqlLockStoreIT {
-    /** An installed MariaDB, or else the one from Maven Central, which runs wherever the build runs. */
+    /** Uses an installed MariaDB, or else the build from Maven Central, which needs no installation. */
     @Nested
     final class Mariadb extends MysqlLockStoreContract {
         private static String uri = "";

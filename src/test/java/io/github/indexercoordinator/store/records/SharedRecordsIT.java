@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The contract of shared records on every kind of store. */
+/** Tests shared records on real lock stores and in memory. */
 final class SharedRecordsIT {
     private static final Duration HOUR = Duration.ofHours(1);
     private static final JsonObject VALUE = JsonObject.of("text", "grün 'quoted'\n");

@@ -14,7 +14,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Stores that miss writes. Their clocks differ by a few seconds. */
+/** Tests shared records on stores that miss writes. The stores' clocks differ by three seconds. */
 final class SharedRecordsTest {
     private static final String KIND = "silence";
     private static final Duration MONTH = Duration.ofDays(30);

@@ -46,7 +46,9 @@ import org.junit.jupiter.api.Test;
 
 /** The lock store contract on Redis, and the behavior that is specific to Redis. */
 abstract class RedisLockStoreContract extends LockStoreContract {
-    /** The first connection of a JVM also loads the client, which takes seconds on a busy machine. */
+    /**
+     * The first connection in a JVM also loads the Redis client's classes, which can take seconds on a busy machine.
+     */
     static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(30);
 
     private final RedisKeys keys = new RedisKeys(
@@ -63,7 +65,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
     private @Nullable LockStore store;
     private @Nullable RedisProbe probe;
 
-    /** The server that has the locks. */
+    /** The URI of the server that stores the locks. */
     protected abstract String serverUri();
 
     /** The prefix of every key. */
@@ -71,7 +73,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
         return "";
     }
 
-    /** How a store finds the server. */
+    /** The address or topology through which a store locates the server. */
     protected RedisServer server() {
         return RedisAddress.of(serverUri(), COMMAND_TIMEOUT, "contract");
     }
@@ -201,7 +203,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
         assertEquals("1", tell("xlen", keys.history()));
     }
 
-    /** The write of a run whose locks are left to expire names no owner. */
+    /** When a run leaves its locks to expire, the write that carries its event has no owner token. */
     @Test
     void eventsOfDifferentRunsArePublishedWhateverOwnerTheirWritesName() throws Exception {
         hold(NAMES, "", "{}", "a", TTL);
@@ -260,7 +262,10 @@ abstract class RedisLockStoreContract extends LockStoreContract {
         assertShowsServerTime(() -> readViews("price").get(0));
     }
 
-    /** Redis reports microseconds without leading zeros, so this includes a read in the first tenth of a second. */
+    /**
+     * Redis reports microseconds without leading zeros, so the check repeats until a read falls in the first tenth of a
+     * second.
+     */
     private void assertShowsServerTime(Supplier<View> read) throws Exception {
         eventually("a read early in a second", () -> {
             long before = serverMicros();

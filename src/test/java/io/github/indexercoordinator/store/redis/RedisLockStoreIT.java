@@ -17,9 +17,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 import org.testcontainers.containers.GenericContainer;
 
-/** Runs the lock store contract on each available version of Redis and Valkey. */
+/** Runs the lock store contract on several versions of Redis and Valkey. */
 final class RedisLockStoreIT {
-    /** The Redis from Maven Central, which runs wherever the build runs. */
+    /** Uses the Redis build from Maven Central, which needs no installation. */
     @Nested
     final class Redis62 extends RedisLockStoreContract {
         private static final RedisProcess REDIS = new RedisProcess();

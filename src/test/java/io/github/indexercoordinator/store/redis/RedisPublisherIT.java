@@ -80,13 +80,13 @@ class RedisPublisherIT {
         publish(SampleEvents.revoked(), 500);
 
         long length = length("indexer:history");
-        // Redis trims by whole nodes of a hundred entries.
+        // Redis trims a stream in whole macro nodes of 100 entries.
         assertTrue(length >= 100 && length <= 200, "length " + length);
     }
 
     @Test
     void expiredEntriesAreRemovedExceptTheLastTwo() throws Exception {
-        // Redis trims by whole nodes of a hundred entries.
+        // Redis trims a stream in whole macro nodes of 100 entries.
         redis.command(
                 "EVAL",
                 "for i = 1, 102 do redis.call('XADD', KEYS[1], i .. '-0', 'event', 'old ' .. i) end",
@@ -106,7 +106,7 @@ class RedisPublisherIT {
                 "for i = 1, 102 do redis.call('XADD', KEYS[1], i .. '-0', 'event', 'old') end",
                 1,
                 NAMES.stream());
-        // An entry from the future counts for the current interval, whenever this test runs.
+        // An entry with a future id counts as part of the current trim interval, regardless of when this test runs.
         redis.command("XADD", NAMES.stream(), "9000000000000-0", "event", "recent");
 
         publish(SampleEvents.released(), 1);
