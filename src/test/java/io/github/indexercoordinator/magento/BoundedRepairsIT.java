@@ -23,7 +23,7 @@ final class BoundedRepairsIT extends ManualReindexFixture {
     private static final int MAX_MINUTES = 20;
 
     @Test
-    void periodicSourceCausesOneRepairAfterEachInvalidation() throws Exception {
+    void periodicReindexOfASourceCausesOneRepairPerInvalidation() throws Exception {
         shop.reindexDuringEachRebuild(INVENTORY);
 
         for (int night = 0; night < 2; night++) {
@@ -44,7 +44,7 @@ final class BoundedRepairsIT extends ManualReindexFixture {
     }
 
     @Test
-    void rebuildWithoutAnOverlapEndsTheRecordAndCorrectsTheDependents() throws Exception {
+    void rebuildWithoutOverlapClearsTheUnrepairedRecordAndRebuildsDependents() throws Exception {
         shop.reindexDuringEachRebuild(STOCK);
         invalidate(PRICE);
         assertThat(rebuildsUntilQuiet()).containsExactly(PRICE, PRICE, SEARCH);
@@ -79,7 +79,7 @@ final class BoundedRepairsIT extends ManualReindexFixture {
     }
 
     @Test
-    void periodicDependentIsRepairedAfterItsLastSource() throws Exception {
+    void periodicallyReindexedDependentIsRebuiltOnceAfterItsLastSource() throws Exception {
         shop.reindexDuringEachRebuild(SEARCH);
         invalidate(RULE, PRICE, SEARCH);
 
@@ -144,7 +144,7 @@ final class BoundedRepairsIT extends ManualReindexFixture {
     }
 
     @Test
-    void repairDoesNotCountForAForeignRebuildThatIsStillRunning() throws Exception {
+    void manualRebuildThatOutlastsARepairCausesAnotherRepair() throws Exception {
         Paused slow = manualAt(STOCK, STOCK);
         shop.reindexDuringEachRebuild(INVENTORY);
         invalidate(SEARCH);
@@ -303,7 +303,7 @@ final class BoundedRepairsIT extends ManualReindexFixture {
     }
 
     @Test
-    void dependentThatIsBuiltManuallyBeforeTheTurnOfItsSourceIsRebuilt() throws Exception {
+    void dependentBuiltManuallyBeforeItsSourceIsRebuiltAfterTheSource() throws Exception {
         invalidate("catalog_product_attribute", INVENTORY, SEARCH);
         Paused ours = pauseAt(
                 "rebuild-catalog_product_attribute",
@@ -315,7 +315,7 @@ final class BoundedRepairsIT extends ManualReindexFixture {
     }
 
     @Test
-    void dependentThatHasWaitedForARepairAlsoWaitsForAnInvalidation() throws Exception {
+    void dependentWaitsForASourceThatIsInvalidatedDuringItsRepair() throws Exception {
         shop.reindexDuringEachRebuild(STOCK);
         invalidate(PRICE);
         rebuild();
@@ -329,7 +329,7 @@ final class BoundedRepairsIT extends ManualReindexFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"cd60c2c9", "ac0e0866", "9f80b0a9"})
-    void recordOfAnEarlierReleaseIsRepaired(String release) throws Exception {
+    void repairRecordedByAnEarlierReleaseIsCarriedOut(String release) throws Exception {
         sql(Files.readString(Path.of("src/test/releases", release, "magento-repair.sql")));
 
         assertThat(rebuildsUntilQuiet()).containsExactly(PRICE, SEARCH);

@@ -62,7 +62,7 @@ final class CachedPagesIT extends PhpScriptFixture {
     }
 
     @Test
-    void watchRunMayEndTheHoldBeforeSearchHasCaughtUp() throws Exception {
+    void watchRunReleasesHeldPurgesBeforeSearchHasCaughtUp() throws Exception {
         shop.set("search", "down");
         sellOut(1);
         watchRun();
@@ -107,7 +107,7 @@ final class CachedPagesIT extends PhpScriptFixture {
     }
 
     @Test
-    void purgesResumeAfterTenMinutesAndTheRunFails() throws Exception {
+    void tenMinuteSearchOutageReleasesHeldPurgesAndFailsTheRun() throws Exception {
         shop.set("search", "down");
         shop.change(GRID, 1);
         scheduledRun();
@@ -125,7 +125,7 @@ final class CachedPagesIT extends PhpScriptFixture {
     }
 
     @Test
-    void flappingEngineDelaysThePurgeOfAllListings() throws Exception {
+    void flappingSearchEngineDelaysThePurgeOfAllListings() throws Exception {
         for (int outage = 0; outage < 3; outage++) {
             shop.set("search", "down");
             shop.change(GRID, outage);
@@ -173,7 +173,7 @@ final class CachedPagesIT extends PhpScriptFixture {
         "search-body, Unknown 429 error from OpenSearch, true",
         "search-forbids, ignore_unavailable, false"
     })
-    void onlyAnErrorThatTheStorefrontSharesHoldsPurges(String setting, String value, boolean held) throws Exception {
+    void onlySearchErrorsThatAlsoAffectTheStorefrontHoldPurges(String setting, String value, boolean held) throws Exception {
         shop.set(setting, value);
         shop.change(GRID, 1);
 
@@ -184,7 +184,7 @@ final class CachedPagesIT extends PhpScriptFixture {
 
     @ParameterizedTest
     @CsvSource({"'', 14, false", "5, 4, false", "5, 6, true", "60, 16, true"})
-    void slowAnswerHoldsPurgesOnlyAfterTheShopsTimeout(String timeout, String seconds, boolean held) throws Exception {
+    void slowSearchResponseHoldsPurgesOnlyBeyondTheShopsTimeout(String timeout, String seconds, boolean held) throws Exception {
         shop.set("search-timeout", timeout);
         shop.set("search-seconds", seconds);
         shop.change(GRID, 1);
@@ -204,7 +204,7 @@ final class CachedPagesIT extends PhpScriptFixture {
     }
 
     @Test
-    void engineThatCannotBeQueriedIsJudgedByItsUpdates() throws Exception {
+    void outageOfAnEngineThatCannotBeQueriedIsDetectedFromFailedUpdates() throws Exception {
         shop.set("engine", "elasticsuite");
         shop.set("fault-before-" + SEARCH, "always-unreachable");
         sellOut(1);
@@ -222,7 +222,7 @@ final class CachedPagesIT extends PhpScriptFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"logged-timeout", "always-throw"})
-    void otherFailuresOfAnEngineThatCannotBeQueriedHoldNoPurges(String fault) throws Exception {
+    void nonNetworkFailuresOfAnEngineThatCannotBeQueriedHoldNoPurges(String fault) throws Exception {
         shop.set("engine", "elasticsuite");
         shop.set("fault-before-" + SEARCH, fault);
         changePrice(2, 21);
@@ -281,7 +281,7 @@ final class CachedPagesIT extends PhpScriptFixture {
     }
 
     @Test
-    void searchRebuildWhoseWorkersKeepTheirTagsPurgesAllCategories() throws Exception {
+    void searchRebuildThatRegistersNoCategoryTagsPurgesAllCategories() throws Exception {
         shop.setStatus(SEARCH, "invalid");
 
         run(0, PhpScript.REINDEX_INVALID, SEARCH);
@@ -353,7 +353,7 @@ final class CachedPagesIT extends PhpScriptFixture {
     }
 
     @Test
-    void holdForAnEngineThatCannotBeQueriedSurvivesAKill() throws Exception {
+    void purgeHoldForAnEngineThatCannotBeQueriedSurvivesAKill() throws Exception {
         shop.set("engine", "elasticsuite");
         shop.set("search", "down");
         shop.set("fault-before-" + SEARCH, "always-unreachable");

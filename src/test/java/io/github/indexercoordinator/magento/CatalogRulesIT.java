@@ -43,7 +43,7 @@ final class CatalogRulesIT extends PhpScriptFixture {
     }
 
     @Test
-    void updateRepricesTheProductsWhoseRulePriceDiffers() throws Exception {
+    void ruleUpdateRepricesTheProductsWhoseRulePriceDiffers() throws Exception {
         shop.change(RULE, 4);
         PhpRun php = holdAt(RULE, PhpScript.UPDATE_VIEWS, "--views-only");
         applyRules();
@@ -55,7 +55,7 @@ final class CatalogRulesIT extends PhpScriptFixture {
     }
 
     @Test
-    void serverWithoutMd5FindsTheSameDifferences() throws Exception {
+    void changedRulePricesAreFoundOnADatabaseWithoutMd5() throws Exception {
         shop.set("without-md5", "on");
         shop.change(RULE, 4);
         PhpRun php = holdAt(RULE, PhpScript.UPDATE_VIEWS);
@@ -66,7 +66,7 @@ final class CatalogRulesIT extends PhpScriptFixture {
     }
 
     @Test
-    void databaseUpgradeThatRemovesMd5LosesNoStoredDifference() throws Exception {
+    void databaseUpgradeThatRemovesMd5LosesNoRulePriceChange() throws Exception {
         shop.change(RULE, 4);
         shop.set("fault-" + RULE, "kill");
         run(KILLED, PhpScript.UPDATE_VIEWS);
@@ -80,7 +80,7 @@ final class CatalogRulesIT extends PhpScriptFixture {
     }
 
     @Test
-    void updateThatChangesNoPriceRepricesNothing() throws Exception {
+    void ruleUpdateThatChangesNoPriceRepricesNothing() throws Exception {
         shop.change(RULE, 4);
         scheduledRun();
 
@@ -89,7 +89,7 @@ final class CatalogRulesIT extends PhpScriptFixture {
     }
 
     @Test
-    void differencesOfAKilledUpdateAreRepriced() throws Exception {
+    void productsChangedByAKilledRuleUpdateAreRepriced() throws Exception {
         shop.change(RULE, 4);
         shop.set("fault-" + RULE, "kill");
         run(KILLED, PhpScript.UPDATE_VIEWS, "--views-only");
@@ -101,7 +101,7 @@ final class CatalogRulesIT extends PhpScriptFixture {
     }
 
     @Test
-    void killedUpdateOfVersion050RepricesAllFormerAndCurrentProducts() throws Exception {
+    void ruleUpdateKilledUnderRelease050RepricesFormerAndCurrentProducts() throws Exception {
         sql("INSERT INTO m2_flag VALUES ('indexer_coordinator_former_rule_products', '{\"ids\":[1,9]}')");
         shop.change(RULE, 4);
         scheduledRun();
@@ -151,7 +151,7 @@ final class CatalogRulesIT extends PhpScriptFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void rebuildOfTheRulesAloneRepricesTheDifferences(boolean killed) throws Exception {
+    void rebuildOfTheRulesAloneRepricesTheChangedProducts(boolean killed) throws Exception {
         shop.change(RULE, 4);
         shop.setStatus(RULE, "invalid");
         PhpRun php = holdAt("rebuild-" + RULE, PhpScript.REINDEX_INVALID, RULE);
@@ -170,7 +170,7 @@ final class CatalogRulesIT extends PhpScriptFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"open-transaction", "always-throw"})
-    void rebuildThatFailsAfterTheRulesAreValidRepricesTheDifferences(String fault) throws Exception {
+    void rebuildThatFailsAfterTheRulesAreValidRepricesChangedProducts(String fault) throws Exception {
         shop.change(RULE, 4);
         shop.setStatus(RULE, "invalid");
         shop.set("fault-rebuilt-" + RULE, fault);
@@ -209,7 +209,7 @@ final class CatalogRulesIT extends PhpScriptFixture {
 
     @ParameterizedTest
     @CsvSource({"kill, 137", "deadlock, 0", "error, 1"})
-    void failedRefillOfRuleGroupsStaysDue(String fault, int exitCode) throws Exception {
+    void failedRefillOfRuleGroupsIsRetriedByTheNextRun(String fault, int exitCode) throws Exception {
         shop.change(PRODUCT_RULES, 1);
         shop.set("fault-rule-groups", fault);
         run(exitCode, PhpScript.UPDATE_VIEWS);

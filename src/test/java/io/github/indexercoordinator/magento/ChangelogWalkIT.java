@@ -37,7 +37,7 @@ final class ChangelogWalkIT extends PhpScriptFixture {
     }
 
     @Test
-    void viewThatAsksForOneBatchOfVersionsLosesNothing() throws Exception {
+    void viewThatRequestsOneBatchOfVersionsLosesNoChange() throws Exception {
         shop.set("view-asks-for-one-batch", "on");
         // The rows span more than one batch of versions, but have too few distinct entities to count as a large
         // backlog.
@@ -81,7 +81,7 @@ final class ChangelogWalkIT extends PhpScriptFixture {
     }
 
     @Test
-    void sliceKeepsAVersionThatARebuildHasMoved() throws Exception {
+    void sliceDoesNotRewindAViewVersionThatARebuildHasAdvanced() throws Exception {
         changeMany(PRICE, 1500);
         sql("""
                 CREATE TRIGGER rebuild BEFORE UPDATE ON m2_mview_state FOR EACH ROW

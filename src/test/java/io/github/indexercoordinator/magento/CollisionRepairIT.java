@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 final class CollisionRepairIT extends ManualReindexFixture {
     @Test
-    void dependentThatWasBuiltDuringOurRebuildIsRebuilt() throws Exception {
+    void dependentBuiltManuallyDuringARebuildOfItsSourceIsRebuilt() throws Exception {
         invalidate(PRICE, SEARCH);
         Paused ours = oursAt(PRICE);
         finish(0, reindexManually(PRICE, SEARCH));
@@ -42,7 +42,7 @@ final class CollisionRepairIT extends ManualReindexFixture {
     }
 
     @Test
-    void indexThatWeBuiltDuringAManualRebuildOfItsSourceIsRebuilt() throws Exception {
+    void indexBuiltDuringAManualRebuildOfItsSourceIsRebuilt() throws Exception {
         invalidate(PRICE, SEARCH);
         Paused manual = manualAt(PRICE, PRICE, SEARCH);
         Paused ours = oursAt(SEARCH);
@@ -79,7 +79,7 @@ final class CollisionRepairIT extends ManualReindexFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void resetAndManualRebuildDuringOurRebuildAreRepaired(boolean manualEndsFirst) throws Exception {
+    void resetAndManualRebuildDuringACoordinatorRebuildAreRepaired(boolean manualEndsFirst) throws Exception {
         invalidate(PRICE, SEARCH);
         Paused ours = oursAt(PRICE);
         invalidate(PRICE);
@@ -125,7 +125,7 @@ final class CollisionRepairIT extends ManualReindexFixture {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    void manualRebuildOfASharedIndexCannotHideOurConcurrentFailure(int failures) throws Exception {
+    void manualRebuildOfASharedIndexCannotHideAConcurrentFailedRebuild(int failures) throws Exception {
         shop.set("shared-rules", "on");
         Paused manual = manualAt(SHARED_RULE_INDEXER, SHARED_RULE_INDEXER);
         invalidate(RULE);
@@ -156,7 +156,7 @@ final class CollisionRepairIT extends ManualReindexFixture {
     }
 
     @Test
-    void overlapWithAnUndeclaredDependentSurvivesAKill() throws Exception {
+    void overlapWithAnUndeclaredDependentIsRepairedAfterAKill() throws Exception {
         invalidate(STOCK);
         Paused ours = oursAt(STOCK);
         finish(0, reindexManually(PRICE));
@@ -168,7 +168,7 @@ final class CollisionRepairIT extends ManualReindexFixture {
     }
 
     @Test
-    void overlapSurvivesAKillOfOurRebuild() throws Exception {
+    void overlapIsRepairedAfterTheCoordinatorsRebuildIsKilled() throws Exception {
         invalidate(PRICE, SEARCH);
         Paused ours = oursAt(PRICE);
         finish(0, reindexManually(PRICE, SEARCH));
@@ -183,7 +183,7 @@ final class CollisionRepairIT extends ManualReindexFixture {
     }
 
     @Test
-    void manualRebuildWhoseMarkATakeoverHasResetIsRepeated() throws Exception {
+    void manualRebuildIsRepeatedIfATakeoverResetItsWorkingStatus() throws Exception {
         invalidate(PRICE);
         Paused ours = oursAt(PRICE);
         Paused manual = manualAt(SEARCH, SEARCH);

@@ -75,7 +75,7 @@ final class ExtensionViewsIT extends PhpScriptFixture {
     }
 
     @Test
-    void aLockedChangelogPostponesOnlyItsView() throws Exception {
+    void lockedChangelogPostponesOnlyItsView() throws Exception {
         shop.change(PRICE, 7);
         MysqlProbe writer = beginChange(FEED, 1);
         writer.query("LOCK TABLES m2_feed_view_cl WRITE");
@@ -142,7 +142,7 @@ final class ExtensionViewsIT extends PhpScriptFixture {
     }
 
     @Test
-    void rowThatArrivesAfterTheCatalogsTurnStaysPending() throws Exception {
+    void extensionRowThatArrivesAfterTheCatalogUpdateStaysPending() throws Exception {
         changeProduct(7);
         PhpRun php = holdAt(SEARCH, PhpScript.UPDATE_VIEWS);
         changeProduct(7);
@@ -156,7 +156,7 @@ final class ExtensionViewsIT extends PhpScriptFixture {
     }
 
     @Test
-    void rowThatACatalogUpdateWritesIsTakenInTheSamePass() throws Exception {
+    void extensionRowWrittenByACatalogUpdateIsIndexedInTheSamePass() throws Exception {
         sql("""
                 CREATE TRIGGER subscription AFTER UPDATE ON m2_cataloginventory_stock_status FOR EACH ROW
                 INSERT INTO m2_feed_view_cl (entity_id) SELECT NEW.product_id FROM DUAL WHERE NOT NEW.stock_status""");
@@ -242,7 +242,7 @@ final class ExtensionViewsIT extends PhpScriptFixture {
     }
 
     @Test
-    void rowThatCommitsLateDoesNotOvertakeItsPrice() throws Exception {
+    void extensionRowThatCommitsLateIsIndexedAfterItsPriceChange() throws Exception {
         MysqlProbe transaction = beginChange(PRICE, 8);
         transaction.query("INSERT INTO m2_feed_view_cl (entity_id) VALUES (8)");
         changeProduct(7);
@@ -254,7 +254,7 @@ final class ExtensionViewsIT extends PhpScriptFixture {
     }
 
     @Test
-    void lateRowIsIndexedByTheNextRunUnderASteadyFeed() throws Exception {
+    void lateExtensionRowIsIndexedByTheNextRunDespiteSteadyCatalogChanges() throws Exception {
         startSteadyFeed();
         MysqlProbe transaction = beginChange(FEED, 8);
         changeProduct(7);

@@ -24,7 +24,7 @@ final class FailingViewsIT extends PhpScriptFixture {
 
     @ParameterizedTest
     @CsvSource({"always-memory, Allowed memory size", "always-kill, killed by signal 9", "always-exit, called exit"})
-    void runContinuesWithoutAViewThatDiesTwice(String fault, String error) throws Exception {
+    void runContinuesWithoutAViewThatCrashesPhpTwice(String fault, String error) throws Exception {
         shop.set("fault-" + STOCK, fault);
         shop.change(STOCK, 1);
         shop.change(PRICE, 7);
@@ -47,7 +47,7 @@ final class FailingViewsIT extends PhpScriptFixture {
     }
 
     @Test
-    void deathInThePreparationOfAnUpdateCountsForItsView() throws Exception {
+    void crashWhilePreparingAnUpdateIsAttributedToItsView() throws Exception {
         shop.set("faulty-caller", "PredictedTags::categories");
         shop.set("fault-caller", "always-memory");
         shop.change(STOCK, 1);
@@ -137,7 +137,7 @@ final class FailingViewsIT extends PhpScriptFixture {
     }
 
     @Test
-    void writeOfALaterFailureIsPurgedByTheSliceThatTakesItsRow() throws Exception {
+    void writesOfAFailedRetryArePurgedByTheSliceThatIndexesTheirRows() throws Exception {
         changeFirst(STOCK, 500);
         postpone(STOCK, 1);
         sql("UPDATE m2_cataloginventory_stock_status SET source_status = 0");
@@ -153,7 +153,7 @@ final class FailingViewsIT extends PhpScriptFixture {
     }
 
     @Test
-    void categoryThatALaterFailureRemovesFromTheIndexIsPurged() throws Exception {
+    void categoryThatAFailedRetryRemovesFromTheIndexIsPurged() throws Exception {
         sql("CREATE TABLE m2_catalog_category_product_index_store1 SELECT 8 AS category_id, 2 AS product_id");
         postpone("catalog_product_category", 2);
         sql("DELETE FROM m2_catalog_category_product_index_store1");
@@ -164,7 +164,7 @@ final class FailingViewsIT extends PhpScriptFixture {
     }
 
     @Test
-    void failedRowsAreStillPropagatedAfterARebuildHasTakenThem() throws Exception {
+    void failedRowsAreStillPropagatedAfterARebuildHasCoveredThem() throws Exception {
         postpone(INVENTORY, 502);
         shop.setStatus(INVENTORY, "invalid");
         run(0, PhpScript.REINDEX_INVALID, INVENTORY);

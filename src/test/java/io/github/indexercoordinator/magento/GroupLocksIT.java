@@ -32,7 +32,7 @@ final class GroupLocksIT extends ManualReindexFixture {
     }
 
     @Test
-    void manualRebuildOfADependentWaitsForOurRebuild() throws Exception {
+    void manualRebuildOfADependentWaitsForTheCoordinatorsRebuild() throws Exception {
         invalidate(PRICE);
         Paused ours = oursAt(PRICE);
         PhpRun manual = reindexManually(PRICE, SEARCH);
@@ -46,7 +46,7 @@ final class GroupLocksIT extends ManualReindexFixture {
     }
 
     @Test
-    void ourRebuildIsDeferredWhileViewsContinue() throws Exception {
+    void applicationLockDefersARebuildButNotUnrelatedViews() throws Exception {
         invalidate(PRICE, SEARCH);
         Paused manual = manualAt(PRICE, PRICE, SEARCH);
         shop.change(GRID, 7);
@@ -62,7 +62,7 @@ final class GroupLocksIT extends ManualReindexFixture {
     }
 
     @Test
-    void dependentThatWasBuiltWhileWeWaitedFollowsOurRebuild() throws Exception {
+    void dependentBuiltManuallyDuringADeferralIsRebuiltAfterItsSource() throws Exception {
         Paused manual = manualAt(PRICE, PRICE, SEARCH);
         invalidate(PRICE, SEARCH);
         assertThat(laterRebuilds()).isEmpty();
@@ -74,7 +74,7 @@ final class GroupLocksIT extends ManualReindexFixture {
     }
 
     @Test
-    void statusChangesInOurProcessReleaseNoLock() throws Exception {
+    void statusChangesDuringARebuildReleaseNoApplicationLock() throws Exception {
         shop.set("shared-rules", "on");
         shop.set("faulty-caller", "RulePrices::queueDifferences");
         shop.set("fault-caller", "throw");
@@ -91,7 +91,7 @@ final class GroupLocksIT extends ManualReindexFixture {
     }
 
     @Test
-    void manualRebuildOfASharedIndexDefersOurRebuild() throws Exception {
+    void manualRebuildOfASharedIndexDefersTheCoordinatorsRebuild() throws Exception {
         shop.set("shared-rules", "on");
         Paused manual = manualAt(SHARED_RULE_INDEXER, SHARED_RULE_INDEXER);
         invalidate(RULE);

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 final class LargeBacklogIT extends PhpScriptFixture {
     @Test
-    void aMillionIdsFitIntoMemory() throws Exception {
+    void backlogOfAMillionIdsFitsIntoMemory() throws Exception {
         shop.set("walker", "standard");
         shop.addStorefront();
         shop.set("discard", "on");

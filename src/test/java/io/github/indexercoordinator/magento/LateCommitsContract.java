@@ -69,7 +69,7 @@ abstract class LateCommitsContract extends PhpScriptFixture {
     }
 
     @Test
-    void lateRowBeyondTheVersionThatTheRunHasSeenIsIndexed() throws Exception {
+    void lateRowAboveTheVersionThatTheRunFirstReadIsIndexed() throws Exception {
         shop.change(PRICE, 1);
         PhpRun update = holdAt("before-" + PRICE, PhpScript.UPDATE_VIEWS);
         MysqlProbe slow = beginChange(PRICE, 2);
@@ -121,7 +121,7 @@ abstract class LateCommitsContract extends PhpScriptFixture {
     }
 
     @Test
-    void furtherColumnsOfALateRowKeepTheirValues() throws Exception {
+    void extraColumnsOfALateRowKeepTheirValues() throws Exception {
         shop.database()
                 .execute("ALTER TABLE m2_catalog_product_price_cl ADD store_id INT, ADD attribute_id VARCHAR(9)");
         MysqlProbe slow = overtakenChange();
@@ -132,7 +132,7 @@ abstract class LateCommitsContract extends PhpScriptFixture {
     }
 
     @Test
-    void permanentGapsLeaveNoStateBehindAndCleanupWaitsForNoWriter() throws Exception {
+    void permanentVersionGapsLeaveNoStateAndCleanupWaitsForNoWriter() throws Exception {
         setGlobal("auto_increment_increment = 3");
         MysqlProbe slow = beginChange(PRICE, 9999);
         // Depending on the batch size, the server may choose a table scan, which would wait for the uncommitted row.

@@ -69,7 +69,7 @@ final class LockWaitsIT extends PhpScriptFixture {
     }
 
     @Test
-    void onlyTheFirstWaitIsLongUntilTheViewRisksStarving() throws Exception {
+    void onlyTheFirstLockWaitIsLongUntilTheViewRisksStarving() throws Exception {
         shop.change(PRICE, 1);
         shop.change(GRID, 1);
         shop.set("time", "1000");
@@ -98,7 +98,7 @@ final class LockWaitsIT extends PhpScriptFixture {
     }
 
     @Test
-    void lockWaitDoesNotExcuseTheErrorOfAnotherView() throws Exception {
+    void lockWaitDoesNotHideTheErrorOfAnotherView() throws Exception {
         shop.change(PRICE, 1);
         shop.change(GRID, 1);
         timeOutOnce();

@@ -45,7 +45,7 @@ class MagentoCrontabTest {
     }
 
     @Test
-    void unknownMagentoVersionGetsCrontabLinesThatAlwaysWork() throws IOException {
+    void unknownMagentoVersionGetsOneCrontabLinePerStandardGroup() throws IOException {
         assertThat(new MagentoCrontab(root).lines())
                 .containsExactly(line("--group=default"), line("--group=consumers"));
     }
@@ -58,7 +58,7 @@ class MagentoCrontabTest {
     }
 
     @Test
-    void aScriptThatIsNotExecutableIsStartedWithPhp() throws IOException {
+    void nonExecutableBinMagentoIsStartedWithPhp() throws IOException {
         Files.setPosixFilePermissions(root.resolve("bin/magento"), PosixFilePermissions.fromString("rw-r--r--"));
 
         assertThat(new MagentoCrontab(root).lines())

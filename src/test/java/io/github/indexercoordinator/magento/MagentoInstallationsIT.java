@@ -118,7 +118,7 @@ final class MagentoInstallationsIT {
     }
 
     @Test
-    void aPasswordThatCannotBeReadIsNamedAndNotGuessed() throws Exception {
+    void computedPasswordCausesAWarningAndIsNotGuessed() throws Exception {
         tree.write("app/etc/env.php", """
                 <?php return ['db' => ['table_prefix' => 'm' . 2, 'connection' => ['default' => [
                     'host' => 'h', 'dbname' => 'd', 'username' => 'u', 'password' => getenv('P')]]]];
@@ -189,7 +189,7 @@ final class MagentoInstallationsIT {
     }
 
     @Test
-    void aSocketPathIsTheDatabaseHost() throws Exception {
+    void socketPathIsAcceptedAsTheDatabaseHost() throws Exception {
         tree.write("app/etc/env.php", """
                 <?php return ['db' => ['connection' => ['default' => [
                     'host' => '/run/mysqld.sock', 'dbname' => 'd', 'username' => 'u', 'password' => 's3cret']]]];
@@ -225,7 +225,7 @@ final class MagentoInstallationsIT {
     }
 
     @Test
-    void magentoIsAskedAgainOnlyWhenItsModulesHaveChanged() throws Exception {
+    void indexerListIsCachedUntilTheModulesChange() throws Exception {
         read(true);
         assertEquals(3, read(true).groups().size());
         assertEquals(1, discoveryCalls());

@@ -102,7 +102,7 @@ final class OptionalStepsIT extends PhpScriptFixture {
     }
 
     @Test
-    void repeatedRepairQueuesTheProductsThatItMissed() throws Exception {
+    void retriedRepairQueuesTheProductsThatItMissed() throws Exception {
         breakMethod("ViewDependencies::staleAfter");
         for (int product : List.of(1, 2)) {
             sellOut(product);
@@ -117,7 +117,7 @@ final class OptionalStepsIT extends PhpScriptFixture {
     }
 
     @Test
-    void repairThatCannotBeRepeatedIsReportedUntilItsIndexesAreRebuilt() throws Exception {
+    void repairThatCannotBeRetriedIsReportedUntilItsIndexesAreRebuilt() throws Exception {
         sql("UPDATE m2_indexer_state SET updated = '2020-01-01'");
         breakMethod("RulePrices::remember");
         shop.change(RULE, 1);
@@ -133,7 +133,7 @@ final class OptionalStepsIT extends PhpScriptFixture {
     }
 
     @Test
-    void rebuildThatBeganBeforeTheRepairWasSkippedDoesNotReplaceIt() throws Exception {
+    void skippedRepairStaysReportedAfterARebuildThatStartedEarlier() throws Exception {
         shop.setStatus(PRICE, "invalid");
         PhpRun rebuild = holdAt("rebuild-" + PRICE, PhpScript.REINDEX_INVALID, PRICE);
         breakMethod("RulePrices::remember");
@@ -164,7 +164,7 @@ final class OptionalStepsIT extends PhpScriptFixture {
         "CompleteBatches::install, complete batches, 1",
         "ShopReport::publish, shop report, 1"
     })
-    void failingStepIsNamedAndStopsNoView(String method, String name, int exitCode) throws Exception {
+    void failingOptionalStepIsReportedAndStopsNoView(String method, String name, int exitCode) throws Exception {
         shop.set("walker", method.startsWith("CompleteBatches") ? "" : "standard");
         breakMethod(method);
         for (String view : List.of(TREE, RULES, SEARCH)) {
@@ -215,7 +215,7 @@ final class OptionalStepsIT extends PhpScriptFixture {
 
     @ParameterizedTest
     @CsvSource({"ViewQueue::requeue", "PurgeJournal::begin", "ChangelogTable::versionAfter"})
-    void requiredStepStillFailsTheView(String method) throws Exception {
+    void failingRequiredStepPostponesTheViewAndLosesNoChange(String method) throws Exception {
         breakMethod(method);
         changeFirst(PRICE, 700);
 

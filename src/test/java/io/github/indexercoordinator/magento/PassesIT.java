@@ -99,7 +99,7 @@ final class PassesIT extends PhpScriptFixture {
     }
 
     @Test
-    void eachRetryIsANewPassAndPostponedViewsShareOneWithTheirDependents() throws Exception {
+    void eachRetryIsANewPassAndPostponedViewsShareAPassWithDependents() throws Exception {
         for (String view : List.of(PRICE, GRID)) {
             shop.change(view, 7);
             shop.set("fault-" + view, "always-throw");
@@ -169,7 +169,7 @@ final class PassesIT extends PhpScriptFixture {
     }
 
     @Test
-    void stepThatFailsInTheFirstPassFailsTheRunAfterTheLast() throws Exception {
+    void stepThatFailsInTheFirstPassFailsTheRunAfterTheLastPass() throws Exception {
         sql("""
                 CREATE TRIGGER refuse BEFORE INSERT ON m2_flag FOR EACH ROW
                 SET NEW.flag_code = IF(NEW.flag_code LIKE '%report', NULL, NEW.flag_code)""");
@@ -180,7 +180,7 @@ final class PassesIT extends PhpScriptFixture {
     }
 
     @Test
-    void scheduledWorkHappensOnceAMinute() throws Exception {
+    void changelogCleanupRunsOnceAMinuteDuringABacklog() throws Exception {
         changeFirst(PRICE, 1500);
         PhpRun php = holdAt(PRICE, PhpScript.UPDATE_VIEWS, "--views-only");
         shop.set("time", "1900000060");

@@ -81,7 +81,7 @@ final class PhpPackageIT {
     }
 
     @Test
-    void everyTypeThatTheCodeNamesCanBeLoaded() throws Exception {
+    void everyTypeThatThePhpCodeReferencesCanBeLoaded() throws Exception {
         assertThat(run(Files.readString(FAKES.resolve("load-classes.php")), sources()))
                 .isEmpty();
     }
@@ -103,7 +103,7 @@ final class PhpPackageIT {
     }
 
     @Test
-    void causeThatTheErrorQuotesIsNotRepeated() throws Exception {
+    void errorDescriptionOmitsACauseThatTheMessageAlreadyQuotes() throws Exception {
         assertThat(run("""
                 <?php
                 $query = new Exception('no such table, query was: SELECT 1', 0, new Exception('no such table'));
@@ -136,7 +136,7 @@ final class PhpPackageIT {
     }
 
     @Test
-    void lookingForAFileOfAStackTraceCausesNoWarning() throws Exception {
+    void isFileOnAPackagePathCausesNoWarning() throws Exception {
         assertThat(run("<?php var_export(is_file(__FILE__));", List.of())).isEqualTo("false");
     }
 
@@ -146,7 +146,7 @@ final class PhpPackageIT {
      */
     @ParameterizedTest
     @ValueSource(strings = {"php", "as-shop-user"})
-    void wrapperMayJoinTheArguments(String name, @TempDir Path bin) throws Exception {
+    void packageRunsThroughAWrapperThatJoinsTheArguments(String name, @TempDir Path bin) throws Exception {
         Path wrapper = Files.writeString(
                 bin.resolve(name),
                 "#!/usr/bin/env bash\nexec bash -c \"php -d display_errors=1 $(printf '%q ' \"$@\")\"");

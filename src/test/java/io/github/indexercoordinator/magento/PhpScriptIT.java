@@ -105,7 +105,7 @@ final class PhpScriptIT extends PhpScriptFixture {
     }
 
     @Test
-    void exitInAnExtensionIsNotASuccess() throws Exception {
+    void exitCallInAnExtensionFailsTheRun() throws Exception {
         shop.change(PRICE, 1);
         shop.set("fault-" + PRICE, "exit");
         assertThat(run(255, PhpScript.UPDATE_VIEWS)).contains("before the work was complete");
@@ -172,7 +172,7 @@ final class PhpScriptIT extends PhpScriptFixture {
     }
 
     @Test
-    void rebuildWhoseViewStaysSuspendedIsRequiredAgain() throws Exception {
+    void indexIsInvalidatedIfItsRebuildLeavesTheViewSuspended() throws Exception {
         shop.setStatus(PRICE, "invalid");
         shop.set("fault-resume-" + PRICE, "open-transaction");
 
@@ -259,7 +259,7 @@ final class PhpScriptIT extends PhpScriptFixture {
     }
 
     @Test
-    void magentoDecidesWhichIndexersAreInvalid() throws Exception {
+    void statusThatMagentoComputesAsInvalidIsStored() throws Exception {
         shop.setStatus(PRICE, "working");
         shop.database().execute("DELETE FROM m2_indexer_state WHERE indexer_id = 'customer_grid'");
         run(0, PhpScript.UPDATE_VIEWS);

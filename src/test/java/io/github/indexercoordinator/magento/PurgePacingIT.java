@@ -33,7 +33,7 @@ final class PurgePacingIT extends PhpScriptFixture {
     }
 
     @Test
-    void longPassPurgesOnceAfterAllViewsToo() throws Exception {
+    void longPassPurgesOnceAfterAllViews() throws Exception {
         sellOut(1);
         shop.change(GRID, 2);
         shop.set("fault-" + PRICE, "slow");
@@ -70,7 +70,7 @@ final class PurgePacingIT extends PhpScriptFixture {
     }
 
     @Test
-    void purgeOfARecoveryIsRepeatedAfterTheKilledViewHasWrittenTheProduct() throws Exception {
+    void recoveryPurgeIsRepeatedAfterTheKilledViewWritesTheProduct() throws Exception {
         addSlowPricesAndSearch();
         shop.change(PRICE, 7);
         shop.set("fault-before-" + SEARCH, "kill");
@@ -92,7 +92,7 @@ final class PurgePacingIT extends PhpScriptFixture {
     }
 
     @Test
-    void everyScheduledRunPurgesTheCategoriesThatWait() throws Exception {
+    void scheduledRunPurgesPendingCategoriesWithoutDelay() throws Exception {
         sellOut(1);
         watchRunAt(1000);
         sellOut(2);

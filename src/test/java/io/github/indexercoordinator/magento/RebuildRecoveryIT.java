@@ -172,7 +172,7 @@ final class RebuildRecoveryIT extends PhpScriptFixture {
     }
 
     @Test
-    void recoveryNeverCausesARebuildEvenIfItIsInterrupted() throws Exception {
+    void interruptedRecoveryOfSkippedChangesCausesNoRebuild() throws Exception {
         changeMany(PRICE, 50);
         reindexPricesByHand();
         shop.set("fault-" + PRICE, "kill");
@@ -200,7 +200,7 @@ final class RebuildRecoveryIT extends PhpScriptFixture {
     }
 
     @Test
-    void lateChangeInARecreatedChangelogIsNotTakenForTheProcessedRow() throws Exception {
+    void lateChangeInARecreatedChangelogIsNotMistakenForAProcessedRow() throws Exception {
         shop.change(PRICE, 1);
         scheduledRun();
         // In newer Magento versions, switching to "Update on Save" and back has this effect.

@@ -116,7 +116,7 @@ final class SalableAgainIT extends PhpScriptFixture {
     }
 
     @Test
-    void stockThatAQueueConsumerRebuildsLaterIsNoticed() throws Exception {
+    void productReturnsAfterAQueueConsumerRebuildsItsStockTable() throws Exception {
         sql("DELETE FROM m2_inventory_stock_2 WHERE sku = 'sku-7'");
         shop.change(PRICE, 7);
         markRebuilt("2030-01-01");
@@ -139,7 +139,7 @@ final class SalableAgainIT extends PhpScriptFixture {
 
     @ParameterizedTest
     @CsvSource({"1, catalog_product_price", "2, catalogsearch_fulltext"})
-    void productThatIsReservedRemovedAndReleasedBetweenScheduledRunsReturns(int stock, String view) throws Exception {
+    void productReturnsIfReservedRemovedAndReleasedBetweenScheduledRuns(int stock, String view) throws Exception {
         shop.setSalable(stock, 7, false);
         shop.change(view, 7);
         watchRun();
@@ -152,7 +152,7 @@ final class SalableAgainIT extends PhpScriptFixture {
     }
 
     @Test
-    void productThatIsReleasedDuringTheUpdateThatRemovesItReturns() throws Exception {
+    void productReturnsIfReleasedDuringTheUpdateThatRemovesIt() throws Exception {
         shop.setSalable(2, 7, false);
         shop.change(SEARCH, 7);
         PhpRun php = holdAt(SEARCH, PhpScript.UPDATE_VIEWS, "--views-only");
@@ -166,7 +166,7 @@ final class SalableAgainIT extends PhpScriptFixture {
     }
 
     @Test
-    void productThatIsReservedDuringTheUpdateThatRemovesItReturns() throws Exception {
+    void productReturnsIfReservedDuringTheUpdateThatRemovesIt() throws Exception {
         shop.change(SEARCH, 7);
         PhpRun php = holdAt("before-" + SEARCH, PhpScript.UPDATE_VIEWS, "--views-only");
         shop.setSalable(2, 7, false);
@@ -180,7 +180,7 @@ final class SalableAgainIT extends PhpScriptFixture {
     }
 
     @Test
-    void releaseUpdatesAParentThatWasPricedWithoutTheChildIfSoldOutProductsAreShown() throws Exception {
+    void releasedChildUpdatesItsParentIfSoldOutProductsAreShown() throws Exception {
         Files.createDirectories(shop.root().resolve("var/cataloginventory/options"));
         shop.set("cataloginventory/options/show_out_of_stock", "1");
         shop.setSalable(1, 1, false);
@@ -308,7 +308,7 @@ final class SalableAgainIT extends PhpScriptFixture {
     }
 
     @Test
-    void multipackThatIsReservedAgainBeforeItsUpdateReturnsWithTheNextRelease() throws Exception {
+    void multipackReservedAgainBeforeItsUpdateReturnsWithTheNextRelease() throws Exception {
         makeMultipack(1);
         shop.setSalable(1, 100, false);
         scheduledRun();
@@ -326,7 +326,7 @@ final class SalableAgainIT extends PhpScriptFixture {
     }
 
     @Test
-    void multipackThatARebuildHasRemovedReturnsAlthoughTheFirstAttemptIsKilled() throws Exception {
+    void multipackRemovedByARebuildReturnsDespiteAKilledRun() throws Exception {
         makeMultipack(1);
         shop.setSalable(1, 100, false);
         scheduledRun();
@@ -364,7 +364,7 @@ final class SalableAgainIT extends PhpScriptFixture {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    void bundleThatTheStockViewReturnsRegainsItsDiscount(int stock) throws Exception {
+    void bundleThatTheStockViewRestoresRegainsItsDiscount(int stock) throws Exception {
         addRule(true, STOCK_CONDITION);
         makeBundle(100);
         shop.setSalable(stock, 1, false);
@@ -461,7 +461,7 @@ final class SalableAgainIT extends PhpScriptFixture {
     }
 
     @Test
-    void magentoIsAskedOnlyAboutReservedProductsAndOnlyWhileARuleReadsTheStock() throws Exception {
+    void salabilityIsCheckedOnlyForReservedProductsWhileAStockRuleIsActive() throws Exception {
         addRule(true, STOCK_CONDITION);
         sql("INSERT INTO m2_inventory_reservation VALUES (1, 'sku-7', -5), (1, 'sku-8', -5), (1, 'sku-8', 5)");
         shop.change(PRODUCT_RULES, 8);
@@ -477,7 +477,7 @@ final class SalableAgainIT extends PhpScriptFixture {
 
     /** Version 1.1 retries every entry in the flag rows that it knows, but has no repair for the rule view. */
     @Test
-    void skippedRepairOfTheRuleViewHasARowOfItsOwn() throws Exception {
+    void skippedRepairOfTheRuleViewIsStoredInASeparateFlag() throws Exception {
         addRule(true, STOCK_CONDITION);
         shop.change(PRODUCT_RULES, 7);
         sql("DROP TABLE m2_inventory_reservation");
@@ -500,7 +500,7 @@ final class SalableAgainIT extends PhpScriptFixture {
     }
 
     @Test
-    void scanAsksAboutALimitedNumberOfProductsWhileTheConsumerIsStopped() throws Exception {
+    void scanLimitsItsSalabilityChecksWhileTheConsumerIsStopped() throws Exception {
         addRule(true, STOCK_CONDITION);
         sql("""
                 INSERT INTO m2_catalog_product_entity (entity_id, sku, price) SELECT seq, seq, 1 FROM seq_5001_to_6100;
@@ -643,7 +643,7 @@ final class SalableAgainIT extends PhpScriptFixture {
     }
 
     @Test
-    void smallUpdateWritesASmallPartOfALargeRecord() throws Exception {
+    void smallUpdateWritesASmallPartOfALargeUnsalableRecord() throws Exception {
         sql("""
                 INSERT INTO m2_catalog_product_entity (entity_id, sku, price)
                 SELECT seq * 63, seq, 1 FROM seq_100_to_20000""");
@@ -677,7 +677,7 @@ final class SalableAgainIT extends PhpScriptFixture {
     }
 
     @Test
-    void runThatStoresOnlyAPartOfTheRecordComparesTheRebuildAgain() throws Exception {
+    void rebuiltStockIsComparedAgainIfTheUnsalableRecordWasPartlyStored() throws Exception {
         sql("""
                 DELETE FROM m2_inventory_stock_2 WHERE sku IN ('sku-7', 'sku-70');
                 DELETE FROM m2_document WHERE entity_id IN (7, 70) AND website_id = 2;
@@ -733,7 +733,7 @@ final class SalableAgainIT extends PhpScriptFixture {
     }
 
     @Test
-    void catalogThatExceedsTheRecordFailsTheRunsWithoutStoppingTheViews() throws Exception {
+    void tooManyUnsalableProductsFailTheRunsWithoutStoppingTheViews() throws Exception {
         sql("""
                 INSERT INTO m2_catalog_product_entity (entity_id, sku, price)
                 SELECT seq * 1000, seq, 1 FROM seq_1_to_260000""");

@@ -137,7 +137,7 @@ final class ShopInspectionIT extends PhpScriptFixture {
     }
 
     @Test
-    void shopThatDoesNotStartIsNotCalledSupported() throws Exception {
+    void doctorWarnsIfTheShopFailsToStart() throws Exception {
         shop.set("fault-start", "throw");
 
         assertThat(check(INDEX_CRON)).contains("WARNING", "not checked (php failed with exit code 255");

@@ -188,7 +188,7 @@ final class SlicesIT extends PhpScriptFixture {
     }
 
     @Test
-    void categoriesArePurgedOnceAMinute() throws Exception {
+    void categoriesArePurgedOnceAMinuteDuringABacklog() throws Exception {
         sql("UPDATE m2_cataloginventory_stock_status SET source_status = 0");
         sql("INSERT INTO m2_%s_cl (entity_id) SELECT IF(seq %% 10, seq + 1000, seq / 10) FROM seq_1_to_2000"
                 .formatted(STOCK));
@@ -215,7 +215,7 @@ final class SlicesIT extends PhpScriptFixture {
     }
 
     @Test
-    void viewThatFailsCatchesUpWithinTheRunAfterAMinute() throws Exception {
+    void postponedViewCatchesUpInTheSameRunAfterAMinute() throws Exception {
         changePrices();
         shop.set("fault-before-" + SEARCH, "logged-timeout");
         PhpRun php = holdAt("purge", PhpScript.UPDATE_VIEWS, "--views-only");
@@ -249,7 +249,7 @@ final class SlicesIT extends PhpScriptFixture {
     }
 
     @Test
-    void viewWithItsOwnWalkerIsUpdatedWholeAfterItsSources() throws Exception {
+    void viewWithItsOwnWalkerIsUpdatedWithoutSlicesAfterItsSources() throws Exception {
         shop.set("walker", "own in " + SEARCH);
         changePrices();
 
@@ -258,7 +258,7 @@ final class SlicesIT extends PhpScriptFixture {
     }
 
     @Test
-    void viewThatReadsItsChangelogItselfIsUpdatedWhole() throws Exception {
+    void viewThatReadsItsChangelogItselfIsUpdatedWithoutSlices() throws Exception {
         shop.set("reads-changelog", GRID + "_cl");
         changeFirst(GRID, BACKLOG);
         watchRun();
@@ -272,7 +272,7 @@ final class SlicesIT extends PhpScriptFixture {
     }
 
     @Test
-    void runAlsoIndexesWhatItsSlicesCauseInLaterViews() throws Exception {
+    void runIndexesTheChangesThatItsSlicesCauseInLaterViews() throws Exception {
         changeFirst("catalogrule_product", BACKLOG);
         shop.change(PRICE, 1);
         // Simulates the rule prices that Magento writes for a product's children.
@@ -299,7 +299,7 @@ final class SlicesIT extends PhpScriptFixture {
     }
 
     @Test
-    void magento246IsUpdatedWhole() throws Exception {
+    void backlogOnMagento246IsIndexedWithoutSlices() throws Exception {
         shop.set("walker", "");
         changePrices();
 
@@ -307,7 +307,7 @@ final class SlicesIT extends PhpScriptFixture {
     }
 
     @Test
-    void sourceItemsWithoutAProductAreIndexedToo() throws Exception {
+    void sourceItemsWithoutAProductAreIndexed() throws Exception {
         changeFirst("inventory", BACKLOG);
 
         watchRun();

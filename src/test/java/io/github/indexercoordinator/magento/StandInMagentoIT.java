@@ -71,7 +71,7 @@ final class StandInMagentoIT {
     }
 
     @Test
-    void aWorkingIndexIsSkippedWithAnError() throws Exception {
+    void reindexSkipsAWorkingIndexWithAnError() throws Exception {
         shop.execute("UPDATE @PREFIX@indexer_state SET status = 'working' WHERE indexer_id = '" + PRICE + "'");
         assertCommand(1, """
                 process error during indexation process:
@@ -124,7 +124,7 @@ final class StandInMagentoIT {
     }
 
     @Test
-    void standInAnswersInfoAndStatusAndRejectsUnknownIndexers() throws Exception {
+    void standInSupportsInfoAndStatusAndRejectsUnknownIndexers() throws Exception {
         assertCommand(0, "catalog_product_price                    Product Price\n", "indexer:info");
         assertCommand(0, "| catalog_product_price    | Product Price        | Ready ", "indexer:status", PRICE);
         assertCommand(1, "index types are not supported: 'nothing'", "indexer:reindex", "nothing");

@@ -101,7 +101,7 @@ final class StorefrontIT extends PhpScriptFixture {
 
     @ParameterizedTest
     @CsvSource({"1, missing, 1", "100, red, 100", "100, unreadable, 1"})
-    void documentThatSavingStockFailedToWriteIsQueued(int product, String stored, int queued) throws Exception {
+    void documentThatAStockSaveFailedToWriteIsQueued(int product, String stored, int queued) throws Exception {
         shop.change("inventory", 501);
         watchRun();
         assertThat(indexed(SEARCH)).isEmpty();
@@ -138,7 +138,7 @@ final class StorefrontIT extends PhpScriptFixture {
                 "400 validation_exception Validation Failed: 1: this cluster has [9]/[9] maximum shards open;",
                 "down"
             })
-    void rejectedWriteKeepsItsRows(String rejection) throws Exception {
+    void rejectedSearchWriteKeepsItsChangelogRows(String rejection) throws Exception {
         shop.set("search", rejection);
         shop.change(SEARCH, 1);
 
@@ -163,7 +163,7 @@ final class StorefrontIT extends PhpScriptFixture {
     }
 
     @Test
-    void documentThatCanNeverBeIndexedIsNamedAndBlocksNothing() throws Exception {
+    void documentThatCanNeverBeIndexedIsReportedAndBlocksNothing() throws Exception {
         shop.set("search", "400 mapper_parsing_exception");
         shop.change(SEARCH, 1);
         shop.change(SEARCH, 2);
@@ -175,7 +175,7 @@ final class StorefrontIT extends PhpScriptFixture {
     }
 
     @Test
-    void rejectedWriteFailsARebuild() throws Exception {
+    void rejectedSearchWriteFailsARebuild() throws Exception {
         shop.set("search", BLOCKED);
         shop.setStatus(SEARCH, "invalid");
 
@@ -230,7 +230,7 @@ final class StorefrontIT extends PhpScriptFixture {
     }
 
     @Test
-    void rejectedProductIsListedUntilSearchHasIt() throws Exception {
+    void rejectedProductIsListedUntilItsDocumentExists() throws Exception {
         String list = "SELECT flag_data FROM m2_flag WHERE flag_code LIKE '%rejected'";
         shop.set("search", "400 mapper_parsing_exception");
         shop.setStatus(SEARCH, "invalid");
@@ -248,7 +248,7 @@ final class StorefrontIT extends PhpScriptFixture {
 
     @ParameterizedTest
     @CsvSource({"false, invalid", "true, valid"})
-    void rejectedProductThatExceedsTheListIsFoundByOneRebuild(boolean rebuilt, String state) throws Exception {
+    void overflowOfTheRejectedProductListCausesOneRebuild(boolean rebuilt, String state) throws Exception {
         JsonObject full = new JsonObject();
         IntStream.rangeClosed(2, 1001).forEach(id -> full.put(String.valueOf(id), JsonObject.of()));
         shop.database().execute("INSERT INTO m2_flag VALUES ('indexer_coordinator_rejected', '%s')".formatted(full));

@@ -140,7 +140,7 @@ final class UnchangedListingsIT extends PhpScriptFixture {
     }
 
     @Test
-    void waitingCategoryTagIsStillPurged() throws Exception {
+    void pendingCategoryTagIsPurgedDespiteAnUnchangedDocument() throws Exception {
         continueAt(0);
         save(5, document("cap", 3));
         run(0, PhpScript.UPDATE_VIEWS, "--views-only", KEEP);
@@ -161,7 +161,7 @@ final class UnchangedListingsIT extends PhpScriptFixture {
         "engine, elasticsuite",
         "search-client, extension"
     })
-    void inDoubtTheCategoriesArePurged(String setting, String value) throws Exception {
+    void categoriesArePurgedIfDocumentsCannotBeCompared(String setting, String value) throws Exception {
         shop.set(setting, value);
         shop.change(SEARCH, 2);
 
@@ -170,7 +170,7 @@ final class UnchangedListingsIT extends PhpScriptFixture {
 
     @ParameterizedTest
     @CsvSource({"100, false", "101, true"})
-    void largeUpdatePurgesTheCategories(int products, boolean purgesCategories) throws Exception {
+    void updateOfMoreThan100ProductsPurgesTheCategories(int products, boolean purgesCategories) throws Exception {
         // These include product 100.
         changeFirst(SEARCH, products);
 
@@ -190,7 +190,7 @@ final class UnchangedListingsIT extends PhpScriptFixture {
     }
 
     @Test
-    void changeThatARebuildHasWrittenIsPurgedAndLaterSavesAreComparedAgain() throws Exception {
+    void changeWrittenByARebuildIsPurgedAndLaterSavesAreComparedAgain() throws Exception {
         run(0, PhpScript.UPDATE_VIEWS, KEEP);
         store(5, document("cap", 3));
         shop.change(SEARCH, 5);
@@ -204,7 +204,7 @@ final class UnchangedListingsIT extends PhpScriptFixture {
     }
 
     @Test
-    void changeThatARebuildHasWrittenIsPurgedEvenIfItWaitsForALaterRun() throws Exception {
+    void changeWrittenByARebuildIsPurgedEvenIfItWaitsForALaterRun() throws Exception {
         run(0, PhpScript.UPDATE_VIEWS, KEEP);
         store(5, document("cap", 3));
         shop.change(SEARCH, 5);
@@ -218,7 +218,7 @@ final class UnchangedListingsIT extends PhpScriptFixture {
     }
 
     @Test
-    void secondFailureWhileTheFirstIsRecordedLosesNoPurge() throws Exception {
+    void errorWhileRecordingAFailedUpdateLosesNoPurge() throws Exception {
         save(5, document("cap", 3));
         shop.change(GRID, 1);
         PhpRun php = holdAt("before-" + SEARCH, PhpScript.UPDATE_VIEWS, KEEP);

@@ -33,7 +33,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
     }
 
     @Test
-    void endedImportReachesEveryViewOnce() throws Exception {
+    void finishedImportReachesTheProductViewsOnce() throws Exception {
         storeImportRows(100);
         assertThat(pricedAt(1)).isEmpty();
 
@@ -113,7 +113,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
             ,"column_of_an_extension": null                             | true
             }, "9": {"sku": null, "associated_skus": "sku-2"            | true
             """)
-    void importIsRepeatedOnlyForColumnsThatFireNoTrigger(String columns, boolean repeated) throws Exception {
+    void importedProductIsReindexedOnlyForColumnsThatFireNoTrigger(String columns, boolean repeated) throws Exception {
         addStockAndPrices();
         storeImportRows(1, columns);
         endImport();
@@ -130,7 +130,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
             1   | ,"use_config_manage_stock": "0"                     | index inventory 501
             100 | ,"is_in_stock": "0", "product_type": "configurable" | index inventory 501
             """)
-    void columnThatOnlyOneViewMissesIsRepeatedThere(int product, String columns, String indexed) throws Exception {
+    void importedColumnThatOneViewMissesIsReindexedInThatView(int product, String columns, String indexed) throws Exception {
         addStockAndPrices();
         storeImportRows(product, columns);
         endImport();
@@ -140,7 +140,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
     }
 
     @Test
-    void newProductIsRepeatedWhateverItsColumns() throws Exception {
+    void newlyImportedProductIsReindexedRegardlessOfItsColumns() throws Exception {
         storeImportRows(7, "");
         sql("UPDATE m2_catalog_product_entity SET created_at = FROM_UNIXTIME(%d) WHERE entity_id = 7".formatted(START));
         endImport();
@@ -270,7 +270,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
 
     @ParameterizedTest
     @CsvSource({"'sku-1, sku-100', enabled, 1", "'sku-1, sku-100', disabled, 1", "sku-100, enabled, 0"})
-    void newBundleWithoutAChildInAStockGetsTheRowOfARebuild(String absent, String priceView, int added)
+    void newBundleWithoutAChildInAStockGetsTheSameRowAsAfterARebuild(String absent, String priceView, int added)
             throws Exception {
         showSoldOutProducts();
         sql("UPDATE m2_mview_state SET mode = '%s' WHERE view_id = '%s'".formatted(priceView, PRICE));
@@ -303,7 +303,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
     }
 
     @Test
-    void deletionRepeatsNoFamilyThatWasSavedLongBefore() throws Exception {
+    void deletionReindexesNoProductFamilyThatWasSavedLongBefore() throws Exception {
         sql("UPDATE m2_catalog_product_entity SET type_id = 'configurable' WHERE entity_id = 100");
         save(100, 30);
         pricedAt(60);
@@ -346,7 +346,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void categoryEditRepeatsOnlyTheProductsThatItHasMoved(boolean killed) throws Exception {
+    void categoryEditReindexesOnlyMovedProductsUnlessTheUpdateIsKilled(boolean killed) throws Exception {
         String tree = "catalog_category_product";
         sql("""
                 INSERT INTO m2_catalog_category_entity VALUES (4, '1/2/4');
@@ -370,7 +370,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
     }
 
     @Test
-    void recordsOfVersion050AreContinued() throws Exception {
+    void workRecordedByRelease050IsCompleted() throws Exception {
         addConfigurableProduct();
         storeImportRows(7);
         save(7);
@@ -440,7 +440,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
     }
 
     @Test
-    void deletedProductLeavesTheIndexesAndItsParent() throws Exception {
+    void deletedProductAndItsParentAreReindexed() throws Exception {
         sql("DELETE FROM m2_catalog_product_entity WHERE entity_id = 1; DELETE FROM m2_catalog_product_relation");
         shop.change(PRICE, 1);
         watchRun();
@@ -654,7 +654,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
             default, 2, 2, 0, false
             other,   5, 0, 0, false
             """)
-    void parentIsLeftAloneWhileAChildIsBeingRestocked(
+    void parentStaysInStockWhileAChildIsBeingRestocked(
             String source, int quantity, int threshold, int backorders, boolean inStock) throws Exception {
         addConfigurableProduct();
         sql("""

@@ -20,7 +20,7 @@ final class BoundedProcessIT {
     private Path folder;
 
     @Test
-    void resultIsOnlyStdoutAndCoordinatorVariablesAreNotPassed() throws Exception {
+    void processResultIsStdoutAndCoordinatorVariablesAreNotPassed() throws Exception {
         Map<String, String> environment = Map.of("A", "b", "COORDINATOR_REDIS_PASSWORD", "s3cret");
         assertEquals(
                 "A=b\n",

@@ -53,7 +53,7 @@ final class FileCachesTest {
     }
 
     @Test
-    void runsOfOneReleaseShareAPrivateDirectoryUntilTheNodeStops() throws Exception {
+    void runsOfOneReleaseShareAPrivateCacheUntilTheNodeStops() throws Exception {
         Path cache = filledCache();
         run.close().await(30, SECONDS);
 
@@ -93,7 +93,7 @@ final class FileCachesTest {
     }
 
     @Test
-    void nextProcessDeletesWhatACrashHasLeftWithoutFollowingLinks() throws Exception {
+    void restartedNodeDeletesLeftoverCachesWithoutFollowingLinks() throws Exception {
         Path left = filledCache();
         Path source = Files.createFile(folder.resolve("blue/index.php"));
         Files.createSymbolicLink(left.resolve("link"), folder.resolve("blue"));
@@ -134,7 +134,7 @@ final class FileCachesTest {
     }
 
     @Test
-    void directoryThatIsMissingOrNoLongerPrivateIsReplaced() throws Exception {
+    void cacheDirectoryThatIsMissingOrNoLongerPrivateIsReplaced() throws Exception {
         Files.delete(prepare(run).orElseThrow());
         Files.delete(root);
         Path second = filledCache();
@@ -145,7 +145,7 @@ final class FileCachesTest {
     }
 
     @Test
-    void thereIsNoCacheWhileItsDirectoryCannotBeCreated() throws Exception {
+    void cacheIsNotUsedWhileItsDirectoryCannotBeCreated() throws Exception {
         Files.createFile(root);
         assertThat(prepare(run)).isEmpty();
         assertThat(caches.obstacle()).contains(root + " is not a writable directory");
@@ -156,7 +156,7 @@ final class FileCachesTest {
     }
 
     @Test
-    void cacheIsNotStartedWithoutRoomForIt() throws Exception {
+    void cacheIsNotCreatedWithoutEnoughDiskSpace() throws Exception {
         spareBytes = 70_000_000;
 
         assertThat(prepare(run)).isEmpty();

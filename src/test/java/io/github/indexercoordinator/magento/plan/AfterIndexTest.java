@@ -67,7 +67,7 @@ final class AfterIndexTest {
     }
 
     @Test
-    void indexRebuiltAsADependentRunsTheFollowingJobOncePerFleet() throws Exception {
+    void indexRebuiltAsADependentTriggersTheAfterJobOncePerFleet() throws Exception {
         fleet.start(JOBS + "  classic: { after: [price] }", "web1", "web2");
         finish(begin("web1", "rule", "test"), 0, "Rule index has been rebuilt successfully in 00:00:01");
 
@@ -79,7 +79,7 @@ final class AfterIndexTest {
     }
 
     @Test
-    void afterWithAJobNameStillFollowsThatJobsSuccess() throws Exception {
+    void afterWithAJobNameIsTriggeredByThatJobsSuccess() throws Exception {
         fleet.start(SHOP + "  classic: { after: [index_cron, price] }", "web1");
         finish(begin("web1", "price", "test"), 0);
 
@@ -87,7 +87,7 @@ final class AfterIndexTest {
     }
 
     @Test
-    void failedRebuildAndOtherIndexesTriggerNothing() throws Exception {
+    void failedRebuildAndUnrelatedIndexesTriggerNoAfterJob() throws Exception {
         fleet.start(JOBS, "web1");
         finish(begin("web1", "price", "test"), 1);
         report(scheduled("web1"), 0, PURGED, GRID_UPDATED);
@@ -96,7 +96,7 @@ final class AfterIndexTest {
     }
 
     @Test
-    void viewUpdatesRunTheFollowingJobOnceAfterTheNextScheduledRun() throws Exception {
+    void viewUpdatesTriggerTheAfterJobOnceWhenTheNextScheduledRunEnds() throws Exception {
         fleet.start(JOBS, "web1", "web2");
         report(watch("web1"), 0, PRICE_UPDATED);
         report(watch("web2"), 0, "'views': {'price_view': true, 'search': true}");
@@ -114,7 +114,7 @@ final class AfterIndexTest {
     }
 
     @Test
-    void updateInAScheduledRunTriggersTheFollowingJob() throws Exception {
+    void updateInAScheduledRunTriggersTheAfterJob() throws Exception {
         fleet.start(JOBS, "web1");
         report(scheduled("web1"), 0, PURGED, PRICE_UPDATED);
 
@@ -151,7 +151,7 @@ final class AfterIndexTest {
     }
 
     @Test
-    void rebuildThatBeganBeforeAFollowedUpdateIsFollowedToo() throws Exception {
+    void rebuildThatOverlapsAViewUpdateTriggersTheAfterJobAgain() throws Exception {
         fleet.start(JOBS, "web1");
         Command rebuild = begin("web1", "price", "test");
         report(scheduled("web1"), 0, PURGED, PRICE_UPDATED);
@@ -186,7 +186,7 @@ final class AfterIndexTest {
     }
 
     @Test
-    void updateOfANodeThatDiedDuringTheRunIsFollowed() throws Exception {
+    void updateByANodeThatDiedDuringTheRunTriggersTheAfterJob() throws Exception {
         fleet.start(JOBS, "web1", "web2");
         watch("web1").print(line("running", PRICE_UPDATED));
         fleet.kill("web1");
@@ -220,7 +220,7 @@ final class AfterIndexTest {
     }
 
     @Test
-    void viewThatIsPostponedInABacklogIsFollowedOnceItHasCaughtUp() throws Exception {
+    void postponedViewTriggersTheAfterJobOnlyOnceItHasCaughtUp() throws Exception {
         fleet.start(JOBS, "web1");
         String postponed = "'behind': ['price_view']";
 
@@ -243,7 +243,7 @@ final class AfterIndexTest {
     }
 
     @Test
-    void passThatDiesAfterItsReportHasChangedItsViewsButNotPurged() throws Exception {
+    void passThatDiesAfterItsReportCountsAsChangedButNotPurged() throws Exception {
         fleet.start(JOBS, "web1");
         finish(scheduled("web1"), 255, line("last 1", PRICE_UPDATED, PURGED));
         assertThat(warmRuns()).isZero();
@@ -267,7 +267,7 @@ final class AfterIndexTest {
     }
 
     @Test
-    void withoutAnyReportTheJobFollowsEachScheduledRun() throws Exception {
+    void scheduledRunWithoutAReportTriggersTheAfterJob() throws Exception {
         fleet.start(JOBS, "web1");
         Command hiddenWatchRun = watch("web1");
         finish(hiddenWatchRun, 0);

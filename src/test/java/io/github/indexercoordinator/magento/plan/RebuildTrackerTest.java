@@ -37,7 +37,7 @@ final class RebuildTrackerTest {
     };
 
     @Test
-    void invalidSourceIsListedButAnIndexThatTheShopInvalidatesIsNot() {
+    void changesIncludeARebuiltSourceButNotAnIndexThatTheShopInvalidates() {
         RunPlan plan = begun(/* resumes= */ false);
         set("stock", "valid");
         set("price", "valid");
@@ -50,7 +50,7 @@ final class RebuildTrackerTest {
     }
 
     @Test
-    void failedRunKeepsItsCompletedRebuilds() {
+    void failedRunReportsItsCompletedRebuilds() {
         RunPlan plan = begun(/* resumes= */ false);
         set("price", "valid");
         set("search", "invalid");

@@ -291,7 +291,7 @@ final class ReindexPlanTest {
     }
 
     @Test
-    void indexLeftWorkingByAnotherJobOfTheGroupIsRebuiltToo() {
+    void indexLeftWorkingByAnotherJobOfTheGroupIsRebuilt() {
         states.put("search", new IndexerState("working", "2026-11-30 09:59:30"));
         assertEquals(REINDEX, words(plan(RunInfo.NONE).begin().result()), "it may be anybody's");
         lastRuns = List.of(killed());

@@ -101,7 +101,7 @@ final class BacklogWatchTest implements BacklogWatch.Source {
     }
 
     @Test
-    void sliceShowsWithinSecondsButAnIdleShopIsCountedOnceAMinute() {
+    void sliceProgressAppearsWithinSecondsButIdleShopIsCountedOnceAMinute() {
         time.advance(Duration.ofSeconds(125));
         assertThat(counts).isEqualTo(3);
 

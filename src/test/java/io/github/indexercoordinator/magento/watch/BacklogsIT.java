@@ -91,7 +91,7 @@ final class BacklogsIT {
     }
 
     @Test
-    void onlyChangesThatNoRebuildWillTakeWaitForAnUpdate() throws Exception {
+    void changesCountAsWaitingOnlyWhileTheirIndexIsValid() throws Exception {
         assertThat(read().waiting()).isEmpty();
         shop.execute("UPDATE @PREFIX@catalog_product_entity SET price = 5 WHERE entity_id <= 3");
         shop.execute("UPDATE @PREFIX@indexer_state SET status = 'valid'");
@@ -116,7 +116,7 @@ final class BacklogsIT {
     }
 
     @Test
-    void recentSliceReplacesTheCount() throws Exception {
+    void recentSliceProgressReplacesTheBacklogCount() throws Exception {
         String record = """
                 REPLACE @PREFIX@flag VALUES ('indexer_coordinator_progress',
                   '{"time": %d, "views": {"catalog_product_price": {"remaining": 250000, "seconds": 90}}}')""";
@@ -142,7 +142,7 @@ final class BacklogsIT {
     }
 
     @Test
-    void aVersionAheadOfTheChangelogIsAFault() throws Exception {
+    void viewVersionAheadOfTheChangelogIsAFault() throws Exception {
         shop.execute("UPDATE @PREFIX@mview_state SET version_id = 500 WHERE view_id = '" + PRICE + "'");
         shop.execute("UPDATE @PREFIX@catalog_product_entity SET price = 5 WHERE entity_id <= 3");
         assertEquals(price(0, Fault.VERSION_AHEAD), readBacklogs());
@@ -167,7 +167,7 @@ final class BacklogsIT {
     }
 
     @Test
-    void watchSeesOnlyViewsThatARunCanAdvance() throws Exception {
+    void changelogWatchReportsOnlyViewsThatARunCanAdvance() throws Exception {
         ShopDatabase database = new ShopDatabase(reads::query, reads::change, "m2_");
         Changelogs changelogs = new Changelogs(InstantSource.system());
         shop.execute("UPDATE @PREFIX@mview_state SET mode = 'enabled'");
@@ -182,7 +182,7 @@ final class BacklogsIT {
     }
 
     @Test
-    void watchSeesALateCommit() throws Exception {
+    void changelogWatchDetectsALateCommit() throws Exception {
         ShopDatabase database = new ShopDatabase(reads::query, reads::change, "m2_");
         Changelogs changelogs = new Changelogs(InstantSource.system());
         shop.execute("INSERT INTO @PREFIX@catalog_product_price_cl (version_id, entity_id) VALUES (9, 1)");

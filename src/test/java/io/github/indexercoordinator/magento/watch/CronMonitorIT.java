@@ -104,7 +104,7 @@ final class CronMonitorIT {
     }
 
     @Test
-    void restartedNodeKnowsOfASuccessThatWasCleanedUp() throws Exception {
+    void restartedNodeRemembersACronSuccessWhoseRowWasDeleted() throws Exception {
         insert("mail", "error", 5, 4, 3);
         insert("noisy_feed", "error", 5, 4, 3);
         CronMonitor first = newNode();
@@ -133,7 +133,7 @@ final class CronMonitorIT {
     }
 
     @Test
-    void maintenanceModeOnOneNodeExcusesAStallOnAll() throws Exception {
+    void maintenanceModeOnOneNodeSuppressesTheCronStallOnAllNodes() throws Exception {
         insert("mail", "success", 30);
         Path flag =
                 Files.createFile(Files.createDirectories(root.resolve("var")).resolve(".maintenance.flag"));

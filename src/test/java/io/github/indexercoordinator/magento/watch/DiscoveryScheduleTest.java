@@ -28,7 +28,7 @@ final class DiscoveryScheduleTest {
     }
 
     @Test
-    void newIndexerIsRequestedUntilItHasAJob() {
+    void discoveryIsRepeatedWhileAReportedIndexerHasNoJob() {
         assertThat(isDue(0, "price")).isTrue();
         assertThat(isDue(600, "price")).isFalse();
         assertThat(isDue(630, "price", "flat")).isTrue();
@@ -37,7 +37,7 @@ final class DiscoveryScheduleTest {
     }
 
     @Test
-    void withoutAReportMagentoIsAskedEveryFiveMinutes() {
+    void discoveryRunsEveryFiveMinutesWithoutAShopReport() {
         assertThat(List.of(isDue(0), isDue(270), isDue(300))).containsExactly(true, false, true);
     }
 }

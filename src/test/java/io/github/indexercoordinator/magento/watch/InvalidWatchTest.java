@@ -147,7 +147,7 @@ final class InvalidWatchTest {
     }
 
     @Test
-    void onePausedIndexerDoesNotKeepTheOthersInvalid() {
+    void pausedIndexerDoesNotBlockTheRebuildOfOtherIndexers() {
         marked("invalid", "rule", "price");
         paused.add("rule");
         assertEquals(List.of("rule 2026-11-30T10:00Z", "price 2026-11-30T10:00Z"), look());
@@ -180,7 +180,7 @@ final class InvalidWatchTest {
     }
 
     @Test
-    void followersQueueBehindTheCatalogUnlessItIsAlreadyBusy() {
+    void extensionIndexersQueueBehindTheCatalogUnlessItIsAlreadyBusy() {
         marked("invalid", "feed", "words", "price");
         InvalidWatch extended = new InvalidWatch(
                 List.of(indexer("words", "catalog"), indexer("feed", "catalog"), indexer("price", "catalog")),
@@ -200,7 +200,7 @@ final class InvalidWatchTest {
     }
 
     @Test
-    void followerWaitsForACatalogIndexOutsideItsGroup() {
+    void extensionIndexerWaitsForACatalogIndexOutsideItsGroup() {
         marked("invalid", "feed", "catalog_product_flat");
         InvalidWatch extended = new InvalidWatch(
                 List.of(indexer("feed", "catalog"), indexer("catalog_product_flat", "flat")),

@@ -105,7 +105,7 @@ final class LockProblemsTest {
     }
 
     @Test
-    void runKeepsTheProblemOpenButItsOwnSessionIsNeverNamed() throws Exception {
+    void lockProblemStaysOpenDuringARunButNeverNamesTheRunsOwnSession() throws Exception {
         reason = Reason.TAKEOVER;
         assertNamesTheSession(after(60).ofIndex("price").result().orElseThrow(), "view-stuck");
         searchRunsSince = Optional.of(DEFERRED_AT.plusSeconds(89));

@@ -159,7 +159,7 @@ final class RebuildOrderTest {
     }
 
     @Test
-    void nodeThatHasJustStartedAgreesOnWhoseTurnItIs() {
+    void newlyStartedNodeContinuesTheSameRebuildOrder() {
         mark("invalid", ATTRIBUTES, CATEGORIES);
         assertThat(rebuildForMinutes(1, "invalid")).containsExactly(CATEGORIES);
 
@@ -167,7 +167,7 @@ final class RebuildOrderTest {
     }
 
     @Test
-    void pausedJobDelaysNothing() {
+    void pausedSourceDoesNotDelayItsDependent() {
         mark("invalid", ATTRIBUTES, CATEGORIES);
         paused.add(CATEGORIES);
         queued.add(CATEGORIES);
@@ -238,7 +238,7 @@ final class RebuildOrderTest {
     }
 
     @Test
-    void indirectSourceComesFirst() {
+    void indirectSourceIsRebuiltFirst() {
         groups.put(PRICE, "prices");
         mark("invalid", PRICE, CATEGORIES);
 

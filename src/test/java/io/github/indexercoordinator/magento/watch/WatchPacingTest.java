@@ -88,7 +88,7 @@ final class WatchPacingTest {
 
     @ParameterizedTest
     @CsvSource({"500, 0", "1300, 0", "2900, 0", "7000, 0", "15000, 0", "1000, 30000", "2000, -30000"})
-    void runsTakeAboutAThirdOfTheTimeUnderConstantChanges(long length, long clockSkew) {
+    void watchRunsTakeAboutAThirdOfTheTimeUnderConstantChanges(long length, long clockSkew) {
         assertThat((double) play(length, clockSkew, true) * length / (END - START))
                 .isBetween(0.2, 0.37);
     }
