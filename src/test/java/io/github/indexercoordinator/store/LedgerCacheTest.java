@@ -85,7 +85,7 @@ final class LedgerCacheTest {
     }
 
     @Test
-    void entryIsReusedUntilItReachesTheCallersMaximumAge() {
+    void cacheEntryIsReusedUntilItReachesTheCallersMaximumAge() {
         readPrice(cache);
         lockPrice();
         time.advance(MAX_AGE.minusSeconds(1));
@@ -100,7 +100,7 @@ final class LedgerCacheTest {
     }
 
     @Test
-    void refreshReadsEvenANewEntryAndSharesTheResult() {
+    void refreshBypassesAFreshCacheEntryAndCachesTheResult() {
         readPrice(cache);
         lockPrice();
 
@@ -141,7 +141,7 @@ final class LedgerCacheTest {
     }
 
     @Test
-    void storeThatIsDownIsNamedAndTheOtherIsUsed() {
+    void unreachableStoreIsReportedAndTheOtherStoreIsUsed() {
         SilenceableStore mysql = store("mysql");
         mysql.unreachable = true;
         lockPrice();

@@ -25,14 +25,14 @@ final class ClientRouteTest {
         "NAT that keeps the port,        10.0.0.7,  10.0.0.1:40000,  false",
         "proxy on the database's server, 10.0.0.7,  localhost:40000, false"
     })
-    void routeIsDirectOnlyIfTheServerListsOurOwnAddress(String name, String local, String listed, boolean direct) {
+    void routeIsDirectOnlyIfTheServerListsTheClientsOwnAddress(String name, String local, String listed, boolean direct) {
         ClientRoute route = new ClientRoute(listed, Optional.of(new InetSocketAddress(local, 40000)), 3306, 3306, "db");
 
         assertThat(route.isDirect(Set::of)).isEqualTo(direct);
     }
 
     @Test
-    void localProxyThatHappensToUseOurPortIsNotADirectRoute() {
+    void localProxyThatUsesTheClientsPortNumberIsNotADirectRoute() {
         ClientRoute route = new ClientRoute("127.0.0.1:40000", Optional.of(LOCAL), 6033, 3306, "db");
         TcpConnection ofProxy = new TcpConnection(LOCAL, new InetSocketAddress(InetAddress.getLoopbackAddress(), 3306));
 
@@ -60,7 +60,7 @@ final class ClientRouteTest {
         "web2:40000, false",
         "localhost:4000, false"
     })
-    void clientMustMatchByHostAndPort(String entry, boolean matches) {
+    void processListEntryMustMatchTheClientsHostAndPort(String entry, boolean matches) {
         ClientRoute route = new ClientRoute("localhost", Optional.empty(), 3306, 3306, "db");
 
         assertThat(route.shows(entry, LOCAL)).isEqualTo(matches);

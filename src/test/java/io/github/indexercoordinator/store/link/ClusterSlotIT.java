@@ -31,7 +31,7 @@ final class ClusterSlotIT {
     }
 
     @Test
-    void singleServerKeepsItsForwardedPort(@TempDir Path folder) throws Exception {
+    void singleServerClusterKeepsItsForwardedPort(@TempDir Path folder) throws Exception {
         try (DisguisedRedis redis = DisguisedRedis.withEndpoint(folder, "$0\r\n\r\n")) {
             assertThat(primaryOf(redis)).isEqualTo(redis.uri());
         }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@link LocalInfileGuard} distinguishes a real server's file requests from its result rows. */
 final class LocalInfileGuardIT {
     @Test
-    void rowsThatStartWithNullPassButAFileRequestDoesNot(@TempDir Path folder) throws Exception {
+    void rowsStartingWithNullPassButALocalFileRequestIsRefused(@TempDir Path folder) throws Exception {
         Path file = Files.writeString(folder.resolve("private"), "test content\n");
         Duration limit = Duration.ofSeconds(20);
         MysqlAddress address = new MysqlAddress(

@@ -131,7 +131,7 @@ final class LoginGateTest {
     }
 
     @Test
-    void oneAbortedHandshakeAfterALongSilenceCausesNoLongPause() {
+    void oneAbortedHandshakeAfterHoursOfTimeoutsCausesNoLongPause() {
         fault = Failure.SILENT;
         time.advance(Duration.ofHours(3));
         fault = Failure.ABORTED;
@@ -144,7 +144,7 @@ final class LoginGateTest {
     }
 
     @Test
-    void recoveryInTheFirstMinuteTakesSeconds() {
+    void sessionsReconnectWithinSecondsAfterAnOutageOfUnderAMinute() {
         time.advance(Duration.ofSeconds(55));
         healthy = true;
         time.advance(MOMENT.multipliedBy(2));
@@ -195,7 +195,7 @@ final class LoginGateTest {
     }
 
     @Test
-    void closedProberIsReplaced() {
+    void anotherSessionProbesAfterTheProbingSessionCloses() {
         time.advance(MOMENT);
         Session prober = sessions.stream().filter(gate::isProber).findAny().orElseThrow();
         prober.next.cancel();

@@ -95,7 +95,7 @@ final class MysqlHandshakeIT {
     }
 
     @Test
-    void blockedHostIsNamedWithItsRemedy() throws Exception {
+    void blockedHostIsReportedWithItsRemedy() throws Exception {
         String text =
                 "Host '10.0.0.7' is blocked because of many connection errors; unblock with 'mysqladmin flush-hosts'";
 
@@ -112,7 +112,7 @@ final class MysqlHandshakeIT {
      */
     @Test
     @Tag("slow")
-    void unknownUserOfMysql84IsNamed() throws Exception {
+    void unknownUserOnMysql84IsReportedAsAWrongLogin() throws Exception {
         try (MariadbProcess server = MariadbProcess.mysql84().start()) {
             for (int i = 0; i < 20; i++) {
                 String user = "typo" + i;
@@ -160,7 +160,7 @@ final class MysqlHandshakeIT {
     }
 
     @Test
-    void longLoginIsClosedWhenItIsReplaced() throws Exception {
+    void hangingLoginIsClosedWhenANewProbeReplacesIt() throws Exception {
         Promise<Void> closed = Promise.promise();
         MysqlConnector connector =
                 connector(MariadbProcess.uri(serve(client -> client.closeHandler(closed::complete)), "shop"));

@@ -76,7 +76,7 @@ final class MysqlSessionsIT {
     }
 
     @Test
-    void withoutTheProcessPrivilegeOnlyItsOwnUsersSessionsAreKnown() throws Exception {
+    void withoutTheProcessPrivilegeOnlySessionsOfTheSameUserAreFound() throws Exception {
         String uri = uriOfUserWith("SELECT, CREATE ON shop.*", MariadbProcess.shared());
         Session command = sessionOf(new MysqlProbe(vertx, uri));
         MysqlSessions sameUser = sessions(uri, "poor");
@@ -107,7 +107,7 @@ final class MysqlSessionsIT {
 
     /** After a server restart, a later run can get the same session id and port as the stopped run. */
     @Test
-    void sessionWhoseClientIsConnectedIsNoOrphan() throws Exception {
+    void sessionWhoseClientIsConnectedIsNotAnOrphan() throws Exception {
         String uri = MariadbProcess.shared().uri("shop");
         Session takeover = sessionOf(new MysqlProbe(vertx, uri));
         Leftovers run = new Leftovers("work", "1", Set.of(takeover), closed(takeover));
@@ -188,7 +188,7 @@ final class MysqlSessionsIT {
 
     @Tag("slow")
     @Test
-    void warningNamesThePrivilegeThatAnAdministratorsSessionNeeds() throws Exception {
+    void warningNamesThePrivilegeNeededToKillAnAdministratorsSession() throws Exception {
         try (MariadbProcess server = MariadbProcess.mysql84().start();
                 LogCapture log = new LogCapture(MysqlSessions.class)) {
             MysqlProbe admin = new MysqlProbe(vertx, server.uri("shop"));
@@ -209,7 +209,7 @@ final class MysqlSessionsIT {
     @Tag("slow")
     @ParameterizedTest
     @ValueSource(strings = {"MariaDB", "MariaDB 10.2", "MySQL 8.0", "MySQL 8.4"})
-    void killDamagesNoTable(String product) throws Exception {
+    void sessionInTableMaintenanceIsKilledOnlyAfterTheMaintenanceEnds(String product) throws Exception {
         try (MariadbProcess server = server(product).start()) {
             MysqlProbe admin = new MysqlProbe(vertx, server.uri("shop"));
             SlowTable table = new SlowTable(admin, 8_000);

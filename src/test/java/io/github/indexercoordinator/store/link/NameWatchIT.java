@@ -106,7 +106,7 @@ final class NameWatchIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void subscriptionIsCheckedDuringMessagesAndStaysUp(boolean isDifferentServer) throws Exception {
+    void nameCheckOfABusySubscriptionKeepsItConnected(boolean isDifferentServer) throws Exception {
         try (RedisProcess old = new RedisProcess().start();
                 RedisProcess other = new RedisProcess().start()) {
             old.command(DocumentedRedisAcl.read());
@@ -152,7 +152,7 @@ final class NameWatchIT {
     }
 
     @Test
-    void moveEndsWhenTheOldServerStops() throws Exception {
+    void addressChangeIsNoLongerReportedAfterTheOldServerStops() throws Exception {
         try (RedisProcess old = new RedisProcess().start();
                 RedisProcess other = new RedisProcess().start()) {
             NameWatch watch = watch(old);
@@ -169,7 +169,7 @@ final class NameWatchIT {
     }
 
     @Test
-    void failedLookupAndSecondAddressOfOneRedisAreNoMove() throws Exception {
+    void failedLookupAndSecondAddressOfTheSameRedisAreNotReported() throws Exception {
         try (RedisProcess redis = new RedisProcess().start()) {
             NameWatch watch = watch(redis);
             name.forward(redis.port(), redis.port());
@@ -199,7 +199,7 @@ final class NameWatchIT {
     }
 
     @Test
-    void secondAddressOfOneMysqlIsNoMove() throws Exception {
+    void secondAddressOfTheSameMysqlIsNotReported() throws Exception {
         MariadbProcess server = MariadbProcess.shared();
         NameWatch watch = watch(server);
         name.forward(server.port(), server.port());

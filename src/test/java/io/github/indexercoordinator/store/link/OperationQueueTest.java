@@ -20,7 +20,7 @@ final class OperationQueueTest {
     private Promise<Void> running = Promise.promise();
 
     @Test
-    void renewalsGoFirstAndThenReleases() {
+    void renewalsRunBeforeReleasesAndReleasesBeforeGrants() {
         submitGrants(2);
         submit(Priority.RELEASE, "release");
         submit(Priority.RENEWAL, "renewal");
@@ -53,7 +53,7 @@ final class OperationQueueTest {
     }
 
     @Test
-    void operationThatExceedsTheTimeoutFailsThoseBehindIt() {
+    void operationThatExceedsTheTimeoutFailsTheQueuedOperations() {
         List<Future<Void>> results = submitGrants(2);
 
         afterSeconds(3).complete();

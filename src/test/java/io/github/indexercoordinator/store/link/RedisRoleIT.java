@@ -69,7 +69,7 @@ class RedisRoleIT {
     }
 
     @Test
-    void aReplicaIsNotConnectedToUntilItIsPromoted() throws Exception {
+    void replicaIsRejectedUntilItIsPromoted() throws Exception {
         RedisLink link = link(replica);
         eventually("refused", () -> !losses.isEmpty());
         assertEquals(

@@ -145,7 +145,7 @@ class RedisTlsIT {
     }
 
     @Test
-    void aServerWithoutTlsIsNamedAsAPossibleCause() throws Exception {
+    void tlsHandshakeTimeoutSuggestsThatTheServerHasNoTls() throws Exception {
         // This server never replies, like a Redis server without TLS, which treats the handshake as an incomplete
         // command.
         try (ServerSocket plain = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {

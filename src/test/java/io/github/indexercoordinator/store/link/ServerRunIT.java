@@ -35,7 +35,7 @@ final class ServerRunIT {
 
     @ParameterizedTest
     @CsvSource({"no, always, true", "yes, everysec, true", "yes, always, false"})
-    void onlyALogSyncedAtEveryWriteProvesThatDataWasKept(String log, String sync, boolean loss) throws Exception {
+    void redisRestartCountsAsDataLossUnlessTheAofIsSyncedAtEveryWrite(String log, String sync, boolean loss) throws Exception {
         try (RedisProcess redis = start("--appendonly", log, "--appendfsync", sync)) {
             assertThat(seesLoss(run)).isFalse();
             redis.command("SAVE");
@@ -57,7 +57,7 @@ final class ServerRunIT {
     }
 
     @Test
-    void newProcessAssumesADataLossOnlyIfConfiguredAndElseNeedsNoInfo() throws Exception {
+    void newProcessAssumesDataLossOnlyIfConfiguredAndWorksWithoutInfo() throws Exception {
         try (RedisProcess redis = start()) {
             assertThat(seesLoss(new ServerRun(true, "marker"))).isTrue();
             assertThat(seesLoss(run)).isFalse();

@@ -48,7 +48,7 @@ final class SessionCleanupTest {
     }
 
     @Test
-    void cleanupKillsAfterALongOutageUntilTheSessionIsGone() {
+    void sessionCleanupResumesAfterALongOutageUntilTheSessionIsGone() {
         time.advance(Duration.ofHours(3));
         found = Future.succeededFuture(Optional.of(Set.of(OWN)));
         time.advance(SessionCleanup.INTERVAL.multipliedBy(2));

@@ -43,7 +43,7 @@ final class TrustedCertificatesIT {
     }
 
     @Test
-    void aMissingSslCertFileIsReportedAndLeavesTheJvmsCertificates() throws Exception {
+    void missingSslCertFileIsReportedAndTheJvmsCertificatesStayTrusted() throws Exception {
         String missing = folder.resolve("missing").toString();
         try (LogCapture log = new LogCapture(TrustedCertificates.class.getName())) {
             assertThat(trusted(Map.of("SSL_CERT_FILE", missing))).isNotEmpty().hasSameElementsAs(trusted(Map.of()));

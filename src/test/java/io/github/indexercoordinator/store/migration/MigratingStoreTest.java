@@ -52,7 +52,7 @@ final class MigratingStoreTest {
     }
 
     @Test
-    void batchShowsNoJobBeforeItsImportAndAFailedImportAffectsNoOtherJob() {
+    void batchReadWaitsForEachImportAndAFailedImportAffectsNoOtherJob() {
         store.setLedger("stock", JsonObject.of("fence", 7));
 
         List<Future<View>> looks = migrating.readEach(List.of("price", "group.catalog", "stock"));

@@ -95,7 +95,7 @@ class MysqlBatchReadIT {
     }
 
     @Test
-    void externalGetLockDoesNotCauseWholeReads() throws Exception {
+    void externalGetLockDoesNotCauseLedgersToBeSentAgain() throws Exception {
         probe.query("SELECT GET_LOCK('shop|indexer_lock:job7', 0)");
         assertThat(ledgers(JOBS)).containsOnly(LEDGER);
         long before = proxy.responseBytes();
@@ -106,7 +106,7 @@ class MysqlBatchReadIT {
     }
 
     @Test
-    void raceReadsTheWholeLedger() throws Exception {
+    void nonBatchReadTransfersTheWholeLedgerEvenIfUnchanged() throws Exception {
         assertThat(ledgers(JOBS)).containsOnly(LEDGER);
         assertThat(answer(store.read(List.of("job0"))).ledgerText()).isEqualTo(LEDGER);
         long before = proxy.responseBytes();

@@ -101,12 +101,12 @@ abstract class MysqlFaultContract {
     }
 
     @Test
-    void globalReadLockTakesTheStoreDownAndLeavesNoSessions() throws Exception {
+    void globalReadLockTakesTheStoreDownAndLeaksNoSessions() throws Exception {
         assertSurvives("FLUSH TABLES WITH READ LOCK");
     }
 
     @Test
-    void tableLockOfADumpTakesTheStoreDownAndLeavesNoSessions() throws Exception {
+    void tableLockOfADumpTakesTheStoreDownAndLeaksNoSessions() throws Exception {
         assertSurvives("LOCK TABLES indexer_lock READ");
     }
 
@@ -141,7 +141,7 @@ abstract class MysqlFaultContract {
     }
 
     @Test
-    void commitThatWaitsForAReplicaLeavesNoSessions() throws Exception {
+    void commitsThatWaitForAReplicaLeaveAtMostTwoAbandonedSessions() throws Exception {
         try (FaultProxy proxy = new FaultProxy("127.0.0.1", server.port())) {
             MysqlLockStore store = open(uri(proxy.port()));
             answer(store.write(hold("a")));
@@ -305,7 +305,7 @@ abstract class MysqlFaultContract {
     }
 
     @Test
-    void oneBadWriteDoesNotCostTheSession() throws Exception {
+    void singleRejectedWriteDoesNotCloseTheSession() throws Exception {
         MysqlLockStore store = open(uri());
         answer(store.write(hold("a")));
         String session = admin.query("SELECT IS_USED_LOCK(" + GET_LOCK + ")");
@@ -348,7 +348,7 @@ abstract class MysqlFaultContract {
     }
 
     @Test
-    void getLockTakenDuringALeaseRefusesTheRenewalButLeavesTheRow() throws Exception {
+    void getLockTakenDuringALeaseBlocksTheRenewalButLeavesTheRow() throws Exception {
         MysqlLockStore store = open(uri());
         loseGetLockToAdmin(store);
         admin.query("UPDATE indexer_lock SET expires_at = 1");
@@ -361,7 +361,7 @@ abstract class MysqlFaultContract {
     }
 
     @Test
-    void getLockOfAnUnmarkedNodeThatHadTheRowCountsOnlyAfterOneTtl() throws Exception {
+    void getLockOfAnOlderNodeThatHadTheRowBlocksRenewalsOnlyAfterOneTtl() throws Exception {
         MysqlLockStore store = open(uri());
         loseGetLockToAdmin(store);
         admin.query("UPDATE indexer_lock SET owner = 'version 0.1', expires_at = 1");
@@ -376,7 +376,7 @@ abstract class MysqlFaultContract {
     }
 
     @Test
-    void getLockOfAMarkedSessionRefusesNoRenewal() throws Exception {
+    void getLockHeldByAnotherNodesSessionDoesNotBlockARenewal() throws Exception {
         MysqlLockStore store = open(uri());
         answer(open(uri()).write(hold("dead")));
         admin.query("UPDATE indexer_lock SET expires_at = 1");
@@ -386,12 +386,12 @@ abstract class MysqlFaultContract {
     }
 
     @Test
-    void getLockOfASessionThatIsClosingRefusesNoRenewal() throws Exception {
+    void getLockOfAClosingSessionDoesNotBlockARenewal() throws Exception {
         assertRenewedDespite(2, () -> admin.query("SELECT RELEASE_LOCK(" + GET_LOCK + ")"));
     }
 
     @Test
-    void getLockCheckThatFailsRefusesNoRenewal() throws Exception {
+    void failedGetLockCheckDoesNotBlockARenewal() throws Exception {
         assertRenewedDespite(1, () -> {
             admin.killOthers();
             return true;

@@ -177,7 +177,7 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
     }
 
     @Test
-    void aLeaseOutlivesTheSessionThatHasItsGetLock() throws Exception {
+    void leaseOutlivesTheSessionThatHoldsItsGetLock() throws Exception {
         hold(NAMES, "", "{}", "a", TTL);
         probe().killOthers();
         eventually("renewed in another session", () -> {
@@ -453,7 +453,7 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
     }
 
     @Test
-    void programThatTakesTheGetLockDuringALeaseRefusesItsRenewal() throws Exception {
+    void renewalIsRefusedIfAProgramTookTheGetLockDuringTheLease() throws Exception {
         loseGetLockToProbe();
         probe().query(update("price", "expires_at = 1"));
 
@@ -500,7 +500,7 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
     }
 
     @Test
-    void externalGetLockIsShownForTheRightOneOfSeveralLocks() throws Exception {
+    void readOfSeveralLocksAttributesAnExternalGetLockCorrectly() throws Exception {
         probe().query("SELECT GET_LOCK(" + GET_LOCK + ", 0)");
 
         assertThat(owners(readView("feed", "price", "stock"))).containsExactly("", GetLocks.OWNER, "");

@@ -80,7 +80,7 @@ final class SharedRecordsIT {
     }
 
     @Test
-    void aStoreThatMissedADeletionDoesNotRestoreTheRecord() throws Exception {
+    void storeThatMissedADeletionDoesNotRestoreTheRecord() throws Exception {
         SharedRecords both = stores.connect(stores.yaml(Setup.BOTH)).stores().records();
         answer(both.put("node", "web1", VALUE, HOUR));
         answer(stores.connect(stores.yaml(Setup.MYSQL)).stores().records().delete("node", "web1"));
@@ -90,7 +90,7 @@ final class SharedRecordsIT {
 
     @ParameterizedTest
     @EnumSource(names = {"REDIS", "MYSQL"})
-    void aRepairCopiesRecordsAndDeletionsWithTheirVersionAndAge(Setup written) throws Exception {
+    void repairCopiesRecordsAndDeletionsWithTheirVersionAndAge(Setup written) throws Exception {
         SharedRecords both = stores.connect(stores.yaml(Setup.BOTH)).stores().records();
         SharedRecords source = stores.connect(stores.yaml(written)).stores().records();
         SharedRecords target = stores.connect(stores.yaml(written == Setup.REDIS ? Setup.MYSQL : Setup.REDIS))
@@ -149,7 +149,7 @@ final class SharedRecordsIT {
     }
 
     @Test
-    void anOversizedValueIsRejected() throws Exception {
+    void oversizedRecordValueIsRejected() throws Exception {
         SharedRecords records =
                 stores.connect(stores.yaml(Setup.MEMORY)).stores().records();
         assertThatThrownBy(() -> answer(records.put("node", "a", JsonObject.of("x", "x".repeat(15_000)), HOUR)))

@@ -32,7 +32,7 @@ final class SharedRecordsTest {
     private final SharedRecords inMysql = new SharedRecords(List.of(mysqlData), 1);
 
     @Test
-    void briefRecordOutlivesTheCopyThatItReplaced() {
+    void expiryOfAShortLivedRecordDoesNotRestoreTheCopyThatItReplaced() {
         answer(records.put(KIND, "feed", OLD, MONTH));
         mysql.refusesWrites = true;
         answer(records.put(KIND, "feed", NEW, BRIEF));
@@ -50,7 +50,7 @@ final class SharedRecordsTest {
     }
 
     @Test
-    void recordThatFollowsADeletionOutlivesTheDeletedCopy() {
+    void expiryOfARecreatedRecordDoesNotRestoreTheDeletedCopy() {
         answer(records.put(KIND, "feed", OLD, MONTH));
         mysql.down = true;
         answer(records.delete(KIND, "feed"));
@@ -63,7 +63,7 @@ final class SharedRecordsTest {
     }
 
     @Test
-    void writeAndDeletionOutliveACopyThatOnlyAnUnreachableStoreHas() {
+    void writeAndDeletionSupersedeACopyThatOnlyAnUnreachableStoreHas() {
         records.declareLongestTtl(KIND, MONTH);
         answer(inMysql.put(KIND, "replaced", OLD, MONTH));
         answer(inMysql.put(KIND, "deleted", OLD, MONTH));
@@ -127,7 +127,7 @@ final class SharedRecordsTest {
     }
 
     @Test
-    void repairWritesNothingIfTheStoresAgreeOrARewriteIsOnItsWay() {
+    void repairWritesNothingIfTheStoresAgreeOrARewriteMayBeInFlight() {
         answer(records.put(KIND, "feed", OLD, MONTH));
         answer(records.put(KIND, "deleted", OLD, MONTH));
         answer(records.delete(KIND, "deleted"));
@@ -160,7 +160,7 @@ final class SharedRecordsTest {
     }
 
     @Test
-    void unreadableCopyIsNotSpread() {
+    void repairDoesNotCopyAnUnreadableRecord() {
         answer(records.put(KIND, "feed", OLD, MONTH));
         answer(redisData.write(KIND, new Entry("feed", now + 1, "{", MONTH), now));
 

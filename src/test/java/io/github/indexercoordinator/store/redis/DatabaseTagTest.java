@@ -39,7 +39,7 @@ final class DatabaseTagTest {
                 "{\"redisDatabase\":99999999999}",
                 "{\"redisDatabase\":6"
             })
-    void messageWithTheOwnDatabaseNumberOrNoneIsAccepted(String message) {
+    void messageWithTheSameOrNoValidDatabaseNumberIsAccepted(String message) {
         assertThat(tag.foreignIn(Buffer.buffer(message))).isEmpty();
     }
 }

@@ -161,7 +161,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
     }
 
     @Test
-    void anUnusableLedgerIsShownAsCorruptAndIsReplaced() throws Exception {
+    void unusableLedgerIsShownAsCorruptAndCanBeReplaced() throws Exception {
         tell("set", keys.ledger("price"), "of another type");
         tell(
                 "eval",
@@ -205,7 +205,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
 
     /** When a run leaves its locks to expire, the write that carries its event has no owner token. */
     @Test
-    void eventsOfDifferentRunsArePublishedWhateverOwnerTheirWritesName() throws Exception {
+    void eventsOfDifferentRunsAreStoredEvenIfTheirWritesHaveNoOwner() throws Exception {
         hold(NAMES, "", "{}", "a", TTL);
         for (String run : List.of("a", "b")) {
             LockEvent released = new LockEvent(run, "price", "released", "{}", false);
@@ -228,7 +228,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
     }
 
     @Test
-    void eventThatNeedsALockWonIsStoredOnlyAfterThatLockWon() throws Exception {
+    void eventThatRequiresALockWonEventIsStoredOnlyAfterThatEvent() throws Exception {
         LockEvent over = new LockEvent("a", "price", "released", "{\"n\":2}", true);
         assertTrue(answer(store().write(new Write(NAMES, "", "{}", "a", "", TTL, Optional.of(over))))
                 .applied());
@@ -242,7 +242,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
     }
 
     @Test
-    void serverWithoutMemoryRejectsTheWholeWrite() throws Exception {
+    void outOfMemoryServerRejectsTheWholeWrite() throws Exception {
         hold(NAMES, "", "{}", "a", TTL);
         tell("config", "set", "maxmemory", "1");
         try {
@@ -302,7 +302,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
     }
 
     @Test
-    void serverWithoutMemoryAcceptsAReleaseThatKeepsTheLedger() throws Exception {
+    void outOfMemoryServerAcceptsAReleaseThatKeepsTheLedger() throws Exception {
         hold(NAMES, "", "{}", "a", TTL);
         tell("config", "set", "maxmemory", "1");
         try {
@@ -315,7 +315,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
     }
 
     @Test
-    void serverWithoutMemoryPublishesAnEventThatItCannotStore() throws Exception {
+    void outOfMemoryServerPublishesAnEventThatItCannotStore() throws Exception {
         LockEvent released = new LockEvent("a", "price", "released", "{}", false);
         int published = requireNonNull(probe).calls("publish");
         tell("config", "set", "maxmemory", "1");
@@ -423,7 +423,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
     }
 
     @Test
-    void eventThatNeedsALockWonIgnoresThatOfAnotherRun() throws Exception {
+    void lockWonEventOfAnotherRunDoesNotAdmitAReleasedEvent() throws Exception {
         publish(new LockEvent("ab", "price", "lock-won", "{}", false));
 
         publish(new LockEvent("a", "price", "released", "{}", true));

@@ -63,7 +63,7 @@ class RedisPublisherTest {
     }
 
     @Test
-    void aRunsEventGoesToItsChannelAndTheHistory() {
+    void runEventGoesToItsChannelAndTheHistory() {
         publisher.publish(SampleEvents.released(), false);
 
         assertEquals(
