@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code enabled: false} starts nothing, loses no pending run, and causes no alert. */
+/** A job with {@code enabled: false} starts no run, keeps its pending run, and causes no alert. */
 @Tag("gate")
 final class DisabledJobTest {
     private static final String GROUP = "jobs: { a: { enabled: %s, group: g }, b: { group: g } }";

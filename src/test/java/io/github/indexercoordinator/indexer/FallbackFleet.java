@@ -39,7 +39,7 @@ final class FallbackFleet {
     final SilenceableStore redis = store("redis");
     final SilenceableStore mysql = store("mysql");
 
-    /** The nodes whose heartbeats claim both stores. */
+    /** The nodes whose heartbeats report that they can use both stores. */
     final List<String> reportingBothStores = new ArrayList<>();
 
     /** The jobs that need a MySQL lease. */
@@ -69,7 +69,7 @@ final class FallbackFleet {
         time.advance(Duration.ofSeconds(seconds));
     }
 
-    /** The node of each command that has started. */
+    /** Returns the node of each run, in the order in which the runs started. */
     List<String> runs() {
         return published("lock-won", "node");
     }
@@ -162,7 +162,7 @@ final class FallbackFleet {
             return Objects.requireNonNull(workers.get(job));
         }
 
-        /** Returns the decision as {@code EVENT REASON}, once there is one. */
+        /** Sends a trigger. The future completes with the node's decision, as {@code EVENT REASON}. */
         @CanIgnoreReturnValue
         Future<String> trigger(String job, String id) {
             Promise<JsonObject> decision = Promise.promise();

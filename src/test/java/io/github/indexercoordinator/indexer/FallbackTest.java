@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Redis with MySQL as its fallback, when a store is down, returns, or is unreachable for one node. */
+/** Tests Redis with MySQL as its fallback, when a store is down, returns, or is unreachable for one node. */
 final class FallbackTest {
     private static final String ENDED_RUN = "web9:1:0000000000000000";
 

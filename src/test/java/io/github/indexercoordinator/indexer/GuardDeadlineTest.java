@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** If its node freezes, a command is stopped only by the last deadlines that its guard has received. */
+/** If a node freezes, its command is stopped only by the last deadlines that the guard has received. */
 final class GuardDeadlineTest {
     private static final Duration DEFAULT_TTL = Duration.ofMinutes(1);
 

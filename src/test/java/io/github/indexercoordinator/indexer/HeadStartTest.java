@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Scheduled runs on two nodes, of which web1 has a clock that is 0.3 s ahead. */
+/** Tests scheduled runs on two nodes. The clock of web1 is 0.3 s ahead. */
 final class HeadStartTest {
     private static final Duration AHEAD = Duration.ofMillis(300);
     private static final String TWO_JOBS = "indexers: { a: {}, b: {} }";

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the attempts of an {@code exec --slot} call that has waited for the lock stores. */
 final class LateExecTest {
-    /** The recovery time of 11 s, and the time for a write-back. */
+    /** The recovery time of 11 s, plus the time that other servers need to write lost state back. */
     private static final Duration WAIT = Duration.ofSeconds(15);
 
     private final VirtualFleet fleet;

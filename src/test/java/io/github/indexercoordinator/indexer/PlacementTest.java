@@ -56,7 +56,8 @@ final class PlacementTest {
         fleet.kill("db1");
         fleet.advanceSeconds(300);
         fleet.start(PINNED, "db2");
-        fleet.advanceSeconds(11); // A new node gives the holder its recovery time.
+        // A new node first waits for the recovery time, in which a live holder could restore its lock.
+        fleet.advanceSeconds(11);
 
         assertThat(fleet.runs()).containsExactly("a@db1#1", "a@db2#2");
     }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A run of Magento's view updates that takes several passes, with scripted commands. */
+/** Tests a run of Magento's view updates that takes several passes, with scripted commands. */
 final class RunPassesTest {
     private static final String SLICE = "[indexer-coordinator-pass:next 1 0 c3RhdGU=]";
     private static final String RETRY = "[indexer-coordinator-pass:next 0 0 c3RhdGU=]";
@@ -115,7 +115,9 @@ final class RunPassesTest {
         assertThat(Interruptions.of(fleet.ledger("views"))).isZero();
     }
 
-    /** If the run yielded, it would restart at once, and the deployment would still wait for the run that awaits it. */
+    /**
+     * Yielding would not help: this run would restart at once, and the deployment would still wait for the other run.
+     */
     @Test
     void runThatAnotherRunAwaitsDoesNotYield() throws Exception {
         startRun("repeat");
@@ -264,7 +266,7 @@ final class RunPassesTest {
         assertThat(fleet.published("released", "outcome")).containsExactly("failed");
     }
 
-    /** The pass dies before the first heartbeat. */
+    /** Starts a run whose first pass dies before the first heartbeat. */
     private void killFirstPass(FakeSessions database, int exitCode) throws Exception {
         fleet.useDatabase(database);
         Command pass = startRun("repeat");

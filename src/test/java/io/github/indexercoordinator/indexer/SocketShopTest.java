@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A shop whose PHP reaches MySQL through a Unix socket, where the node sees none of its sessions. */
+/** Tests a shop whose PHP connects to MySQL through a Unix socket, so the node cannot identify its sessions. */
 final class SocketShopTest {
     private final VirtualFleet fleet;
     private String host = "localhost";

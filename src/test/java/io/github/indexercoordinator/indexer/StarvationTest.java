@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A job that waits for its groups gets its turn, or is reported. */
+/** A job that waits for its groups must eventually run, or be reported as a problem. */
 @Tag("gate")
 final class StarvationTest {
     private final VirtualFleet fleet;

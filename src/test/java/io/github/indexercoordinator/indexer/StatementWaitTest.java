@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Stops a run whose session never disappears, because a proxy hides it or the server refuses the kill. */
+/** Stops a run whose database session remains, for example because a proxy hides it or the server refuses the kill. */
 final class StatementWaitTest {
     private final FakeSessions database = new FakeSessions();
     private final VirtualFleet fleet;

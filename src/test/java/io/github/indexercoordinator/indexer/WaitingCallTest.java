@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Calls of {@code trigger --slot} during a store outage. The daily crontab line runs at 01:02. */
+/** Tests calls of {@code trigger --slot} during a store outage. The daily crontab line runs at 01:02. */
 @SuppressWarnings("NullAway.Init") // set by start()
 final class WaitingCallTest {
     private static final String DAILY = "expectSchedule: '2 1 * * *'";

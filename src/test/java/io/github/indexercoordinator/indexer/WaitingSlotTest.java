@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A schedule's slots during a store outage. The daily slot is at 01:02. */
+/** Tests a schedule's slots during a store outage. The daily slot is at 01:02. */
 @SuppressWarnings("NullAway.Init") // set by start()
 final class WaitingSlotTest {
     private static final String DAILY = "schedule: '2 1 * * *'";
@@ -85,7 +85,10 @@ final class WaitingSlotTest {
         }
     }
 
-    /** No time passes during the action, so the nodes' own retries do not reach the store. */
+    /**
+     * Runs an action against the store during the outage. No time passes, so the nodes' own retries do not reach the
+     * store.
+     */
     private void whileNodesAreCutOff(Runnable action) {
         fleet.store().unreachable = false;
         action.run();
@@ -169,7 +172,7 @@ final class WaitingSlotTest {
         assertThat(fleet.published("skipped", "triggerId")).containsExactly("manual");
     }
 
-    /** The wait is longer than {@code triggers.remember}, and an {@code exec} has replaced the last run. */
+    /** The wait is longer than {@code triggers.remember}, and a socket lock has replaced the last run in the ledger. */
     @ParameterizedTest
     @CsvSource({SLOT_ID + ", skip", SLOT_ID + ", queue", "manual, skip", "manual, queue"})
     void nodeThatWasCutOffAloneRepeatsNothing(String id, String whenBusy) throws Exception {
@@ -493,7 +496,7 @@ final class WaitingSlotTest {
         assertThat(fleet.runs()).hasSize(1);
     }
 
-    /** The command has not started, so only the slot's id shows that the call has taken it. */
+    /** The command has not started, so only the stored slot id shows that the {@code exec} has claimed the slot. */
     @Test
     void slotThatAWaitingExecHasTakenStartsNoRun() throws Exception {
         start(DAILY + ", group: g", "web1");
@@ -510,7 +513,10 @@ final class WaitingSlotTest {
         assertThat(fleet.published("skipped", "reason")).containsExactly("duplicate");
     }
 
-    /** Only a run of the job itself makes a slot busy, so the pause decides. */
+    /**
+     * An {@code exec} that is in progress at the slot's time does not make the job busy, so the slot is skipped as
+     * paused.
+     */
     @Test
     void slotThatFellIntoBothAnExecAndAPauseIsDropped() throws Exception {
         start(DAILY, "web1");

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Retries, dependents, placement and interruptions with real nodes, as the command line reports them. */
+/** Tests retries, dependents, placement and interruptions with real nodes, as the command line reports them. */
 @Tag("slow")
 final class JobPoliciesIT {
     private static final String JOBS = """
