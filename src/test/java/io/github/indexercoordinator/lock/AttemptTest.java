@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** When an attempt grants a run, refuses it, or reads the store again. */
+/** Tests when an attempt to take a job's locks grants a run, refuses it, or reads the store again. */
 final class AttemptTest {
     private final VirtualTime time = new VirtualTime();
     private final SilenceableStore redis = Contender.store("redis", time);
@@ -53,7 +53,10 @@ final class AttemptTest {
                 .isTrue();
     }
 
-    /** After a run this short, the node's next race predicts the store's state. */
+    /**
+     * Runs the job for 100 ms. After such a short run, the node's next race predicts the store's state instead of
+     * reading it.
+     */
     private void runInstantly(Contender node) {
         Grant grant = grantOf(node.trigger());
         time.advance(ofMillis(100));

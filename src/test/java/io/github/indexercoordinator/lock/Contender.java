@@ -25,7 +25,7 @@ final class Contender implements LockTerms.EventFactory, Lease.Listener {
     static final String OTHER_NODE = "web9:1:0000000000000009";
 
     static final Duration TTL = Duration.ofSeconds(60);
-    /** The TTL, less 1% for clock drift and 2 ms for rounding. */
+    /** The TTL, minus 1% for clock drift and 2 ms for rounding. */
     static final Duration LEASE = Duration.ofMillis(59_398);
 
     static final Duration HEARTBEAT = Duration.ofSeconds(10);
@@ -38,7 +38,7 @@ final class Contender implements LockTerms.EventFactory, Lease.Listener {
     final Race race;
 
     final List<Lease.Loss> losses = new ArrayList<>();
-    /** The lease ends that a guard would have received, in order. */
+    /** The lease deadlines that a guard would have received, in order. */
     final List<Duration> deadlines = new ArrayList<>();
 
     boolean keepsRevokedLocks;

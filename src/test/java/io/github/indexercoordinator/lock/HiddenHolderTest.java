@@ -40,8 +40,8 @@ final class HiddenHolderTest {
     }
 
     /**
-     * Simulates an {@code exec} process. Each one has the same name, so it generates the same first owner token as its
-     * predecessor.
+     * Simulates an {@code exec} process. All such processes have the same name, so they generate the same first owner
+     * token.
      */
     private Contender execProcess(LockStores stores) {
         return new Contender("exec", time, stores, job -> job.exec = true);

@@ -25,7 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a lease does when a store refuses its heartbeat. */
+/** Tests what a lease does when a store refuses its heartbeat. */
 final class LeaseLossTest {
     private final VirtualTime time = new VirtualTime();
     private final Duration start = time.now();
@@ -51,7 +51,7 @@ final class LeaseLossTest {
                 .isInstanceOf(LockOperations.Revocation.Revoked.class);
     }
 
-    /** Redis loses the lock, and grants a run of this length to another node. */
+    /** Erases the data in Redis, and then lets web2 complete a run of the given length. */
     private Grant runUnnoticed(Duration length) {
         redis.forget();
         Grant second = grantOf(web2.trigger());

@@ -29,7 +29,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How a lease ends: by its release, or by letting its locks expire. */
+/** Tests how a lease ends: its locks are either released or left to expire. */
 final class LeaseReleaseTest {
     private static final Pause REASON = new Pause(1, 2, "ops", "", 0);
 
@@ -270,7 +270,10 @@ final class LeaseReleaseTest {
         assertThat(owners()).containsOnly("");
     }
 
-    /** A revocation changes only the owner if a heartbeat has already brought its ledger from another store. */
+    /**
+     * If a heartbeat has already copied the revocation's ledger from another store, the revocation changes only the
+     * lock's owner.
+     */
     @Test
     void releaseFreesALockThatWasRevokedWithoutAConflict(@TempDir Path folder) throws Exception {
         VirtualFleet fleet = new VirtualFleet(folder);

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The deadlines and heartbeats of a lease. */
+/** Tests the deadlines and heartbeats of a lease. */
 final class LeaseTest {
     private final VirtualTime time = new VirtualTime();
     private final Duration start = time.now();

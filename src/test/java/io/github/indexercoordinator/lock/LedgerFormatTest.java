@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vertx.core.json.JsonObject;
 import org.junit.jupiter.api.Test;
 
-/** A ledger that another version wrote loses nothing when this version rewrites it. */
+/** Tests that a ledger written by another version keeps its unknown values when this version rewrites it. */
 final class LedgerFormatTest {
     private static final LedgerField<Integer> COUNT = new LedgerField<>(
             "count",

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** How copies of a ledger are compared and merged, and which changes settle a trigger. */
+/** Tests how copies of a ledger are compared and merged, and which changes settle a trigger. */
 final class LedgerTest {
     private static final Ledger.Request FIRST = new Ledger.Request("first", "test", 1);
     private static final Ledger.Request SECOND = new Ledger.Request("second", "test", 2);

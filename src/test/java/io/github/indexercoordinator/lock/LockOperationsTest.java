@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Operations on three Redlock servers, of which only one responds. */
+/**
+ * Tests lock operations. Unless a test has its own store, they use three Redlock servers, of which only one responds.
+ */
 final class LockOperationsTest {
     private final LockOperations operations = new LockOperations(new LockStores(
             IntStream.range(0, 3).mapToObj(LockOperationsTest::server).toList(), 2));

@@ -34,7 +34,7 @@ public abstract class LockStoreContract extends LockWriteContract {
     private static final int ROUNDS = 25;
     private static final String LEDGER = "{\"fence\":1}";
 
-    /** Another client of the same store. */
+    /** Returns another client of the same store. */
     protected abstract LockStore another();
 
     @Test
@@ -214,7 +214,7 @@ public abstract class LockStoreContract extends LockWriteContract {
         return won;
     }
 
-    /** A lock without an expiry counts as an external program's, which stops a run. */
+    /** A lock without an expiry is treated as the lock of an external program, and such a lock stops a run. */
     @Test
     void aLockHasAnExpiryUpToItsLastMillisecond() {
         for (int i = 0; i < 10; i++) {

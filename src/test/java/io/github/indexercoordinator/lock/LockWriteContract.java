@@ -20,7 +20,7 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 
 /**
- * The rules of {@link LockStore.Write}, which are the first part of {@link LockStoreContract}.
+ * Tests the rules of {@link LockStore.Write}. This class is the first part of {@link LockStoreContract}.
  *
  * <p>A store may choose its statement by the number of locks, and by whether the ledger names the writer. Each case
  * therefore runs for all four combinations, and checks both the reply to the write and a fresh read.
@@ -292,7 +292,7 @@ public abstract class LockWriteContract {
         });
     }
 
-    /** A store that has lost its data must not accept a write that is based on what it had before. */
+    /** A store that has lost its data must refuse a write that is based on the lost data. */
     @TestFactory
     Stream<DynamicTest> missingLedgerRefusesAWriteThatExpectsOne() {
         return forEachJob(job -> {
@@ -303,7 +303,7 @@ public abstract class LockWriteContract {
         });
     }
 
-    /** This is how a first acquisition is undone. */
+    /** A job's first acquisition is undone in this way. */
     @TestFactory
     Stream<DynamicTest> releaseCanRestoreTheEmptyLedger() {
         return forEachJob(job -> {
@@ -426,7 +426,10 @@ public abstract class LockWriteContract {
             assertExpiringTtlHasPassedSince(start);
         }
 
-        /** Gives a group's lock a ledger of its own, which must not be compared with the job's. */
+        /**
+         * Takes one lock. A lock other than the job's gets its own ledger, which the store must not compare with the
+         * job's.
+         */
         void acquireOnly(String lock, String token) {
             String seen = readView(lock).ledgerText();
             String next = lock.equals(names.get(0)) ? seen : "{}";
@@ -470,14 +473,14 @@ public abstract class LockWriteContract {
                 assertRefused(free(names, stale, ledger(2), WRITER, FREE), stored, owners);
             }
             assertRefused(free(names, ledger(0), ledger(2), WRITER, REVOKED), stored, owners);
-            // Neither a write that keeps its ledger nor one whose result is already stored is exempt.
+            // The check also applies if the write leaves the ledger unchanged, or if its new ledger is already stored.
             for (String next : List.of(ledger(0), stored)) {
                 assertRefused(hold(names, ledger(0), next, WRITER, TTL), stored, owners);
                 assertRefused(free(names, ledger(0), next, WRITER, FREE), stored, owners);
             }
         }
 
-        /** Checks the reply and a fresh read. Held locks have this TTL, less the time that the case has taken. */
+        /** Checks the reply and a fresh read. Held locks have this TTL, minus the time that the case has taken. */
         void assertTtl(View reply, Duration ttl) {
             assertLocksHaveTtl(reply, ttl);
             assertLocksHaveTtl(read(), ttl);
@@ -494,7 +497,7 @@ public abstract class LockWriteContract {
             }
         }
 
-        /** Uses the store's clock, so a slow machine cannot fail it. Redis rounds an expiry to milliseconds. */
+        /** Uses the store's clock, so a slow machine cannot fail the check. Redis rounds an expiry to milliseconds. */
         void assertExpiringTtlHasPassedSince(long startMicros) {
             Duration passed = Duration.ofNanos(1000 * (read().clockMicros() - startMicros));
             assertThat(passed).isGreaterThanOrEqualTo(EXPIRING_TTL.minusMillis(2));

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** A reader remembers a failure that the store has lost. */
+/** Tests that a reader keeps a job's failure after the store has lost it. */
 final class LostFailureTest {
     private static Ledger started(Ledger ledger, long seconds) {
         Duration now = Duration.ofSeconds(seconds);

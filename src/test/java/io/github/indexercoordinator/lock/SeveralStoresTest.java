@@ -26,7 +26,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The two rounds of a grant, and the writes of a refusal, with several stores. MySQL is written first. */
+/**
+ * Tests the two write rounds of a grant, and the writes of a refusal, with several stores. MySQL is written before
+ * Redis.
+ */
 final class SeveralStoresTest {
     private final VirtualTime time = new VirtualTime();
     private final SilenceableStore redis = Contender.store("redis", time);
@@ -38,7 +41,7 @@ final class SeveralStoresTest {
         return Copy.of(write.newLedger()).ledger().fence() > 0;
     }
 
-    /** The store takes the locks, and is down when the run is recorded. */
+    /** Makes the store accept the locks, and then fail when the run is recorded. */
     private static void failInSecondRound(SilenceableStore store) {
         store.beforeWrite = write -> store.unreachable |= recordsRun(write);
     }
