@@ -22,7 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 class AddressesIT {
     @Test
     void connectsWithAnUnderscoreInTheHostAndAPlusInThePassword(@TempDir Path folder) throws Exception {
-        // Commands that ran in this JVM switch to the JDK resolver, which ignores the hosts given here.
+        // A CLI command that ran earlier in this JVM may have selected the JDK resolver, which ignores the hosts given
+        // here.
         System.clearProperty("vertx.disableDnsResolver");
         Vertx vertx = Vertx.vertx(new VertxOptions()
                 .setAddressResolverOptions(

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How a starting node decides whether an existing crash marker belongs to a live process or is left over. */
+/** Tests how a starting node decides whether an existing crash marker belongs to a live process or is left over. */
 @EnabledOnOs(OS.LINUX)
 final class CrashMarkerTest {
     private static final String OTHER_TIME = "2025-01-05T10:00:00.120Z";

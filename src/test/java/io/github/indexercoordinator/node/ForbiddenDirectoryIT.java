@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Jobs in a directory that the node's user cannot enter, such as someone else's home. */
+/** Tests jobs in a directory that the node's user cannot enter, such as another user's home directory. */
 @Tag("slow")
 final class ForbiddenDirectoryIT {
     @TempDir

@@ -52,7 +52,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Connections by host name, on a host whose search domain gets no response. */
+/** Tests connections by host name, on a host where DNS queries in the search domain get no response. */
 @Tag("slow")
 final class HostNamesIT {
     private static final String HOST = "store.shop.test";
@@ -234,7 +234,8 @@ final class HostNamesIT {
                 .requestHandler(request ->
                         request.response().end().map(request.getHeader("Host")).onComplete(header))
                 .listen(port, "::1"));
-        // The node's resolver ignores IPv6 on a host that has it only on loopback. A command uses the JVM's resolver.
+        // The node's resolver ignores IPv6 if only loopback has it, so this test runs a CLI command, which uses the
+        // JVM's resolver.
         ProcessBuilder command = new ProcessBuilder(
                 System.getProperty("java.home") + "/bin/java",
                 "-Djdk.net.hosts.file=" + hosts,
@@ -274,7 +275,7 @@ final class HostNamesIT {
         return new NotifySettings.Webhook(new Secret("https://" + host + ":" + port + "/hook"));
     }
 
-    /** The error of a delivery, or an empty string. */
+    /** Sends a test notification, and returns its error or an empty string. */
     private Future<String> send(NotifySettings.Target target) throws Exception {
         Path file = Files.writeString(folder.resolve("c.yaml"), "{ redis: { topology: none }, jobs: { feed: {} } }");
         return TestDelivery.send(
@@ -286,7 +287,7 @@ final class HostNamesIT {
         return connect(uri, "standalone");
     }
 
-    /** The error of the first attempt, or {@link #CONNECTED}. */
+    /** Returns the error of the first connection attempt, or {@link #CONNECTED}. */
     private String connect(String uri, String topology) {
         Promise<String> result = Promise.promise();
         LinkListener listener = new LinkListener() {

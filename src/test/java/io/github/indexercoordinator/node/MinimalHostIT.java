@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node on a host that lacks IPv6 or a passwd entry, as containers often do. */
+/** Tests a node on a host that lacks IPv6 or a passwd entry, as containers often do. */
 @Tag("slow")
 final class MinimalHostIT {
     @TempDir

@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
 
 /**
- * A DNS server that resolves every name to 127.0.0.x with a TTL of an hour, where x is {@link #address}. While x is 0,
- * no name exists.
+ * A DNS server that resolves every name outside {@link #DEAD_DOMAIN} to 127.0.0.x with a TTL of an hour, where x is
+ * {@link #address}. While x is 0, it responds with NXDOMAIN.
  */
 final class NameServer implements AutoCloseable {
     /** Queries in this domain get no response. */
@@ -34,9 +34,10 @@ final class NameServer implements AutoCloseable {
         answering.start();
     }
 
-    /** Starts a node's Vert.x that uses only this server. */
+    /** Creates a Vert.x instance with a node's options that uses only this DNS server. */
     Vertx vertx(DnsSearch search) {
-        // Commands that ran in this JVM switch to the JDK resolver, which ignores the server given here.
+        // A CLI command that ran earlier in this JVM may have selected the JDK resolver, which ignores the server given
+        // here.
         System.clearProperty("vertx.disableDnsResolver");
         VertxOptions options = NodeVertx.options(search);
         options.setAddressResolverOptions(

@@ -35,10 +35,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node whose scheduler or event loop has failed says so in its health checks and its log. */
+/** Tests that a node reports a failed scheduler or event loop in its health checks and its log. */
 @Tag("gate")
 final class NodeLivenessTest {
-    /** More event loops than a node uses, so that a test can end one and still send requests. */
+    /** Has more event loops than a node uses, so that a test can shut down an unused loop and still send requests. */
     private final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(32));
 
     private final LogCapture log = new LogCapture(NodeVerticle.class.getPackageName());

@@ -13,7 +13,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The checks of {@code doctor} that compare node versions and clocks, and that inspect MySQL's settings and privileges.
+ * Tests the checks of {@code doctor} that compare node versions and clocks, and that inspect MySQL's settings and
+ * privileges.
  */
 final class FleetChecksTest {
 

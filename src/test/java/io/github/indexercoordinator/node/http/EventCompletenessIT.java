@@ -31,8 +31,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A subscriber of {@code /api/events} receives every run or a gap, and the history agrees. Two nodes use the documented
- * ACL, and MySQL keeps their jobs running while Redis is down.
+ * Tests that a subscriber of {@code /api/events} receives either every run or a {@code gap} event, and that the history
+ * API reports itself as incomplete accordingly. Two nodes use the documented ACL, and MySQL keeps their jobs running
+ * while Redis is down.
  */
 @Timeout(value = 150, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
@@ -261,7 +262,7 @@ final class EventCompletenessIT {
         }
     }
 
-    /** Each node runs the job that has its name. */
+    /** An embedded node. It runs only the job that has the same name as the node. */
     private final class Node {
         private final String name;
         private final int redisPort;

@@ -29,7 +29,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A subscriber of {@code /api/events} resumes on any node, and receives a {@code gap} event if it has missed events.
+ * Tests that a subscriber of {@code /api/events} can resume on any node, and receives a {@code gap} event if missed
+ * events cannot be replayed.
  */
 @Timeout(value = 90, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")

@@ -44,7 +44,7 @@ final class RawHttp {
         return send("GET", path, "", headers);
     }
 
-    /** Sends arbitrary text, and returns the whole response. */
+    /** Sends arbitrary text, and returns everything that the server sends until it closes the connection. */
     Answer exchange(String bytes) throws IOException {
         try (Socket socket = connect()) {
             write(socket.getOutputStream(), bytes.getBytes(StandardCharsets.UTF_8));

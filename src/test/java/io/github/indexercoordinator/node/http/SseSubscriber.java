@@ -12,7 +12,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads {@code /api/events} by the rules of a browser's EventSource. Its connection ends with the node. */
+/**
+ * Reads {@code /api/events} as a browser's EventSource does, but does not reconnect. The connection stays open until
+ * the node closes it.
+ */
 final class SseSubscriber {
     private final BufferedReader lines;
     private String lastId;
@@ -37,7 +40,7 @@ final class SseSubscriber {
         return lastId;
     }
 
-    /** The next events, each as its name followed by its trigger id, store or reason. */
+    /** Reads the next events, and returns each as its name followed by its trigger id, store or reason. */
     List<String> names(int count) throws IOException {
         List<String> names = new ArrayList<>();
         for (int i = 0; i < count; i++) {

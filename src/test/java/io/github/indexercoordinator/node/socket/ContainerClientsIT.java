@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Socket clients that each run as process 1 of their own PID namespace. */
+/** Tests socket clients that each run as process 1 of their own PID namespace. */
 @Tag("slow")
 @Timeout(180)
 final class ContainerClientsIT extends DoorSite {

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Fifty programs in three languages increment a counter in one file under a lock, while programs, nodes and Redis are
- * killed. If two held the lock at once, they would write the same number.
+ * Fifty programs in shell, Python and, if it is installed, PHP increment a counter in one file under a lock, while
+ * programs, nodes and Redis are killed. If two programs held the lock at once, they could write the same number.
  */
 @Tag("slow")
 @Tag("quiet")

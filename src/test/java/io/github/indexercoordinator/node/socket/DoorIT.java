@@ -25,7 +25,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Real programs acquire locks through a node, as docs/reference/socket.md shows, while programs and nodes are killed.
+ * Tests real programs that acquire locks through a node, as docs/reference/socket.md shows, while programs and nodes
+ * are killed.
  */
 @Tag("slow")
 final class DoorIT extends DoorSite {
@@ -51,7 +52,8 @@ final class DoorIT extends DoorSite {
 
     @ParameterizedTest
     @ValueSource(strings = {"python", "shell"})
-    @Tag("quiet") // The test allows no unexpected warning, and Vert.x warns when a starved node loads its classes.
+    // The test allows no unexpected warning, and Vert.x warns if a node loads its classes slowly on a busy machine.
+    @Tag("quiet")
     void socketLockSurvivesNodeRestarts(String language) throws Exception {
         CoordinatorProcess node = node("web1", LONG);
         Process program = program(language);

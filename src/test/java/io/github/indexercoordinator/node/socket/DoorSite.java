@@ -102,7 +102,8 @@ abstract class DoorSite {
         command.addAll(List.of(arguments));
         ProcessBuilder call = new ProcessBuilder(command).directory(folder.toFile());
         call.environment().put("JAVA_HOME", java);
-        call.environment().put("XDG_CACHE_HOME", "/dev/null"); // each copy of the jar would get a class archive
+        // Disables the cache, because each copy of the jar would get its own class archive.
+        call.environment().put("XDG_CACHE_HOME", "/dev/null");
 
         Process cron = call.start();
         programs.add(cron);

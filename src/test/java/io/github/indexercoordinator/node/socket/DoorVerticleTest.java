@@ -47,7 +47,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The protocol of the local socket, on a node that keeps its locks in memory. */
+/** Tests the protocol of the local socket, on a node that keeps its locks in memory. */
 @ExtendWith(VertxExtension.class)
 final class DoorVerticleTest {
     @TempDir

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * {@code exec} through the local node. It needs no JVM of its own, and gives the same guarantees as {@code exec} in a
- * JVM.
+ * Tests {@code exec} through the local node. Such a call starts no JVM while the node is up, and gives the same
+ * guarantees as {@code exec} in a JVM.
  */
 @Tag("slow")
 final class ExecCallIT extends DoorSite {
@@ -82,7 +82,8 @@ final class ExecCallIT extends DoorSite {
     @Test
     void execRenewsItsLockWithAJvmAfterTheNodeStops() throws Exception {
         CoordinatorProcess node =
-                node("web1", "lock: { ttl: 30s, heartbeat: 1s, killGrace: 500ms }"); // the JVM needs time to start
+                // The TTL leaves the JVM time to start.
+                node("web1", "lock: { ttl: 30s, heartbeat: 1s, killGrace: 500ms }");
         Process exec = sleeping(JAVA, "trap 'exit 5' TERM");
         String owner = probe.command("get", KEY);
         node.signal("TERM");

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code exec --capture} through the launcher, and the reports about prefixed lines. */
+/** Tests {@code exec --capture} through the launcher, and the reports about prefixed lines. */
 @Tag("slow")
 @Timeout(300)
 final class ExecCaptureIT {

@@ -26,9 +26,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Runs generated commands directly, through both paths of {@code exec} and as jobs, in cron's minimal environment. All
- * four must see the same arguments, variables and directory, and give the same output and exit code. Set {@code
- * differential.seed} and {@code differential.commands} for other or more commands.
+ * Runs generated commands directly, through both paths of {@code exec} (the local socket and a JVM) and as jobs, in
+ * cron's minimal environment. In all four cases, a command must see the same arguments, variables and directory, and
+ * give the same output and exit code. Set {@code differential.seed} and {@code differential.commands} for other or more
+ * commands.
  */
 @Tag("slow")
 @Timeout(600)

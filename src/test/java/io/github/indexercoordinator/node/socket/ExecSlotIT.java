@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code exec --slot} as cron calls it: through the socket, and with a JVM on servers without a node. */
+/** Tests {@code exec --slot} as cron calls it: through the socket, and with a JVM on servers without a node. */
 @Tag("slow")
 @Timeout(300)
 final class ExecSlotIT {

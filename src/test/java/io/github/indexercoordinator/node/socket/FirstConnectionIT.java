@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An explicit {@code --wait} of {@code exec} when the lock stores are down from the start. */
+/** Tests an explicit {@code --wait} of {@code exec} when the lock stores are unavailable from the start of the call. */
 @Tag("slow")
 @Timeout(120)
 final class FirstConnectionIT {

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The guarantees that apply from the acquisition of a lock to its release, for every kind of holder. Uses real
+ * Tests the guarantees that apply from the acquisition of a lock to its release, for each kind of holder. Uses real
  * processes and stores.
  */
 @Tag("slow")
@@ -149,7 +149,7 @@ final class LeasedWorkContractIT extends DoorSite {
         return node;
     }
 
-    /** Starts a script under the lock, and returns the process that asked for it. */
+    /** Starts a script under the lock, and returns the client process that requested it. */
     private Process begin(HolderKind kind, String script) throws Exception {
         Files.writeString(folder.resolve("work"), script);
         Path launcher = folder.resolve("indexer-coordinator");

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
 /**
- * Magento's locks through the PHP module, used as Magento's code uses them. The tests run real PHP processes, without
- * Magento.
+ * Tests Magento's locks through the PHP module, with the calls that Magento's code makes. The tests run real PHP
+ * processes, without Magento.
  */
 @Tag("slow")
 @EnabledIf("io.github.indexercoordinator.node.socket.MagentoLocksIT#php")

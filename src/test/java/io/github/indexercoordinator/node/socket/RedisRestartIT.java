@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Real processes during the wait after Redis has restarted empty. */
+/** Tests real processes during the wait that follows a restart of Redis without its data. */
 @Tag("slow")
 final class RedisRestartIT extends DoorSite {
     private static final String JAVA_HOME = System.getProperty("java.home");

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Calls with {@code --slot} that find Redis down. The server web1 has a node, and web2 has none. */
+/**
+ * Tests calls with {@code --slot} while Redis is down. The server web2 has no node, and some tests start a node on
+ * web1.
+ */
 @Tag("slow")
 @Timeout(240)
 final class SlotOutageIT {

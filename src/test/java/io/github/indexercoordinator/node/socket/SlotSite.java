@@ -56,7 +56,11 @@ final class SlotSite implements AutoCloseable {
         }
     }
 
-    /** @param stores the configuration of the lock stores */
+    /**
+     * Installs the launcher and a configuration on both servers. No node is started.
+     *
+     * @param stores the configuration of the lock stores
+     */
     SlotSite(Path folder, String stores) throws IOException {
         this.folder = folder;
         monitor = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -116,18 +120,18 @@ final class SlotSite implements AutoCloseable {
         return start(List.of(), server, /* jvm= */ true, arguments);
     }
 
-    /** What the server's node has logged. */
+    /** Returns the log of the server's node. */
     String log(String server) throws IOException {
         CoordinatorProcess node = Objects.requireNonNull(nodes.get(server));
         return node.out() + node.err();
     }
 
-    /** Runs any command, with a JVM. */
+    /** Runs any command through web1's launcher, which may start a JVM. */
     Process command(String arguments, String... more) throws IOException {
         return start(List.of(), "web1", /* jvm= */ true, arguments, more);
     }
 
-    /** Runs a command with a JVM and a shell redirection. */
+    /** Like {@link #command}, but with a shell redirection. */
     Process redirected(String redirection, String arguments, String... more) throws IOException {
         return start(List.of("sh", "-c", "exec \"$@\" " + redirection, "sh"), "web1", /* jvm= */ true, arguments, more);
     }

@@ -27,7 +27,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The launcher's socket client against a scripted node. There is no JVM, so a fallback to it exits with 78. */
+/**
+ * Tests the launcher's socket client against a scripted node. Unless a test installs a fake {@code java}, a fallback to
+ * the JVM exits with 78.
+ */
 @Timeout(60)
 final class SocketClientIT {
     private static final Path LAUNCHER = Path.of("scripts", "indexer-coordinator");
@@ -36,7 +39,7 @@ final class SocketClientIT {
     @TempDir
     private Path directory;
 
-    /** The uid that is to own the socket file. With 0, the file stays with the user who runs the test. */
+    /** The uid that the socket file is assigned to. With 0, the user who runs the test remains its owner. */
     private int socketOwner;
 
     private record Call(String request, int exitCode, String output) {}

@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The evidence that a restarted node needs before it frees the lock of an orphaned run. A temporary directory replaces
- * /proc.
+ * Tests the evidence that a restarted node needs before it frees the lock of an orphaned run. A temporary directory
+ * replaces /proc.
  */
 final class OrphanedRunTest {
     private static final String ID = "0123456789abcdef";
