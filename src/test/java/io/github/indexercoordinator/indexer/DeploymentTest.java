@@ -47,7 +47,7 @@ final class DeploymentTest {
 
     @ParameterizedTest
     @CsvSource({"--all, true", "a b, true", "group.g, true", "a, false"})
-    void onlyAnExecOfTheJobAloneEndsItsFailure(String names, boolean stillFailing) throws Exception {
+    void onlyASingleJobExecResolvesTheJobsFailure(String names, boolean stillFailing) throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: { group: g }, b: {} }");
         fleet.trigger("web1", "a", "t1");
         fleet.exit(0, 1);

@@ -86,7 +86,7 @@ final class DisabledJobTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void retryOrTakeoverWaitsUntilEnabled(boolean nodeDies) throws Exception {
+    void retryOrTakeoverWaitsUntilTheJobIsEnabled(boolean nodeDies) throws Exception {
         String yaml = "jobs: { a: { enabled: %s, retries: [10s] } }";
         ObservedFleet shop = start(yaml.formatted(true));
         fleet.trigger("web2", "a", "t1");
@@ -124,7 +124,7 @@ final class DisabledJobTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"expectEvery: 5m", "schedule: '*/5 * * * *'", "expectSchedule: '*/5 * * * *'"})
-    void overdueCountsFromTheMomentOfEnabling(String settings) throws Exception {
+    void overdueTimeCountsFromTheMomentTheJobIsEnabled(String settings) throws Exception {
         String yaml = "jobs: { a: { enabled: %s, " + settings + " } }";
         ObservedFleet shop = start(yaml.formatted(true));
         fleet.trigger("web1", "a", "t1");

@@ -254,7 +254,7 @@ final class ExecSlotTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aCallThatCannotStartIsMissedUnlessAnotherServerRunsItsSlot(boolean healthyServerCalls) throws Exception {
+    void callThatCannotStartIsMissedUnlessAnotherServerRunsItsSlot(boolean healthyServerCalls) throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, JOBS);
         SlotCall call = shop.slotCall();
 

@@ -90,7 +90,7 @@ final class ExecTest {
     }
 
     @Test
-    void unexpectedErrorAtTheStartLetsTheLeaseExpire() {
+    void unexpectedErrorAtCommandStartLeavesTheLockToExpire() {
         Future<Exec.Result> result = request("price", Duration.ZERO, (run, first) -> {
                     throw new OutOfMemoryError("unable to create native thread");
                 })

@@ -90,7 +90,7 @@ final class FallbackTest {
     }
 
     @Test
-    void aLostRaceLeavesNoRunInTheStoreThatItReachedFirst() {
+    void lostRaceLeavesNoRunInTheStoreThatGrantedTheLock() {
         web2.toMysql.down = true;
         web1.toRedis.beforeNextWrite(() -> web2.trigger("feed", "t1"));
 
@@ -180,7 +180,7 @@ final class FallbackTest {
     }
 
     @Test
-    void theHeadStartEndsWhenTheOthersHaveLostTheStoreToo() {
+    void headStartEndsWhenNoNodeHasBothStores() {
         fleet.reportingBothStores.add("web1");
         fleet.mysql.unreachable = true;
         web2.trigger("price", "t1");
@@ -200,7 +200,7 @@ final class FallbackTest {
     }
 
     @Test
-    void aJobThatNeedsMysqlWaitsInRedisWhileOthersRun() {
+    void jobThatNeedsMysqlIsQueuedInAnOutageWhileOtherJobsRun() {
         fleet.needingMysql.add("price");
         web1.toMysql.refusesWrites = true;
         web2.toMysql.down = true;
@@ -245,7 +245,7 @@ final class FallbackTest {
     }
 
     @Test
-    void aPauseReachesTheStoreThatMissedIt() {
+    void pauseIsCopiedToAStoreThatWasDown() {
         fleet.mysql.unreachable = true;
         pause("price");
         fleet.mysql.unreachable = false;
@@ -304,7 +304,7 @@ final class FallbackTest {
     }
 
     @Test
-    void aRunContinuesIfTheOtherSideOfASplitHasEnded() {
+    void runSurvivesASplitIfTheRunOnTheOtherSideHasEnded() {
         runOnBothSidesOfASplit();
         fleet.advanceSeconds(8);
         fleet.finish(1);

@@ -29,7 +29,7 @@ final class HandoffTest {
     }
 
     @Test
-    void youngestNodeRepeatsTheRunAlthoughAnOlderNodeIsTriggered() {
+    void handoffGoesToTheYoungestNodeAlthoughAnOlderNodeIsTriggered() {
         handOff();
         fleet.advanceSeconds(2);
 

@@ -62,7 +62,7 @@ final class HeadStartTest {
     }
 
     @Test
-    void nodeOnWhichTheJobJustFailedGoesLast() throws Exception {
+    void nextSlotAvoidsTheNodeOnWhichTheJobJustFailed() throws Exception {
         fleet.start(TWO_JOBS, "web1", "web2");
         slot(0, List.of("a"));
         fleet.exit(0, 1);
@@ -77,7 +77,7 @@ final class HeadStartTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void onlyEligibleNodeStartsAScheduledRunWithoutDelay(boolean pinned) throws Exception {
+    void soleEligibleNodeStartsAScheduledRunWithoutDelay(boolean pinned) throws Exception {
         if (pinned) {
             fleet.start("indexers: { a: {}, b: { nodes: [web1] } }", "web1", "web2");
         } else {

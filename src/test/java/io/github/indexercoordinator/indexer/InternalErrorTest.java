@@ -167,7 +167,7 @@ final class InternalErrorTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"heartbeat sent", "heartbeat answered"})
-    void failingMeterDoesNotEndTheRenewals(String step) {
+    void failingHeartbeatMetricDoesNotStopLeaseRenewal(String step) {
         faultsLeft = Integer.MAX_VALUE;
         launcher.onStart(command -> time.after(TTL.multipliedBy(2), () -> command.exit(0)));
         JobWorker worker = trigger(step);
@@ -192,7 +192,7 @@ final class InternalErrorTest {
     }
 
     @Test
-    void exitCodeOfTheOnlyCommandStandsAfterAnError() {
+    void exitCodeOfASingleCommandIsKeptAfterAnError() {
         throwsError = true;
         Ending withCutOutput = new Ending(0, /* byItself= */ true, /* killedChildren= */ false, /* outputCut= */ true);
         launcher.onStart(command -> time.after(WORK, () -> command.end(withCutOutput)));

@@ -103,7 +103,7 @@ final class JobWorkerTest {
     }
 
     @Test
-    void aNodeThatWasRestartedTakesOverWhenTheLeaseEnds() {
+    void restartedNodeTakesOverWhenTheLeaseEnds() {
         store.running("price", "web1:2:0000000000000000", Duration.ofSeconds(5), Duration.ofSeconds(30));
         worker.start();
         time.advance(Duration.ofSeconds(29));
@@ -148,7 +148,7 @@ final class JobWorkerTest {
     }
 
     @Test
-    void aRunThatIsKnownToBeDeadIsRepeatedAtOnceDespiteReconnects() {
+    void runKnownToBeDeadIsRepeatedAtOnceDespiteReconnects() {
         String dead = "web1:2:0000000000000000";
         store.running("price", dead, Duration.ofSeconds(5), TTL);
         worker.start();

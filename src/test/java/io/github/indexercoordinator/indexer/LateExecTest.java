@@ -38,7 +38,7 @@ final class LateExecTest {
     }
 
     @Test
-    void callStartsOnlyAfterOtherServersHaveHadTimeToReconnect() {
+    void lateCallStartsOnlyAfterOtherServersHaveHadTimeToReconnect() {
         SlotCall call = shop.slotCall();
         fleet.advanceSeconds(30);
 
@@ -75,7 +75,7 @@ final class LateExecTest {
 
     @ParameterizedTest
     @CsvSource({"5, GRANTED", "15, COVERED"})
-    void earlierRunCoversTheCallOnlyIfItWasInProgressThen(int length, Kind expected) {
+    void earlierRunCoversALateCallOnlyIfActiveAtTheTimeOfTheCall(int length, Kind expected) {
         ExecProcess earlier = shop.exec("a");
         fleet.time().after(Duration.ofSeconds(length), () -> earlier.exit(0));
         fleet.advanceSeconds(10);
@@ -86,7 +86,7 @@ final class LateExecTest {
     }
 
     @Test
-    void earlierRunThatDiedDoesNotCoverTheCall() {
+    void earlierRunThatDiedDoesNotCoverALateCall() {
         shop.attempt("a", new SlotCall("earlier", fleet.time().now(), "")).kill();
         fleet.advanceSeconds(10);
         SlotCall call = shop.slotCall();
@@ -97,7 +97,7 @@ final class LateExecTest {
 
     @ParameterizedTest
     @CsvSource({"5, GRANTED", "15, PAUSED"})
-    void pauseThatHasEndedDropsOnlyACallThatFellIntoIt(int length, Kind expected) {
+    void endedPauseDropsALateCallOnlyIfMadeDuringThePause(int length, Kind expected) {
         shop.pause("a", Duration.ofSeconds(length));
         fleet.advanceSeconds(10);
         SlotCall call = shop.slotCall();
@@ -133,7 +133,7 @@ final class LateExecTest {
     /** Only web2 remembers the run. The server of the late call reaches the new primary at once. */
     @ParameterizedTest
     @ValueSource(ints = {0, 11})
-    void callDoesNotRepeatARunThatTheStoreHasLost(int web2ReconnectsAfter) {
+    void lateCallDoesNotRepeatARunThatTheStoreHasLost(int web2ReconnectsAfter) {
         fleet.cutOff("web1");
         SlotCall call = shop.slotCall();
         ExecProcess run = shop.attempt("a", call);

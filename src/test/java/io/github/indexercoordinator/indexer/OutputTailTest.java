@@ -13,7 +13,7 @@ final class OutputTailTest {
     private final OutputTail tail = new OutputTail(100);
 
     @Test
-    void anErrorLineThatWasDroppedIsPutFirstWithinTheLimit() {
+    void droppedErrorLineIsPrependedWithinTheSizeLimit() {
         tail.add(ERROR);
         for (int line = 1; line <= 3000; line++) {
             tail.add(String.valueOf(line));
@@ -27,7 +27,7 @@ final class OutputTailTest {
     }
 
     @Test
-    void aTailThatHasItsErrorLineIsUnchanged() {
+    void tailThatContainsItsErrorLineIsUnchanged() {
         tail.add(ERROR);
         tail.add("done");
 

@@ -63,7 +63,7 @@ final class PlacementTest {
     }
 
     @Test
-    void jobsGetFreedSlotsInOrderOfArrival() throws Exception {
+    void jobsWaitingForMaxRunsStartInOrderOfArrival() throws Exception {
         fleet.start(LIMITED, "web1");
         fleet.trigger("web1", "a", "t1");
         fleet.advanceSeconds(1);
@@ -80,7 +80,7 @@ final class PlacementTest {
     }
 
     @Test
-    void runBeyondMaxRunsStartsOnAnotherNodeAndLeaksNoSlot() throws Exception {
+    void runBeyondMaxRunsStartsOnAnotherNodeAndLeaksNoPermit() throws Exception {
         fleet.start(LIMITED, "web1", "web2");
         fleet.trigger("web1", "a", "t1");
         fleet.trigger("web1", "b", "t2");

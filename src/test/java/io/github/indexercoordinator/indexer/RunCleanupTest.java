@@ -64,7 +64,7 @@ final class RunCleanupTest {
     }
 
     @Test
-    void slowCleanupIsGivenUp() {
+    void slowCleanupIsAbandoned() {
         fleet.advanceSeconds(6);
 
         assertGivenUp();

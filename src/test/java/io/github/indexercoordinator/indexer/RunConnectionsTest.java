@@ -84,7 +84,7 @@ final class RunConnectionsTest {
     }
 
     @Test
-    void behindAProxyAConnectionStaysUnidentified() {
+    void connectionThroughAProxyStaysUnidentified() {
         sessions.behindProxy = true;
         connections.record(command);
         command.completeScanWith(CLIENT, DATABASE);

@@ -51,7 +51,7 @@ class RunOutputsTest {
     }
 
     @Test
-    void bothEndsOfALineThatIsTooLongAreKept() {
+    void overlongLineKeepsItsStartAndItsEnd() {
         outputs.begin("sql").accept("SQLSTATE[HY000]: " + "é".repeat(Limits.OUTPUT_BYTES) + " failed");
 
         String kept = outputs.of("sql").orElseThrow();

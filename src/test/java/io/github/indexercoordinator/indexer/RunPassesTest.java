@@ -69,7 +69,7 @@ final class RunPassesTest {
     }
 
     @Test
-    void endOfASliceReachesTheLedger() throws Exception {
+    void completedSliceIsRecordedInTheLedger() throws Exception {
         startRun("repeat");
         endPass(0, RETRY);
         fleet.advanceSeconds(100);
@@ -97,7 +97,7 @@ final class RunPassesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"repeat", "fail"})
-    void runYieldsToDeploymentsBetweenSlicesAndIsNotCountedAsInterrupted(String onInterrupt) throws Exception {
+    void runYieldsToADeploymentBetweenSlicesWithoutCountingAnInterruption(String onInterrupt) throws Exception {
         startRun(onInterrupt);
 
         for (int run = 0; run < 4; run++) {

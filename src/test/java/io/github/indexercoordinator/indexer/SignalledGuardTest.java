@@ -62,7 +62,7 @@ final class SignalledGuardTest {
     }
 
     @Test
-    void runThatMayNotBeRepeatedIsReported() throws Exception {
+    void signalledAtMostOnceRunIsReportedAsAbandoned() throws Exception {
         String jobs = "indexers: { a: { onInterrupt: fail } }";
         startRun(jobs);
 
@@ -75,7 +75,7 @@ final class SignalledGuardTest {
     }
 
     @Test
-    void ordinaryRunIsReleasedWithoutAWait() throws Exception {
+    void commandThatExitsWith143ByItselfFailsWithoutAWait() throws Exception {
         startRun(JOBS);
 
         fleet.exit(0, 143);

@@ -93,7 +93,7 @@ final class SocketShopTest {
         "127.0.0.1, views, false",
         "localhost.example, views, false"
     })
-    void stoppedMagentoJobKeepsItsLockUntilItExpires(String server, String job, boolean keepsLock) throws Exception {
+    void stoppedMagentoJobOnAUnixSocketKeepsItsLockUntilExpiry(String server, String job, boolean keepsLock) throws Exception {
         host = server;
         start(job);
 
@@ -106,7 +106,7 @@ final class SocketShopTest {
     }
 
     @Test
-    void stopBetweenPassesReleasesAtOnce() throws Exception {
+    void stopBetweenPassesReleasesTheLockAtOnce() throws Exception {
         start("views");
         fleet.command(0).print(RunPlan.CONNECTED);
         fleet.command(0).print("[indexer-coordinator-pass:next 0 1 c3RhdGU=]");
@@ -118,7 +118,7 @@ final class SocketShopTest {
     }
 
     @Test
-    void jobThatWasSeenToUseTcpReleasesAtOnce() throws Exception {
+    void stoppedJobWithATcpConnectionReleasesItsLockAtOnce() throws Exception {
         start("views");
         fleet.command(0).connect(3306);
 
@@ -129,7 +129,7 @@ final class SocketShopTest {
 
     @ParameterizedTest
     @CsvSource({"137, true", "1, true", "255, false"})
-    void passThatDiesEndsTheRun(int exitCode, boolean keepsLock) throws Exception {
+    void passThatDiesOnAUnixSocketFailsTheRun(int exitCode, boolean keepsLock) throws Exception {
         start("views");
         fleet.command(0).print(RunPlan.CONNECTED);
 

@@ -47,7 +47,7 @@ final class StarvationTest {
     }
 
     @Test
-    void longRunLetsTheOtherGroupsWorkNineMinutesInTen() throws Exception {
+    void jobWaitingForALongRunHoldsBackOtherGroupsOneMinuteInTen() throws Exception {
         fleet.start(JOBS, "web1", "web2");
         fleet.trigger("web1", "p", "long");
         fleet.trigger("web2", "full", "nightly");
@@ -62,7 +62,7 @@ final class StarvationTest {
 
     @ParameterizedTest
     @CsvSource({"'expectEvery: 5m', 11, overdue full", "'', 61, blocked full"})
-    void waitIsReportedWithItsCause(String setting, long minutes, String problem) throws Exception {
+    void longWaitForAGroupIsReportedWithItsHolder(String setting, long minutes, String problem) throws Exception {
         ObservedFleet shop = new ObservedFleet(
                 fleet, "indexers: { p: { group: one, timeout: 0s }, full: { group: one, %s } }".formatted(setting));
         fleet.trigger("web1", "p", "long");
@@ -76,7 +76,7 @@ final class StarvationTest {
     }
 
     @Test
-    void waitForMaxRunsNamesTheRunsThatUseTheSlots() throws Exception {
+    void alertForAMaxRunsWaitNamesTheActiveRuns() throws Exception {
         ObservedFleet shop = new ObservedFleet(
                 fleet, "maxRuns: 1\nindexers: { p: { timeout: 0s }, q: { timeout: 0s }, report: {} }");
         fleet.trigger("web1", "p", "t1");

@@ -73,7 +73,7 @@ final class StatementWaitTest {
     }
 
     @Test
-    void behindAProxyANodeStopsAtOnceAndItsRunIsRepeatedAfterTheExpiry() throws Exception {
+    void nodeBehindAProxyStopsAtOnceAndItsRunIsRepeatedAfterLockExpiry() throws Exception {
         database.behindProxy = true;
         startRun();
         fleet.advanceSeconds(2);
@@ -117,7 +117,7 @@ final class StatementWaitTest {
     }
 
     @Test
-    void maintenanceKeepsTheLockUntilTheDatabaseReportsItsEnd() throws Exception {
+    void lockIsKeptUntilTheDatabaseReportsTheEndOfMaintenance() throws Exception {
         database.inMaintenance.add(new Session(50_000, "client"));
         startRun();
         fleet.advanceSeconds(4);
@@ -237,7 +237,7 @@ final class StatementWaitTest {
     }
 
     @Test
-    void failedScanLeavesTheLockToExpire() throws Exception {
+    void failedConnectionScanLeavesTheLockToExpire() throws Exception {
         startRun();
         fleet.command(0).scansAs(Future.failedFuture("too many open files"));
 

@@ -209,7 +209,7 @@ final class WaitingCallTest {
 
     @ParameterizedTest
     @ValueSource(strings = {ID, "manual"})
-    void callRepeatsNothingThatAnotherServerRanMeanwhile(String id) throws Exception {
+    void waitingCallIsCoveredByARunOnAnotherServer(String id) throws Exception {
         start(DAILY + ", whenBusy: queue");
         fleet.cutOff("web1");
         Call call = callAtTheSlot("web1");
@@ -263,7 +263,7 @@ final class WaitingCallTest {
     }
 
     @Test
-    void callThatFellIntoAPauseIsRecordedAsDropped() throws Exception {
+    void callMadeDuringAPauseIsRecordedAsDropped() throws Exception {
         start(DAILY);
         operator.pause("a", Duration.ofSeconds(20));
         storeFails();
@@ -278,7 +278,7 @@ final class WaitingCallTest {
     }
 
     @Test
-    void callOutlastsARestartOfItsNode() throws Exception {
+    void waitingCallSurvivesARestartOfItsNode() throws Exception {
         start(DAILY);
         storeFails();
         Call call = callAtTheSlot("web1");
@@ -329,7 +329,7 @@ final class WaitingCallTest {
     }
 
     @Test
-    void callIsAnsweredInTimeWhileARaceHangs() throws Exception {
+    void callIsAnsweredInTimeWhileAStoreWriteHangs() throws Exception {
         start(DAILY);
         fleet.store().writeReplies = Promise.promise().future();
         advanceTo(0);

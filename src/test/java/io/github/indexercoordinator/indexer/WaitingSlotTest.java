@@ -135,7 +135,7 @@ final class WaitingSlotTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"'@every 5s'", "'* * * * *'", "'*/2 * * * *'"})
-    void waitingSlotsMergeSilentlyIntoTheNewest(String schedule) throws Exception {
+    void waitingSlotsMergeIntoTheNewestWithoutSkippedEvents(String schedule) throws Exception {
         start("whenBusy: queue, schedule: " + schedule, "web1");
         storeFails();
         advanceTo(600);
@@ -160,7 +160,7 @@ final class WaitingSlotTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"http", "schedule"})
-    void otherTriggerBehindAWaitingSlotIsAnsweredSoon(String source) throws Exception {
+    void triggerBehindAWaitingSlotIsAnsweredWithinSeconds(String source) throws Exception {
         start(DAILY, "web1");
         storeFails();
         advanceTo(20);
@@ -175,7 +175,7 @@ final class WaitingSlotTest {
     /** The wait is longer than {@code triggers.remember}, and a socket lock has replaced the last run in the ledger. */
     @ParameterizedTest
     @CsvSource({SLOT_ID + ", skip", SLOT_ID + ", queue", "manual, skip", "manual, queue"})
-    void nodeThatWasCutOffAloneRepeatsNothing(String id, String whenBusy) throws Exception {
+    void cutOffNodeSkipsASlotThatARunOnAnotherNodeCovered(String id, String whenBusy) throws Exception {
         start(DAILY + ", whenBusy: " + whenBusy, "web1");
         storeFails();
         advanceTo(id.equals(SLOT_ID) ? 0 : 30);
@@ -194,7 +194,7 @@ final class WaitingSlotTest {
     }
 
     @Test
-    void lockOfAnotherProgramDoesNotReplaceTheSlot() throws Exception {
+    void deploymentDoesNotCoverAWaitingSlot() throws Exception {
         start(DAILY, "web1");
         storeFails();
         advanceTo(30);
@@ -223,7 +223,7 @@ final class WaitingSlotTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void slotThatFellIntoAPauseIsRecordedAsDropped(boolean resumed) throws Exception {
+    void slotDueDuringAPauseIsRecordedAsDropped(boolean resumed) throws Exception {
         start(DAILY, "web1");
         operator.pause("a", resumed ? Duration.ofHours(1) : Duration.ofSeconds(20));
         storeFails();
@@ -242,7 +242,7 @@ final class WaitingSlotTest {
     }
 
     @Test
-    void pauseThatBeganAndEndedAfterTheSlotDoesNotDropIt() throws Exception {
+    void waitingSlotSurvivesAPauseThatBeganAndEndedLater() throws Exception {
         start(DAILY, "web1");
         storeFails();
         advanceTo(10);
@@ -301,7 +301,7 @@ final class WaitingSlotTest {
     /** The run's lock outlasts the shorter outage, and expires in the longer one. */
     @ParameterizedTest
     @CsvSource({"-2, 10, 2", "-2, 90, 2", "5, 10, 1", "5, 90, 1"})
-    void slotIsSkippedOnlyIfTheLastRunEndedAfterIt(int runEnd, int outageEnd, int runs) throws Exception {
+    void waitingSlotIsSkippedOnlyIfTheLastRunEndedAfterTheSlotTime(int runEnd, int outageEnd, int runs) throws Exception {
         start(DAILY, "web1");
         fleet.trigger("web2", "a", "manual");
         storeFails();
@@ -316,7 +316,7 @@ final class WaitingSlotTest {
     }
 
     @Test
-    void runThatTheOutageInterruptedDoesNotReplaceTheSlot() throws Exception {
+    void runThatTheOutageInterruptedDoesNotCoverAWaitingSlot() throws Exception {
         start(DAILY + ", onInterrupt: fail", "web1");
         fleet.trigger("web2", "a", "manual");
         storeFails();
@@ -332,7 +332,7 @@ final class WaitingSlotTest {
     }
 
     @Test
-    void slotDuringARunOfAPausedJobIsNoMissedRun() throws Exception {
+    void slotDuringARunOfAPausedJobIsNotAMissedRun() throws Exception {
         start(DAILY, "web1");
         fleet.trigger("web2", "a", "manual");
         operator.pause("a", Duration.ofHours(1));
@@ -347,7 +347,7 @@ final class WaitingSlotTest {
     }
 
     @Test
-    void partialRunDoesNotReplaceTheSlot() throws Exception {
+    void partialRunDoesNotCoverAWaitingSlot() throws Exception {
         start(DAILY, "web1");
         storeFails();
         advanceTo(30);
@@ -377,7 +377,7 @@ final class WaitingSlotTest {
     }
 
     @Test
-    void storeThatReturnsWithoutAReconnectGetsALastTry() throws Exception {
+    void slotIsTriedOnceMoreAtTheEndOfItsGracePeriod() throws Exception {
         start(DAILY, "web1");
         storeFails();
         advanceTo(299);
@@ -484,7 +484,7 @@ final class WaitingSlotTest {
     }
 
     @Test
-    void pauseThatEndedBeforeTheSlotDoesNotDropIt() throws Exception {
+    void waitingSlotSurvivesAPauseThatEndedBeforeTheSlotTime() throws Exception {
         start(DAILY, "web1");
         operator.pause("a", Duration.ofSeconds(2));
         storeFails();
@@ -518,7 +518,7 @@ final class WaitingSlotTest {
      * paused.
      */
     @Test
-    void slotThatFellIntoBothAnExecAndAPauseIsDropped() throws Exception {
+    void slotDueDuringBothAnExecAndAPauseIsDropped() throws Exception {
         start(DAILY, "web1");
         operator.pause("a", Duration.ofSeconds(10));
         ObservedFleet.ExecProcess exec = operator.exec("a");
@@ -559,7 +559,7 @@ final class WaitingSlotTest {
     }
 
     @Test
-    void disabledJobLeavesNoPendingRun() throws Exception {
+    void disablingAJobWithAWaitingSlotLeavesNoPendingRun() throws Exception {
         start(DAILY, "web1");
         storeFails();
         advanceTo(10);

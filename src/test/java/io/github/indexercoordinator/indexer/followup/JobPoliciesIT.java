@@ -51,7 +51,7 @@ final class JobPoliciesIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"redis", "mysql"})
-    void commandsReportTheFinalOutcome(String store) throws Exception {
+    void cliReportsTheOutcomeOfRetriesPlacementAndInterruptions(String store) throws Exception {
         Files.writeString(site.folder().resolve("job.sh"), SCRIPT);
         site.startNodes(start(store) + JOBS.formatted(site.folder()), "web1", "web2");
 

@@ -61,7 +61,7 @@ final class RetryTest {
     }
 
     @Test
-    void takeoverUsesUpNoRetry() throws Exception {
+    void takeoverDoesNotCountAsARetry() throws Exception {
         fleet.start(JOBS, "web1", "web2");
         fleet.trigger("web1", "a", "t1");
         fleet.exit(0, 1);
