@@ -65,7 +65,7 @@ final class AttemptTest {
     }
 
     @Test
-    void unreleasedOwnRunBlocksANewOneEvenIfItsLockHasExpired() {
+    void unreleasedOwnRunBlocksANewRunEvenIfItsLockHasExpired() {
         Contender node = node("web3", job -> job.queuesWhenBusy = false);
         node.granted();
         time.advance(TTL);
@@ -211,7 +211,7 @@ final class AttemptTest {
     }
 
     @Test
-    void pauseOutlastsADataLossEvenIfTheAttemptThatReadItFailed() {
+    void pauseReadByAFailedAttemptSurvivesADataLoss() {
         pause(TTL);
         redis.answersLost = true;
         assertThat(web1.trigger().result()).isInstanceOf(Unavailable.class);
@@ -232,7 +232,7 @@ final class AttemptTest {
     }
 
     @Test
-    void wrongPredictionIsCorrectedByTheReplyToItsWrite() {
+    void wrongStatePredictionIsCorrectedByTheReplyToTheWrite() {
         runInstantly(web1);
         String holder = grantOf(web2.trigger()).run().ownerToken();
         time.advance(ofMillis(100));
@@ -245,7 +245,7 @@ final class AttemptTest {
     }
 
     @Test
-    void predictionNeverRefusesARun() {
+    void pollReadsTheStoreInsteadOfPredictingARefusal() {
         runInstantly(web1);
         grantOf(web2.trigger());
 
@@ -253,7 +253,7 @@ final class AttemptTest {
     }
 
     @Test
-    void predictedClockSettlesNoTrigger() {
+    void storeIsReadBeforeAnOldTriggerIsSettled() {
         TriggerRequest old = request("old");
         runInstantly(web1);
         redis.requests.set(0);
@@ -289,7 +289,7 @@ final class AttemptTest {
     }
 
     @Test
-    void skippedTriggerIsStoredAndKeepsItsHolder() {
+    void skippedTriggerIsStoredAndItsLockHolderIsRemembered() {
         web2.granted();
         Contender node = node("web3", job -> job.queuesWhenBusy = false);
         TriggerRequest trigger = request("t");

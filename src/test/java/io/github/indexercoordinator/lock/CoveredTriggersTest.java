@@ -17,7 +17,7 @@ final class CoveredTriggersTest {
     private final CoveredTriggers covered = new CoveredTriggers();
 
     @Test
-    void aLaterTriggerFromTheSameClockTickInheritsNoAnswer() {
+    void laterTriggerOfTheSameClockTickInheritsNoHolder() {
         TriggerRequest first = new TriggerRequest(Optional.empty(), "eventbus", Duration.ZERO);
         TriggerRequest later = new TriggerRequest(Optional.empty(), "eventbus", Duration.ZERO);
 

@@ -58,7 +58,7 @@ final class DecisionTest {
     }
 
     @Test
-    void aStoredTriggerIsCoveredByARunFromTheStoreWhoseClockIsBehind() {
+    void queuedTriggerUsesTheClockOfTheStoreThatIsFurthestBehind() {
         LockObservation locks = new LockObservation(false, false, false, NOW, NOW - SECOND, RECEIVED_AT, List.of());
 
         Answer stored = Decision.decide(Ledger.NONE, List.of(trigger("t")), locks.blocked(), QUEUE, "mine");
@@ -68,7 +68,7 @@ final class DecisionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"reindex-required", "changelog"})
-    void runThatAnswersSeveralTriggersDoesTheWholeWork(String source) {
+    void runForAPartialAndAFullTriggerIsAFullRun(String source) {
         TriggerRequest partial = new TriggerRequest(Optional.of("part"), source, RECEIVED_AT);
         TriggerRequest earlier = new TriggerRequest(Optional.of("part"), source, RECEIVED_AT.minusSeconds(1));
         Ledger queuedPartial = decide(Ledger.NONE, false, true, QUEUE, earlier).ledger();
@@ -99,7 +99,7 @@ final class DecisionTest {
     }
 
     @Test
-    void aRunWhoseLockIsGoneIsRepeated() {
+    void unfinishedRunWithoutALockIsTakenOver() {
         Answer answer = decide(begun(9), false, false, QUEUE);
         assertEquals(Kind.GRANTED, answer.kind());
         assertEquals(RunInfo.Reason.TAKEOVER, answer.ledger().last().info().reason());
@@ -151,7 +151,7 @@ final class DecisionTest {
     }
 
     @Test
-    void triggerThatOneStoreRecordedAsCoveredIsSettledOnceAnotherHasTheRelease() {
+    void coveredTriggerIsSettledWhenASecondStoreShowsTheRunsEnd() {
         Ledger released = completed(begun(9));
         Ledger covered = decide(begun(9), true, false, SKIP, trigger("t")).ledger();
 
@@ -259,7 +259,7 @@ final class DecisionTest {
     }
 
     @Test
-    void execAnswersNoTriggerAndIsNotRepeated() {
+    void execCoversNoTriggerAndIsNotRepeated() {
         LockObservation free = observation(false, false, NOW - 9 * SECOND, RECEIVED_AT.minusSeconds(9));
         Ledger held =
                 Decision.exec(Ledger.NONE, free, RunInfo.exec("web2"), "other").ledger();
@@ -274,7 +274,7 @@ final class DecisionTest {
     }
 
     @Test
-    void queuedRunKeepsItsTriggerWhenAnExecGetsInFirst() {
+    void queuedRunKeepsItsTriggerWhenAnExecRunsFirst() {
         Ledger queued =
                 completed(decide(begun(9), true, false, QUEUE, trigger("t")).ledger());
         RunInfo run = decide(afterExec(queued, RunInfo.exec("web2")), false, false, QUEUE)
@@ -372,7 +372,7 @@ final class DecisionTest {
     }
 
     @Test
-    void idIsADuplicateOnlyWithinItsWindow() {
+    void triggerIdIsADuplicateOnlyWithinItsWindow() {
         Terms window = repeatableTerms("web1", true, Duration.ofSeconds(9));
         Map<String, Long> nineSecondsOld = Map.of(TriggerRequest.key("t"), NOW - 9 * SECOND);
         Map<String, Long> younger = Map.of(TriggerRequest.key("t"), NOW - 9 * SECOND + 1);
@@ -387,7 +387,7 @@ final class DecisionTest {
     }
 
     @Test
-    void onlyAnIdThatMetARunInProgressIsMarkedAsSkipped() {
+    void triggerIdIsMarkedAsSkippedOnlyDuringAnActiveRun() {
         String key = TriggerRequest.key("t");
         TriggerRequest early = new TriggerRequest(Optional.of("t"), "test", RECEIVED_AT.minusSeconds(10));
 
@@ -433,7 +433,7 @@ final class DecisionTest {
     }
 
     @Test
-    void retryIsNoDuplicateOfItsTriggerAndCountsTheFailedAttempt() {
+    void retryIsNotADuplicateOfItsTriggerAndCountsTheFailedAttempt() {
         Ledger running = decide(Ledger.NONE, false, false, QUEUE, trigger("t")).ledger();
         LastRun failed = running.last().ended(RunOutcome.FAILED, "", NOW / 1000);
         Ledger planned = Retry.plan(running, failed, List.of(Duration.ZERO), NOW)
@@ -501,7 +501,7 @@ final class DecisionTest {
     }
 
     @Test
-    void repeatOfAWholeRunStaysWholeAfterAPartialTrigger() {
+    void repeatOfAFullRunStaysFullAfterAPartialTrigger() {
         TriggerRequest partial = new TriggerRequest(Optional.empty(), "changelog", RECEIVED_AT);
         Ledger whole = begun(9).started(new LastRun(
                 NOW - 8 * SECOND,
@@ -520,7 +520,7 @@ final class DecisionTest {
     }
 
     @Test
-    void repeatIsNamedAfterTheQueuedTriggerIfThereIsOne() {
+    void repeatedRunTakesTheIdOfAQueuedTrigger() {
         Ledger queued = decide(begun(9), true, false, QUEUE, trigger("t")).ledger();
 
         assertThat(nextRun(queued).triggerId()).isEqualTo("t");
@@ -540,7 +540,7 @@ final class DecisionTest {
     }
 
     @Test
-    void deploymentKeepsTheFailureOfThePreviousOne() {
+    void newDeploymentKeepsThePreviousDeploymentsFailure() {
         LockObservation free = observation(false, false, NOW, RECEIVED_AT);
         RunInfo deployment = RunInfo.exec("web1", RunKind.DEPLOYMENT).withStart(1);
         Ledger first = Decision.exec(Ledger.NONE, free, deployment, "first").ledger();

@@ -11,7 +11,7 @@ class DependencySizeTest {
     private static final long FENCE = 1_800_000_000_000_000L;
 
     @Test
-    void theSizesInJobDependenciesMatchTheStoredForm() {
+    void sizesAssumedByJobDependenciesMatchTheStoredLedger() {
         Ledger one = Dependents.recordSuccess(FollowUp.after("a", FENCE).acceptIn(Ledger.NONE), FENCE, List.of("x"))
                 .withTriggerIds(Map.of(TriggerRequest.key("1"), FENCE));
 

@@ -54,7 +54,7 @@ final class HiddenHolderTest {
     }
 
     @Test
-    void secondDataLossStartsANewWait() {
+    void secondDataLossStartsANewRecoveryWait() {
         web2.lease(web2.granted());
         loseDataThatWeb1HasRead();
         assertThat(web1.poll().result()).isInstanceOf(Recovering.class);
@@ -66,7 +66,7 @@ final class HiddenHolderTest {
     }
 
     @Test
-    void dataLossAfterTheTakeoverStartsANewWait() {
+    void dataLossAfterATakeoverStartsANewRecoveryWait() {
         web2.granted();
         loseDataThatWeb1HasRead();
         assertThat(web1.poll().result()).isInstanceOf(Recovering.class);
@@ -119,7 +119,7 @@ final class HiddenHolderTest {
     }
 
     @Test
-    void nodeThatOnlyQueuesRunsDoesNotHideTheLossFromTheOthers() {
+    void queueOnlyNodeDoesNotHideADataLossFromOtherNodes() {
         Contender node = new Contender("web3", time, anyOf(1, redis), job -> job.ineligible = true);
         web2.lease(web2.granted());
         assertThat(node.poll().result()).isInstanceOf(Refused.class);
@@ -132,7 +132,7 @@ final class HiddenHolderTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    void majorityWaitsOnlyIfAMajorityHasLostTheLastRun(int flushed) {
+    void recoveryWaitAppliesOnlyIfAMajorityOfStoresLostTheLastRun(int flushed) {
         List<SilenceableStore> servers = List.of(redis, mysql, Contender.store("third", time));
         Contender node = new Contender("web3", time, anyOf(2, servers.toArray(LockStore[]::new)));
         node.runOnce();
@@ -143,7 +143,7 @@ final class HiddenHolderTest {
     }
 
     @Test
-    void triggerIsStoredAgainAfterAConflictDuringTheWait() {
+    void triggerIsStoredAfterAWriteConflictDuringRecovery() {
         web2.runOnce();
         loseDataThatWeb1HasRead();
         redis.beforeWrite = write -> {
@@ -159,7 +159,7 @@ final class HiddenHolderTest {
     }
 
     @Test
-    void visibleLockNeedsNoWaitAfterARestart() {
+    void lockThatSurvivesAStoreRestartNeedsNoRecoveryWait() {
         web2.granted();
         redis.age = Duration.ZERO;
 
@@ -181,7 +181,7 @@ final class HiddenHolderTest {
     }
 
     @Test
-    void triggerThatWasQueuedDuringTheWaitSurvivesAnotherDataLoss() {
+    void triggerQueuedDuringRecoverySurvivesASecondDataLoss() {
         web2.runOnce();
         loseDataThatWeb1HasRead();
         assertThat(web1.trigger().result()).isInstanceOf(Recovering.class);
@@ -193,7 +193,7 @@ final class HiddenHolderTest {
     }
 
     @Test
-    void triggerThatNoStoreHasQueuedIsNotAnswered() {
+    void unconfirmedTriggerWriteDuringRecoveryIsReportedAsUnavailable() {
         web2.runOnce();
         loseDataThatWeb1HasRead();
         redis.answersLost = true;
@@ -203,7 +203,7 @@ final class HiddenHolderTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void idleJobsLedgerIsRestoredOnlyAfterTheWait(boolean groupTaken) {
+    void idleJobsLedgerIsRestoredOnlyAfterTheRecoveryWait(boolean groupTaken) {
         Contender node = new Contender("web3", time, anyOf(1, redis), job -> job.locks = List.of(JOB, "group.a"));
         LastRun run = web2.runOnce().run();
         assertThat(node.poll().result()).isInstanceOf(Refused.class);
@@ -273,7 +273,7 @@ final class HiddenHolderTest {
     }
 
     @Test
-    void runInAStoreThatBecameUnreachableIsWaitedForOneTtl() {
+    void runInAnUnreachableStoreBlocksNewRunsForOneTtl() {
         Contender node = pollingNode();
         web2.granted();
         mysql.unreachable = true;
@@ -304,7 +304,7 @@ final class HiddenHolderTest {
     }
 
     @Test
-    void runThatDiedOnOneSideOfASplitIsReportedOnceBothStoresHaveRecovered() {
+    void runThatDiedInASplitIsReportedAfterBothStoresRecover() {
         LockStores both = anyOf(1, redis, mysql);
         mysql.unreachable = true;
         new Contender("dead", time, both, job -> job.atMostOnce = true).granted();
@@ -345,7 +345,7 @@ final class HiddenHolderTest {
     }
 
     @Test
-    void triggerDuringRecoveryCountsAsQueuedOnlyIfAMajorityHasIt() {
+    void triggerDuringRecoveryIsQueuedOnlyByAMajorityOfStores() {
         Contender node = loseDataInBothStores(2);
         redis.beforeWrite = write -> redis.unreachable = true;
 

@@ -85,7 +85,7 @@ final class LeaseLossTest {
     }
 
     @Test
-    void heartbeatThatAStoreAppliesAfterItsOutageShowsNoSecondHolder() {
+    void heartbeatAppliedLateAfterAnOutageIsNotASecondHolder() {
         replaceLockInRedis(OTHER_NODE, TTL);
         time.advance(HEARTBEAT.plusSeconds(2));
         redis.unreachable = true;
@@ -155,7 +155,7 @@ final class LeaseLossTest {
     }
 
     @Test
-    void takeoverAfterTheLeaseHasEndedIsNoOverlap() {
+    void takeoverAfterTheLeaseHasEndedIsNotAnOverlap() {
         time.freeze(TTL);
         Grant takeover = grantOf(web2.poll());
         time.freeze(ofSeconds(30));
@@ -185,7 +185,7 @@ final class LeaseLossTest {
     }
 
     @Test
-    void laterRunInAStoreThatNoLongerHeldTheLeaseDoesNotEndIt() {
+    void leaseSurvivesALaterRunInAStoreWhereItsLockHadExpired() {
         redis.unreachable = true;
         time.advance(TTL);
         redis.unreachable = false;
@@ -267,7 +267,7 @@ final class LeaseLossTest {
     }
 
     @Test
-    void handlerStillLosesItsLeaseToAnotherOwner() {
+    void handlerLosesItsLeaseToAnotherOwner() {
         web1.keepsRevokedLocks = true;
         replaceLockInRedis("script", TTL);
 

@@ -103,7 +103,7 @@ final class LeaseReleaseTest {
     }
 
     @Test
-    void lateReleaseLeavesTheTakeoverItsLockAndItsPendingRun() {
+    void lateReleaseKeepsTheLockAndPendingRunOfATakeover() {
         Grant grant = web1.granted();
         Lease lease = web1.lease(grant);
         time.freeze(TTL);
@@ -117,7 +117,7 @@ final class LeaseReleaseTest {
     }
 
     @Test
-    void resultIsStoredOnlyOnceAMajorityHasIt() {
+    void resultCountsAsStoredOnlyInAMajorityOfStores() {
         Contender node = new Contender("web3", time, anyOf(2, redis, mysql));
         Grant grant = node.granted();
         Lease lease = node.lease(grant);
@@ -228,7 +228,7 @@ final class LeaseReleaseTest {
     }
 
     @Test
-    void resumedLeaseKeepsTheLocksAndRecordsWhy() {
+    void resumedLeaseKeepsTheLocksAndStoresItsLedgerChange() {
         Grant grant = web1.granted();
         Lease lease = web1.lease(grant);
         lease.stop();

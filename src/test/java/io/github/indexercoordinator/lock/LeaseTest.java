@@ -57,7 +57,7 @@ final class LeaseTest {
     }
 
     @Test
-    void grantIsCountedFromItsRequestAndNotFromItsReply() {
+    void leaseIsCountedFromTheGrantRequestAndNotFromTheReply() {
         Promise<Void> reply = delayReplies(mysql);
         Future<RaceOutcome> outcome = web1.trigger();
         time.advance(ofSeconds(20));
@@ -109,7 +109,7 @@ final class LeaseTest {
     }
 
     @Test
-    void heartbeatRenewsTheGroupLocksToo() {
+    void heartbeatRenewsGroupLocks() {
         Contender node = new Contender("web1", time, anyOf(1, mysql), job -> job.locks = List.of(JOB, "group.a"));
         startRun(node);
 
@@ -119,7 +119,7 @@ final class LeaseTest {
     }
 
     @Test
-    void heartbeatWithoutAnyReplyCannotDelayTheLoss() {
+    void hangingHeartbeatDoesNotDelayTheLeaseLoss() {
         startRun(web1);
         var unused = delayReplies(mysql);
 
@@ -127,7 +127,7 @@ final class LeaseTest {
     }
 
     @Test
-    void failedHeartbeatExtendsNothingEvenIfTheStoreAppliedIt() {
+    void heartbeatWithALostReplyDoesNotExtendTheLease() {
         startRun(web1);
         mysql.answersLost = true;
 
@@ -136,7 +136,7 @@ final class LeaseTest {
     }
 
     @Test
-    void failedHeartbeatIsRetriedBeforeTheNextOneIsDue() {
+    void failedHeartbeatIsRetriedBeforeTheNextInterval() {
         Lease lease = startRun(web1);
         mysql.unreachable = true;
         time.advance(HEARTBEAT);
@@ -275,7 +275,7 @@ final class LeaseTest {
     }
 
     @Test
-    void leaseLastsAsLongAsAMajorityConfirmsIt() {
+    void leaseLastsWhileAMajorityOfStoresConfirmsRenewals() {
         SilenceableStore third = Contender.store("third", time);
         Contender node = new Contender("web1", time, anyOf(2, redis, mysql, third));
         Lease lease = startRun(node);

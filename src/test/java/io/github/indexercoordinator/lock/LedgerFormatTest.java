@@ -51,7 +51,7 @@ final class LedgerFormatTest {
     }
 
     @Test
-    void fieldsJoinByFenceAndThenByRevision() {
+    void ledgerFieldsMergeByFenceAndThenByRevision() {
         Ledger first = Ledger.NONE.with(COUNT, 5, 9);
         Ledger revised = Copy.of(Copy.NONE.textOf(first.with(COUNT, 5, 1))).ledger();
         Ledger laterRun = Ledger.NONE.with(COUNT, 6, 0);

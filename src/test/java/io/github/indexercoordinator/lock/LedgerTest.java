@@ -75,7 +75,7 @@ final class LedgerTest {
     }
 
     @Test
-    void mergeKeepsOneCopysResultAndTheOthersTrigger() {
+    void mergeCombinesTheResultAndTheQueuedTriggerOfTwoCopies() {
         Ledger queued = QUEUED.withTriggerIds(Map.of("a", 1L, "b", 5L));
         Ledger completed = COMPLETED.withTriggerIds(Map.of("b", 2L, "c", 3L));
 
@@ -115,7 +115,7 @@ final class LedgerTest {
     }
 
     @Test
-    void lateResultOfAnEarlierRunLeavesTheLaterOneAsItIs() {
+    void lateResultOfAnEarlierRunDoesNotChangeALaterRun() {
         Ledger later = started(RUNNING, 3_000_000);
         Ledger laterCompleted = ended(later, RunOutcome.SUCCEEDED, 4_000);
 
@@ -124,14 +124,14 @@ final class LedgerTest {
     }
 
     @Test
-    void revocationSettlesAJobRunButNotWhatWaitsForAnExec() {
+    void revocationSettlesAJobRunButKeepsATriggerQueuedBehindAnExec() {
         assertThat(RUNNING.revoked("ops", 2_000).hasPendingRun()).isFalse();
         assertThat(execStarted(QUEUED, 3_000_000).revoked("ops", 4_000).hasQueuedTrigger())
                 .isTrue();
     }
 
     @Test
-    void triggerThatWantsNoLaterRunChangesNothing() {
+    void triggerNoNewerThanTheQueuedTriggerChangesNothing() {
         assertThat(QUEUED.requested(QUEUED.wantedFence(), FIRST)).isEqualTo(QUEUED);
         assertThat(QUEUED.requested(QUEUED.wantedFence() - 1, FIRST)).isEqualTo(QUEUED);
     }

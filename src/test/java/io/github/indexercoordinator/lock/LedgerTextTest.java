@@ -37,7 +37,7 @@ final class LedgerTextTest {
     }
 
     @Test
-    void unknownOutcomeIsRewrittenUnchangedAndCountsAsNeitherSuccessNorFailure() {
+    void unknownOutcomeIsPreservedAndIsNeitherSuccessNorFailure() {
         String stored =
                 "{\"format\":2,\"fence\":1,\"last\":{\"startedAt\":5,\"outcome\":\"Out_of-memory\",\"endedAt\":7}}";
         Copy copy = LedgerText.read(stored);

@@ -27,7 +27,7 @@ final class LockOperationsTest {
     }
 
     @Test
-    void aPauseNeedsAMajority() {
+    void pauseNeedsAMajorityOfStores() {
         assertThat(operations
                         .pause("price", new Pause.Order(Duration.ofHours(1), "operator", ""))
                         .cause())
@@ -58,7 +58,7 @@ final class LockOperationsTest {
     }
 
     @Test
-    void anEarlyExpiryReportsThatAStoreHasNotReplied() {
+    void earlyExpiryReturnsFalseIfAStoreIsUnreachable() {
         assertThat(operations
                         .expire(List.of("price"), "web1:1:0000000000000000")
                         .result())

@@ -47,7 +47,7 @@ public abstract class LockStoreContract extends LockWriteContract {
     }
 
     @Test
-    void batchShowsEachNameWithItsOwnLedgerAndLock() {
+    void batchReadReturnsEachNameWithItsOwnLedgerAndLock() {
         hold(NAMES, "", LEDGER, "a", TTL);
         free(List.of("stock"), "", "{}", "b", "");
 
@@ -63,7 +63,7 @@ public abstract class LockStoreContract extends LockWriteContract {
     }
 
     @Test
-    void anEarlyExpiryFreesOnlyThatTokenAndKeepsTheLedger() {
+    void earlyExpiryFreesOnlyTheGivenOwnersLocksAndKeepsTheLedger() {
         hold(List.of("price"), "", LEDGER, "a", TTL);
         hold(List.of("stock", "group.catalog"), "", "{}", "b", TTL);
         LockStores stores = new LockStores(List.of(new LockStores.Member(store(), false, TTL)));
@@ -75,7 +75,7 @@ public abstract class LockStoreContract extends LockWriteContract {
     }
 
     @Test
-    void batchHoldsHundredsOfNames() {
+    void batchReadHandlesHundredsOfNames() {
         hold(List.of("job199"), "", LEDGER, "a", TTL);
 
         List<View> views =

@@ -44,7 +44,7 @@ final class RaceTest {
     }
 
     @Test
-    void aCorruptCopyIsRepairedEvenWhileTheJobIsPaused() {
+    void corruptLedgerCopyIsRepairedEvenWhileTheJobIsPaused() {
         mysql.setLedger("price", JsonObject.of("pause", 1, "pausedUntil", Long.MAX_VALUE));
         redis.setLedger("price", JsonObject.of("pausedUntil", "garbage"));
 
@@ -54,7 +54,7 @@ final class RaceTest {
     }
 
     @Test
-    void aNewerFormatBlocksNewRunsAndIsNeverOverwritten() {
+    void newerLedgerFormatBlocksNewRunsAndIsNotOverwritten() {
         Grant grant = web1.granted();
         Lease lease = web1.lease(grant);
         redis.setLedger("price", JsonObject.of("format", 3));
@@ -311,7 +311,7 @@ final class RaceTest {
     }
 
     @Test
-    void triggerIsStoredDuringTheWaitAfterDataLoss() {
+    void triggerIsStoredDuringTheRecoveryWaitAfterDataLoss() {
         web1.granted();
         redis.forget();
         mysql.forget();
@@ -325,7 +325,7 @@ final class RaceTest {
     }
 
     @Test
-    void retractionDoesNotMakeTheCurrentHolderLookForeign() {
+    void retractionKeepsTheCurrentHoldersRunInTheLedger() {
         mysql.unreachable = true;
         redis.publishesEvents = true;
         redis.eventRepliesLost = true;

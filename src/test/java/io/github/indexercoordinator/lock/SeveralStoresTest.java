@@ -63,7 +63,7 @@ final class SeveralStoresTest {
     }
 
     @Test
-    void raceThatIsLostInTheSecondStoreLeavesNeitherALockNorARunInTheFirst() {
+    void raceLostInTheSecondStoreLeavesNoLockOrRunInTheFirst() {
         redis.beforeWrite = write -> redis.setLock(JOB, OTHER_NODE, TTL);
 
         Future<RaceOutcome> outcome = web1.trigger();
@@ -107,7 +107,7 @@ final class SeveralStoresTest {
     }
 
     @Test
-    void triggerBetweenTheRoundsWaitsForTheRunThatCoversIt() {
+    void triggerBetweenTheRoundsOfAGrantIsCoveredByTheGrantedRun() {
         Promise<Void> reply = delayReplies(mysql);
         Future<RaceOutcome> first = web1.trigger();
         mysql.writeReplies = Future.succeededFuture();
@@ -121,7 +121,7 @@ final class SeveralStoresTest {
     }
 
     @Test
-    void nodeThatDiesBetweenTheRoundsDoesNotKeepATriggerFromBeingStored() {
+    void triggerIsStoredIfANodeDiesBetweenTheRoundsOfAGrant() {
         var unused = delayReplies(mysql);
         assertThat(web1.trigger().isComplete()).isFalse();
         mysql.writeReplies = Future.succeededFuture();
@@ -184,7 +184,7 @@ final class SeveralStoresTest {
     }
 
     @Test
-    void minorityStartsNoRunButKeepsTheLocksOfAGrantThatMayBeStored() {
+    void grantConfirmedByAMinorityStartsNoRunButKeepsItsLocks() {
         failInSecondRound(redis);
 
         assertThat(new Contender("web3", time, anyOf(2, redis, mysql)).trigger().result())
@@ -228,7 +228,7 @@ final class SeveralStoresTest {
     }
 
     @Test
-    void triggerCountsAsQueuedOnlyIfTheRequiredStoreHasIt() {
+    void triggerCountsAsQueuedOnlyIfStoredInTheRequiredStore() {
         web2.granted();
         mysql.beforeWrite = write -> mysql.unreachable = true;
 
@@ -242,7 +242,7 @@ final class SeveralStoresTest {
     }
 
     @Test
-    void triggerCountsAsQueuedOnlyIfAMajorityHasIt() {
+    void triggerCountsAsQueuedOnlyIfStoredInAMajorityOfStores() {
         web2.granted();
         redis.beforeWrite = write -> redis.unreachable = true;
 
@@ -251,7 +251,7 @@ final class SeveralStoresTest {
     }
 
     @Test
-    void pollCopiesAResultToTheStoreThatMissedIt() {
+    void pollCopiesAMissingResultToTheOtherStore() {
         new Contender("web3", time, anyOf(1, redis)).runOnce();
 
         assertThat(refusalOf(web1.poll()).kind()).isEqualTo(Kind.SETTLED);
@@ -281,7 +281,7 @@ final class SeveralStoresTest {
     }
 
     @Test
-    void storeThatFailsInTheFirstRoundDoesNotEndItForTheRemainingStores() {
+    void firstRoundContinuesWithTheRemainingStoresAfterAStoreFails() {
         SilenceableStore writtenFirst = Contender.store("third", time);
         mysql.beforeWrite = write -> mysql.unreachable = true;
         redis.beforeWrite = write -> redis.setLock(JOB, OTHER_NODE, TTL);
