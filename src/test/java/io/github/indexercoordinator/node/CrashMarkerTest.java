@@ -52,7 +52,7 @@ final class CrashMarkerTest {
 
     @Test
     @Tag("gate")
-    void markerIsDeletedEvenIfTheStopHasGivenUpWaiting() throws Exception {
+    void crashMarkerIsDeletedEvenIfShutdownStoppedWaitingForTheDisk() throws Exception {
         Files.writeString(file, marker.put("process", "earlier").encode());
         CompletableFuture<Void> diskResponds = new CompletableFuture<>();
         CrashMarker next = new CrashMarker(state, configuration, Instant.EPOCH);
@@ -65,12 +65,12 @@ final class CrashMarkerTest {
     }
 
     @Test
-    void liveNodeIsNoLeftoverAfterTheWallClockWasSet() throws Exception {
+    void markerOfALiveNodeIsNotALeftoverAfterAWallClockChange() throws Exception {
         assertThat(isLeftover(marker.put("started", OTHER_TIME))).isFalse();
     }
 
     @Test
-    void sameProcessIdOfAnEarlierBootIsALeftover() throws Exception {
+    void markerWithTheSamePidFromAnEarlierBootIsALeftover() throws Exception {
         String boot =
                 Files.readString(Path.of("/proc/sys/kernel/random/boot_id")).strip();
         assertThat(isLeftover(new JsonObject(marker.encode().replace(boot, "earlier"))))

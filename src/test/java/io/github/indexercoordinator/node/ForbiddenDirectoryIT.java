@@ -46,7 +46,7 @@ final class ForbiddenDirectoryIT {
     }
 
     @Test
-    void failedRunNamesTheDirectoryThatItCannotEnter() throws Exception {
+    void failedRunNamesItsInaccessibleDirectory() throws Exception {
         try (CoordinatorProcess node = start("run")) {
             Eventually.eventually("the node has started", () -> (node.out() + node.err()).contains("started"));
 
@@ -57,7 +57,7 @@ final class ForbiddenDirectoryIT {
     }
 
     @Test
-    void doctorNamesThePathsThatItCannotAccess() throws Exception {
+    void doctorNamesInaccessiblePaths() throws Exception {
         assertThat(failureOf("doctor"))
                 .contains("cannot access " + home + " of inside")
                 .contains("cannot access " + home + "/app of below")

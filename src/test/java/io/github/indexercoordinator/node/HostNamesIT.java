@@ -111,7 +111,7 @@ final class HostNamesIT {
     }
 
     @Test
-    void notificationsNameAPendingLookup() throws Exception {
+    void notificationErrorsNameAPendingDnsLookup() throws Exception {
         Future<String> mail = send(mail("smtp://" + HOST + ":" + port));
         Future<String> webhook = send(webhook(HOST));
 
@@ -163,7 +163,7 @@ final class HostNamesIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"rediss", "smtps", "smtp"})
-    void serverNameIsIndicatedWithoutTheFinalDot(String scheme) throws Exception {
+    void sniHostNameOmitsTheFinalDot(String scheme) throws Exception {
         Promise<String> indicated = Promise.promise();
         NetServerOptions options = new NetServerOptions()
                 .setSsl(!scheme.equals("smtp"))
@@ -198,7 +198,7 @@ final class HostNamesIT {
     }
 
     @Test
-    void webhookIsIndicatedAndVerifiedWithoutTheFinalDot() throws Exception {
+    void webhookSniAndCertificateCheckOmitTheFinalDot() throws Exception {
         SelfSigned identity = trustedIdentity();
         Promise<String> indicated = Promise.promise();
         answer(vertx.createHttpServer(

@@ -33,7 +33,7 @@ final class MinimalHostIT {
     }
 
     @Test
-    void userWithoutANameMayResume() throws Exception {
+    void userWithoutAPasswdEntryIsAuthorizedToResumeALock() throws Exception {
         String nameless = "unshare --map-user=54321 --map-group=54321";
         assumeTrue(new ProcessBuilder("sh", "-c", nameless + " true").start().waitFor() == 0, "needs user namespaces");
         try (CoordinatorProcess node = start(nameless, "127.0.0.1")) {

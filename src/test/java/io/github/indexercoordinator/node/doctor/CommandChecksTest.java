@@ -91,7 +91,7 @@ final class CommandChecksTest {
     }
 
     @Test
-    void jobWithoutKeysIsALockWhoseTriggerFailsUnlessTheDefaultCommandExists() throws Exception {
+    void missingDefaultCommandIsOkForAJobWithoutKeys() throws Exception {
         Path file = Files.writeString(root.resolve("c.yaml"), """
                 redis: { topology: none }
                 http: { port: 0 }
@@ -178,7 +178,7 @@ final class CommandChecksTest {
                 "false | but the node's user is root",
                 "true  | and the node's user is unknown without its local socket"
             })
-    void ownerWarningNamesTheNodesUserOnlyIfItIsKnown(boolean userIsAssumed, String ending) throws Exception {
+    void ownerWarningNamesTheNodesUserOnlyIfKnown(boolean userIsAssumed, String ending) throws Exception {
         program("rwxr-xr-x");
         if (ME.equals("root")) {
             Files.setAttribute(root.resolve("bin/magento"), "unix:uid", 65534);

@@ -69,7 +69,7 @@ final class CrontabChecksTest {
         indexer-coordinator exec -q --slot feed -- /srv/shop/bin/feed de    ¦ ´´
         indexer-coordinator exec --slot feed -- sh -c 'cd /srv/shop && bin/feed de' ¦ ´´
         """)
-    void lineThatRunsAJobsCommandIsFound(String line, String job) throws Exception {
+    void crontabLineThatRunsAJobsCommandIsFound(String line, String job) throws Exception {
         Path crontab = folder.resolve("spool/shop");
 
         List<String> found = findings(JOBS, "SHOP=/srv/shop\nPY=/opt/bin/python3\n@daily " + line).stream()
@@ -113,7 +113,7 @@ final class CrontabChecksTest {
         @hourly $IC exec manual -- sh -c 'cd /srv && bin/manual' ¦ add --slot
         @hourly $IC exec prefixed -- bin/other               ¦ add --slot
         """)
-    void lineThatDoublesOrDisplacesRunsIsAWarning(String line, String warning) throws Exception {
+    void crontabLineThatDuplicatesOrDisplacesRunsIsAWarning(String line, String warning) throws Exception {
         assertThat(warnings(SCHEDULED_JOBS, line)).singleElement().asString().contains(warning);
     }
 
@@ -136,7 +136,7 @@ final class CrontabChecksTest {
                 "* * * * * sleep 30; $IC trigger manual",
                 "@reboot $IC trigger feed"
             })
-    void harmlessOrDeliberateCallIsNoWarning(String line) throws Exception {
+    void harmlessOrDeliberateCrontabLineCausesNoWarning(String line) throws Exception {
         assertThat(warnings(SCHEDULED_JOBS, line)).isEmpty();
     }
 
@@ -165,7 +165,7 @@ final class CrontabChecksTest {
     }
 
     @Test
-    void linksToDirectoriesAreFollowed() throws Exception {
+    void crontabCheckFollowsSymlinksToDirectories() throws Exception {
         Path shop = Files.createDirectory(folder.resolve("shop"));
         Path current = Files.createSymbolicLink(folder.resolve("current"), shop);
         String jobs = "jobs: { feed: { command: bin/feed, directory: %s } }";
@@ -197,7 +197,7 @@ final class CrontabChecksTest {
     }
 
     @Test
-    void importedLineWithAJobOfItsOwnIsKeptIfItsWorkDiffers() throws Exception {
+    void warningForAnImportedLineAdvisesKeepingTheLineIfItsWorkDiffers() throws Exception {
         assertThat(warnings(SCHEDULED_JOBS, "@hourly $IC exec -q --slot prefixed -- /bin/sh -c 'STORE=fr bin/feed'"))
                 .singleElement()
                 .asString()

@@ -86,7 +86,7 @@ final class FleetChecksTest {
         "8.4.2, 'PROCESS,CONNECTION_ADMIN,SYSTEM_USER', false",
         "10.11.6-MariaDB, 'PROCESS, CONNECTION ADMIN', false"
     })
-    void systemUserPrivilegeIsNamedWhereMysqlMayNeedIt(String version, String privileges, boolean named) {
+    void missingSystemUserPrivilegeIsMentionedOnlyForMysql(String version, String privileges, boolean named) {
         List<String> grants = List.of("GRANT " + privileges + " ON *.* TO `c`");
         List<Finding> findings = MysqlChecks.of(
                 new MysqlServer("m:1", version, Instant.EPOCH, 1, grants),
@@ -97,7 +97,7 @@ final class FleetChecksTest {
     }
 
     @Test
-    void behindAProxyThePrivilegesAreNotReported() {
+    void mysqlPrivilegesAreNotReportedBehindAProxy() {
         MysqlServer server = new MysqlServer("m:1", "11.8", Instant.EPOCH, 1, List.of());
         List<Finding> findings = MysqlChecks.of(
                 server, /* sharesUser= */ true, /* identifiesSessions= */ false, /* shopUsesSocket= */ false);

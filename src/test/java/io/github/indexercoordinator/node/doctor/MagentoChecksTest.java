@@ -37,7 +37,7 @@ final class MagentoChecksTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "{}", "{\"packages\": 1}", "{\"packages\": [1, null]}", "{\"packages\": [null]}"})
-    void unreadableVersionIsAWarning(String lock) throws Exception {
+    void unreadableMagentoVersionIsReported(String lock) throws Exception {
         Files.writeString(root.resolve("composer.lock"), lock);
 
         assertThat(MagentoChecks.version(root).what()).startsWith("cannot read the edition and version");

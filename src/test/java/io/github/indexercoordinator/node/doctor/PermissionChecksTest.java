@@ -62,7 +62,7 @@ class PermissionChecksTest {
     }
 
     @Test
-    void aWritableFileOrDirectoryIsReported() throws Exception {
+    void worldWritableConfigurationOrDirectoryIsReported() throws Exception {
         assertThat(check("node: a", "rw-rw-rw-"))
                 .singleElement()
                 .asString()
@@ -76,7 +76,7 @@ class PermissionChecksTest {
     }
 
     @Test
-    void includedFilesAndTheirDirectoryAreCheckedToo() throws Exception {
+    void worldWritableIncludedFileOrDirectoryIsReported() throws Exception {
         String main = "{ redis: { topology: none }, http: { port: 0 }, door: { socket: door }, include: jobs.d/* }";
         Path jobs = Files.createDirectory(folder.resolve("jobs.d"));
         chmod(jobs, "rwxr-xr-x");
@@ -90,7 +90,7 @@ class PermissionChecksTest {
     }
 
     @Test
-    void writeAccessIsReportedForAnyGroupButTheOwnersPrivateOne() {
+    void groupWriteAccessIsReportedExceptForTheOwnersPrivateGroup() {
         assertThat(PermissionChecks.otherWriters(0660, "root", "www-data")).contains("members of the group www-data");
         assertThat(PermissionChecks.otherWriters(0640, "root", "www-data")).isEmpty();
         assertThat(PermissionChecks.otherWriters(0660, "deploy", "deploy")).isEmpty();

@@ -51,7 +51,7 @@ final class RedisChecksTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"6.2.0", "6.10.1", "10.0.0", "custom"})
-    void newerOrUnknownVersionIsAccepted(String version) {
+    void newerOrUnknownRedisVersionIsAccepted(String version) {
         assertThat(troubles(HEALTHY.replace("7.0.15", version))).isEmpty();
     }
 
@@ -95,7 +95,7 @@ final class RedisChecksTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"maxmemory:100\nused_memory:95\nmaxmemory_policy:noeviction", "maxmemory_policy:allkeys-lru"})
-    void adviceToMoveTheLocksSaysToStopAllNodesFirst(String memory) {
+    void adviceToMoveTheLocksIncludesStoppingAllNodes(String memory) {
         Map<String, String> info = RedisFacts.read(memory + "\naof_enabled:0");
         assertThat(troubles(new RedisFacts("r:1", info, Optional.of(List.of()), MagentoKeys.CACHE)))
                 .hasSize(3)

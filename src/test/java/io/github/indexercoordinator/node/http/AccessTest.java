@@ -244,7 +244,7 @@ class AccessTest {
     }
 
     @Test
-    void aConnectionServesSeveralRequestsUntilItIsIdle() throws Exception {
+    void keepAliveConnectionServesSeveralRequestsAndClosesWhenIdle() throws Exception {
         RawHttp impatient = new TestNode(vertx).start("127.0.0.1", Duration.ofMillis(300));
         String request = "GET /health/live HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n";
 
@@ -379,7 +379,7 @@ class AccessTest {
     }
 
     @Test
-    void manyUnfinishedRequestsLeaveRoomForOthers() throws Exception {
+    void oldestUnfinishedConnectionIsClosedAtTheConnectionLimit() throws Exception {
         RawHttp http = new TestNode(vertx).start("127.0.0.1", Duration.ofMinutes(1));
         List<Socket> unfinished = new ArrayList<>();
         try {

@@ -70,7 +70,7 @@ class CancelRoutesTest {
     }
 
     @Test
-    void runIsRevokedAndItsQueuedTriggerDropped() throws IOException {
+    void cancellationRevokesTheRunAndDropsTheQueuedTrigger() throws IOException {
         startRun();
         queue("next");
         assertThat(job("next").getBoolean("done")).isFalse();
@@ -106,7 +106,7 @@ class CancelRoutesTest {
     }
 
     @Test
-    void pendingRetryIsDropped() throws IOException {
+    void cancellationDropsAPendingRetry() throws IOException {
         node.locks.setLedger("stock", new JsonObject(FAILED_WITH_RETRY));
         assertThat(job("none").getBoolean("retryPending")).isTrue();
 
@@ -119,7 +119,7 @@ class CancelRoutesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"shell:42", WEB2})
-    void externalProgramOrDeploymentKeepsItsLock(String owner) throws IOException {
+    void cancellationKeepsTheLockOfAnExternalProgramOrDeployment(String owner) throws IOException {
         node.locks.setLock("stock", owner, LEASE);
 
         JsonObject result = cancel();

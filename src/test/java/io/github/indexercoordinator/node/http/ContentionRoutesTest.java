@@ -84,7 +84,7 @@ class ContentionRoutesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"/api/contention", "/api/overview"})
-    void unreadableHistoryIsUnavailable(String path) throws IOException {
+    void unreadableHistoryReturns503(String path) throws IOException {
         node.contentionUnreadable = true;
 
         assertEquals(503, http.get(path).status());

@@ -79,7 +79,7 @@ final class EventCompletenessIT {
     }
 
     @Test
-    void withoutFaultsEveryRunArrivesAndThereIsNoGap() throws Exception {
+    void subscriberReceivesEveryRunAndNoGapWithoutFaults() throws Exception {
         assertComplete(true);
         SseSubscriber connected = web1.subscribe("");
         String beforeAll = connected.lastId();
@@ -100,7 +100,7 @@ final class EventCompletenessIT {
     }
 
     @Test
-    void trimmingOfEventsThatWereReceivedIsNoGap() throws Exception {
+    void trimmingOfReceivedEventsCausesNoGap() throws Exception {
         web1.stop();
         moreSettings = "history: { keep: 10s }\n";
         web1.start();
@@ -143,7 +143,7 @@ final class EventCompletenessIT {
     }
 
     @Test
-    void anEmptyRestartIsAGapEvenIfAllNodesRestartToo() throws Exception {
+    void emptyRedisRestartCausesAGapEvenIfAllNodesRestart() throws Exception {
         String position = web1.subscribe("").lastId();
         web2.run("lost");
         web1.stop();
@@ -156,7 +156,7 @@ final class EventCompletenessIT {
     }
 
     @Test
-    void runsThatAStoppedNodeCouldNotPublishAreAGap() throws Exception {
+    void runsThatAStoppedNodeCouldNotPublishCauseAGap() throws Exception {
         String position = positionAfterARun();
         redis.saveAndStop();
         web2.run("lost");
@@ -168,7 +168,7 @@ final class EventCompletenessIT {
     }
 
     @Test
-    void refusedEventsAreAGapForConnectedAndResumedSubscribers() throws Exception {
+    void refusedEventsCauseAGapForConnectedAndResumedSubscribers() throws Exception {
         String position = positionAfterARun();
         SseSubscriber connected = web1.subscribe("");
         redis.command("CONFIG", "SET", "maxmemory", "1");
@@ -181,7 +181,7 @@ final class EventCompletenessIT {
     }
 
     @Test
-    void aRestartFromOlderDataIsAGapEvenIfNoNodeSawIt() throws Exception {
+    void redisRestartFromOlderDataCausesAGapEvenIfNoNodeWasUp() throws Exception {
         String position = positionAfterARun();
         web2.stop();
         web1.stop();
@@ -198,7 +198,7 @@ final class EventCompletenessIT {
     }
 
     @Test
-    void anOutageOfOneNodeIsAGapOnTheOther() throws Exception {
+    void redisOutageOfOneNodeCausesAGapOnAnotherNode() throws Exception {
         SseSubscriber connected = web1.subscribe("");
         linkOfWeb2.refuse(true);
         linkOfWeb2.reset();
@@ -209,7 +209,7 @@ final class EventCompletenessIT {
     }
 
     @Test
-    void aNodeThatStoppedWhileItWasCutOffReportsTheGapWhenItReturns() throws Exception {
+    void nodeStoppedWhileCutOffReportsTheGapAfterItsRestart() throws Exception {
         String position = positionAfterARun();
         web1.stop();
         linkOfWeb2.refuse(true);
@@ -225,7 +225,7 @@ final class EventCompletenessIT {
     }
 
     @Test
-    void anExecOnMysqlAloneIsAGapEvenIfAnotherRunFollows() throws Exception {
+    void execOnMysqlAloneCausesAGapEvenIfAnotherRunFollows() throws Exception {
         web2.stop();
         SseSubscriber connected = web1.subscribe("");
         linkOfWeb2.refuse(true);

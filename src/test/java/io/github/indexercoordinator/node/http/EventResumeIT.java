@@ -75,7 +75,7 @@ final class EventResumeIT {
     }
 
     @Test
-    void replayWorksOnACluster() throws Exception {
+    void eventReplayWorksOnARedisCluster() throws Exception {
         try (RedisCluster cluster = new RedisCluster(Duration.ofSeconds(15))) {
             cluster.start();
             assertReplayAfterRestart("redis: { topology: cluster, uris: %s }\n".formatted(cluster.uris()));
@@ -83,7 +83,7 @@ final class EventResumeIT {
     }
 
     @Test
-    void replayWorksWithSentinel() throws Exception {
+    void eventReplayWorksWithSentinel() throws Exception {
         try (RedisGroup group = new RedisGroup()) {
             group.start();
             assertReplayAfterRestart(
@@ -92,7 +92,7 @@ final class EventResumeIT {
     }
 
     @Test
-    void replayWorksWithRedlock() throws Exception {
+    void eventReplayWorksWithRedlock() throws Exception {
         try (RedisProcess first = new RedisProcess().start();
                 RedisProcess second = new RedisProcess().start();
                 RedisProcess third = new RedisProcess().start()) {
@@ -135,7 +135,7 @@ final class EventResumeIT {
     }
 
     @Test
-    void aLongReplayCanBeInterruptedAnywhere() throws Exception {
+    void interruptedEventReplayResumesWithoutLossOrDuplicates() throws Exception {
         Node node = start("web1", Setup.REDIS);
         String lastId = node.subscribe("").lastId();
         append(3000);
@@ -187,7 +187,7 @@ final class EventResumeIT {
     }
 
     @Test
-    void whileRedisIsDownTheNodeSendsItsOwnEvents() throws Exception {
+    void nodeStreamsItsOwnEventsWhileRedisIsDown() throws Exception {
         Node node = start("web1", Setup.BOTH);
         SseSubscriber subscriber = node.subscribe("");
         stores.redisServer().close();
@@ -199,7 +199,7 @@ final class EventResumeIT {
     }
 
     @Test
-    void withoutRedisARestartIsAGap() throws Exception {
+    void nodeRestartWithoutRedisCausesAGap() throws Exception {
         Node node = start("web1", Setup.MEMORY);
         SseSubscriber before = node.subscribe("");
         node.trigger("one");

@@ -88,7 +88,7 @@ class EventRoutesTest {
     }
 
     @Test
-    void queryParameterResumesUnlessTheHeaderIsSet() throws IOException {
+    void lastEventIdParameterResumesTheStreamUnlessTheHeaderIsSet() throws IOException {
         node.recent.publish(SampleEvents.storeUp(), false);
         node.recent.publish(SampleEvents.won(), true);
         node.recent.publish(SampleEvents.released(), true);

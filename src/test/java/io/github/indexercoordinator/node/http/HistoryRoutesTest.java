@@ -114,7 +114,7 @@ class HistoryRoutesTest {
     }
 
     @Test
-    void incompleteHistoryStatesSinceWhenItIsComplete() throws IOException {
+    void incompleteHistoryReportsCompleteSince() throws IOException {
         Instant loss = Instant.parse("2026-11-30T03:10:00Z");
         node.history = query -> Future.succeededFuture(History.Page.of(query, List.of(), Optional.of(loss)));
 
@@ -126,7 +126,7 @@ class HistoryRoutesTest {
     }
 
     @Test
-    void aRunsOutputIsPlainText() throws IOException {
+    void runOutputIsServedAsPlainText() throws IOException {
         node.outputs.begin("0123456789abcdef").accept("Rebuilt in 00:00:03");
 
         RawHttp.Answer answer = output("Authorization: Bearer " + TestNode.TOKEN);

@@ -74,7 +74,7 @@ class OverviewRoutesTest {
     }
 
     @Test
-    void lockReadsAreCachedUntilAnEventInvalidatesThem() throws IOException {
+    void lockReadsAreCachedUntilInvalidatedByAnEvent() throws IOException {
         get("/api/locks");
         int once = node.locks.requests.get();
         get("/api/locks");
@@ -107,7 +107,7 @@ class OverviewRoutesTest {
     }
 
     @Test
-    void sharedReadShowsItsAgeAndIsRepeatedAfterASecond() throws IOException {
+    void cachedLockShowsItsAgeAndIsRefreshedAfterASecond() throws IOException {
         get("/api/locks");
         node.locks.setLock("price", "a-script", Duration.ofMinutes(1));
 

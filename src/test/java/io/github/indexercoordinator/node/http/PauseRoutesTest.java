@@ -139,7 +139,7 @@ class PauseRoutesTest {
     }
 
     @Test
-    void jsonWithTheDefaultTypeOfCurlIsAccepted() throws IOException {
+    void pauseJsonWithCurlsDefaultContentTypeIsAccepted() throws IOException {
         String body = "{\"for\": \"8h\", \"reason\": \"disk 100% full\"}";
         String type = "Content-Type: application/x-www-form-urlencoded";
 

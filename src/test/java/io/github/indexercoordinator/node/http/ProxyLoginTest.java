@@ -88,14 +88,14 @@ class ProxyLoginTest {
     }
 
     @Test
-    void actionRecordsTheNameAsBoundedPrintableText() throws IOException {
+    void proxyUserNameIsRecordedAsBoundedPrintableText() throws IOException {
         assertThat(pausedAs("Zoë O'Neil")).isEqualTo("Zoë O'Neil");
         assertThat(pausedAs("a\tb" + Character.toString(0x202e))).isEqualTo("a\\u0009b\\u202e");
         assertThat(pausedAs("x".repeat(1000))).isEqualTo("x".repeat(64) + "…");
     }
 
     @Test
-    void programWithTheTokenAndNoNameNeedsNeitherHostNorOrigin() throws IOException {
+    void tokenWithoutAProxyUserNeedsNeitherThePublicHostNorAnOrigin() throws IOException {
         assertThat(pausedBy(send(PAUSE, "Host: 10.1.2.3", "Authorization: Bearer " + TestNode.TOKEN)))
                 .isEqualTo("http:127.0.0.1");
     }

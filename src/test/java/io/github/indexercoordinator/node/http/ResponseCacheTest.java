@@ -40,7 +40,7 @@ class ResponseCacheTest {
     }
 
     @Test
-    void resultsBeyondTheCapacityAreNotKept(Vertx vertx) {
+    void responsesBeyondTheCapacityAreNotCached(Vertx vertx) {
         ResponseCache<String> shared = new ResponseCache<>(vertx, 1);
 
         for (String key : List.of("24h", "7d", "24h", "7d")) {

@@ -73,7 +73,7 @@ class TokenProofTest {
 
     @Test
     @Tag("gate")
-    void nodesWithDifferentClocksNeedNoLookupThroughRotationsAndAnOutage() {
+    void proofsStayValidAcrossNodesThroughKeyRotationsAndAnOutage() {
         time.advance(Duration.ofSeconds(25));
         TokenProof other = start(() -> time.now().plusDays(3));
 
@@ -99,7 +99,7 @@ class TokenProofTest {
     }
 
     @Test
-    void nodeThatStartsDuringAnOutageAcceptsItsOwnChallengesAndJoinsAfterwards() {
+    void nodeStartedInAnOutageAcceptsItsOwnChallengesAndSharesKeysLater() {
         store.down = true;
         TokenProof late = start(time);
         String early = proofFor(late);

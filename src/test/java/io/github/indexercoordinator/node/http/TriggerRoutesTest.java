@@ -149,7 +149,7 @@ class TriggerRoutesTest {
     }
 
     @Test
-    void unavailableAnswerNamesTheIdForARetry(Vertx vertx) throws IOException {
+    void unavailableResponseNamesTheTriggerIdForARetry(Vertx vertx) throws IOException {
         vertx.eventBus()
                 .consumer(
                         TriggerRouter.address("price"),
@@ -165,7 +165,7 @@ class TriggerRoutesTest {
     }
 
     @Test
-    void waitingCallIsNotConfirmedAndLearnsItsRemainingTime(Vertx vertx) throws IOException {
+    void waitingCallReturns503WithItsRemainingWait(Vertx vertx) throws IOException {
         Trigger call = new Trigger("price", Optional.of("made-id"), "cli");
         vertx.eventBus()
                 .consumer(

@@ -45,7 +45,7 @@ final class ClientLockFilesTest {
     }
 
     @Test
-    void newerFormatIsReportedAndNotOverwritten() throws IOException {
+    void lockFileInANewerFormatIsReportedAndNotOverwritten() throws IOException {
         String newer = new JsonObject(UNVERSIONED).put("format", 3).encode();
         Path file = Files.writeString(directory.resolve(RUN), newer);
         ClientLockFiles files = new ClientLockFiles(directory);
@@ -59,7 +59,7 @@ final class ClientLockFilesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "{", "[]", "{}", "{\"token\":\"../x\"}", "\u00ff"})
-    void corruptFileIsReportedAndTheOthersAreRead(String content) throws IOException {
+    void corruptLockFileIsReportedAndOtherFilesAreRead(String content) throws IOException {
         Files.writeString(directory.resolve(RUN), UNVERSIONED);
         Path corrupt = Files.writeString(directory.resolve("other"), content, StandardCharsets.ISO_8859_1);
         try (LogCapture log = new LogCapture(ClientLockFiles.class)) {

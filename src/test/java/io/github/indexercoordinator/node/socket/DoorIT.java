@@ -140,7 +140,7 @@ final class DoorIT extends DoorSite {
 
     @ParameterizedTest
     @ValueSource(strings = {"python", "shell"})
-    void programLearnsThatItLostItsLockWhileItsNodeWasFrozen(String language) throws Exception {
+    void programDetectsALockLostWhileItsNodeWasFrozen(String language) throws Exception {
         CoordinatorProcess node = node("web1", SHORT);
         node("web2", SHORT);
         Process program = program(language);

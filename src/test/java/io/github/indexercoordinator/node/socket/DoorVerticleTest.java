@@ -91,7 +91,7 @@ final class DoorVerticleTest {
     }
 
     @Test
-    void aSlotNeedsASharedStore() throws Exception {
+    void slotRequestNeedsASharedStore() throws Exception {
         try (Program program = connect()) {
             assertEquals("error " + ExecMessages.needsSharedStore("--slot"), ask(program, "slot 60 0 0 price"));
             assertEquals("error exec accepts only configured jobs and groups", ask(program, "exec report"));

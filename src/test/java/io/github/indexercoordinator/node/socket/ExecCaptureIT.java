@@ -85,7 +85,7 @@ final class ExecCaptureIT {
     }
 
     @Test
-    void streamsAndSignalsArePassedOn() throws Exception {
+    void captureForwardsStreamsAndSignals() throws Exception {
         try (RedisProcess redis = new RedisProcess().start();
                 SlotSite site = site(redis, "")) {
             byte[] dump = new byte[1 << 20];
@@ -163,7 +163,7 @@ final class ExecCaptureIT {
     }
 
     @Test
-    void withoutASharedStoreTheCommandRunsWithAWarning() throws Exception {
+    void captureWithoutASharedStoreRunsTheCommandWithAWarning() throws Exception {
         try (SlotSite site = new SlotSite(folder, "redis: { topology: none }")) {
             site.startNode("web1");
             assertThat(Exit.of(site.command("exec --capture prefixed -- echo ran")))
@@ -172,7 +172,7 @@ final class ExecCaptureIT {
     }
 
     @Test
-    void disabledJobSkipsItsSlotButStillLocks() throws Exception {
+    void disabledJobSkipsExecSlotButAllowsPlainExec() throws Exception {
         try (RedisProcess redis = new RedisProcess().start();
                 SlotSite site = site(redis, "jobs: { retired: { command: [], enabled: false } }")) {
             assertThat(Exit.of(site.exec("web1", "-q --slot retired", "echo ran")))

@@ -82,7 +82,7 @@ final class ExecDifferentialIT extends DoorSite {
     }
 
     @Test
-    void unsuitableHostIsRefusedWithTheRemedy() throws Exception {
+    void wrongLocaleOrBrokenGrepIsRefusedWithARemedy() throws Exception {
         configure(List.of(new Generated("job0", List.of("echo", "Köln"), "")));
         for (String arguments : List.of("run", "exec job0 -- echo Köln")) {
             Observed refused = run("exec \"$JAVA_HOME/bin/java\" -jar indexer-coordinator.jar " + arguments);

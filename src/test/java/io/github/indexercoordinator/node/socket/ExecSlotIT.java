@@ -31,7 +31,7 @@ final class ExecSlotIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void execSlotRunsOncePerSlotOnRedisAndFailsWithoutIt(boolean withNodes) throws Exception {
+    void execSlotRunsOncePerSlotOnRedisAndFailsWhileRedisIsDown(boolean withNodes) throws Exception {
         try (RedisProcess redis = new RedisProcess().start();
                 SlotSite site = new SlotSite(folder, "redis: { uris: [%s] }".formatted(redis.uri()))) {
             playCrontab(site, withNodes);
@@ -140,7 +140,7 @@ final class ExecSlotIT {
     }
 
     @Test
-    void groupMemberNeedsNoConfigurationAndOutlastsANodeRestart() throws Exception {
+    void callsOfASocketGroupMemberNeedNoConfigurationAndSurviveARestart() throws Exception {
         assumeTrue(System.getProperty("user.name").equals("root"), "needs root to switch users");
         try (RedisProcess redis = new RedisProcess().start();
                 SlotSite site = new SlotSite(folder, "redis: { uris: [%s] }".formatted(redis.uri()))) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 final class ExpiredLockSweepTest {
     @Test
-    void expiredLockSweepSkipsAStoreOnlyWhileItIsDown() {
+    void expiredLockSweepSkipsOnlyStoresThatAreDown() {
         var redis = new SilenceableStore("redis", () -> 0);
         var mysql = new SilenceableStore("mysql", () -> 0);
         var locks = new LockStores(Stream.of(redis, mysql)

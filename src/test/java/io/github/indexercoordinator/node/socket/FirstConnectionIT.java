@@ -54,7 +54,7 @@ final class FirstConnectionIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void slotCallWaitsForRedisAsLongAsTheOptionSays(boolean withNode) throws Exception {
+    void slotCallWaitsForRedisUpToItsWaitOption(boolean withNode) throws Exception {
         try (RedisProcess redis = new RedisProcess().start();
                 FaultProxy network = new FaultProxy("127.0.0.1", redis.port());
                 SlotSite site = redisSite("redis://127.0.0.1:" + network.port())) {
@@ -138,7 +138,7 @@ final class FirstConnectionIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"late", "--slot late"})
-    void proxyThatClosesATlsConnectionIsAwaitedUntilASignal(String form) throws Exception {
+    void callWaitsUntilSignalledWhileAProxyClosesTlsConnections(String form) throws Exception {
         try (FaultProxy sidecar = new FaultProxy("127.0.0.1", Ports.free());
                 SlotSite site = redisSite("rediss://127.0.0.1:" + sidecar.port())) {
             sidecar.refuse(true);
@@ -152,7 +152,7 @@ final class FirstConnectionIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"late", "--slot late"})
-    void unresponsiveMysqlGetsFourHandshakes(String form) throws Exception {
+    void unresponsiveMysqlGetsAtMostFourHandshakes(String form) throws Exception {
         try (ServerSocket unresponsive = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
                 FaultProxy frozen = new FaultProxy("127.0.0.1", unresponsive.getLocalPort());
                 SlotSite site = mysqlSite(MariadbProcess.uri(frozen.port(), "mysql"))) {
@@ -165,7 +165,7 @@ final class FirstConnectionIT {
     }
 
     @Test
-    void optionalMysqlGetsFourHandshakesWhileTheCallWaitsForItsGroup() throws Exception {
+    void optionalMysqlGetsAtMostFourHandshakesDuringAGroupWait() throws Exception {
         try (RedisProcess redis = new RedisProcess().start();
                 FaultProxy withoutTls =
                         new FaultProxy("127.0.0.1", MariadbProcess.shared().port());

@@ -61,7 +61,7 @@ final class LeasedWorkContractIT extends DoorSite {
 
     @ParameterizedTest
     @EnumSource
-    void lostLeaseEndsTheWorkAndSparesTheNewHolder(HolderKind kind) throws Exception {
+    void lostLeaseStopsTheWorkAndKeepsTheNewHoldersLock(HolderKind kind) throws Exception {
         startNode(FREQUENT_HEARTBEATS);
         Process caller = begin(
                 kind,

@@ -222,7 +222,7 @@ final class MagentoLocksIT extends DoorSite {
     }
 
     @Test
-    void unlimitedWaitLogsTheUnreachableNodeAndWaitsForIt() throws Exception {
+    void unlimitedWaitLogsAnUnreachableNodeAndLocksOnceTheNodeStarts() throws Exception {
         Process program = php("web1");
         tell(program, "lock INDEXERa -1");
         Path log = Path.of(socket("web1") + ".log");

@@ -125,7 +125,7 @@ final class SlotOutageIT {
     }
 
     @Test
-    void jvmThatHasWaitedGivesARestartedRedisOneTtl() throws Exception {
+    void waitingJvmStartsOnlyOneTtlAfterARedisRestart() throws Exception {
         redis.kill();
         Process call = waiting(site.exec("web2", "--slot late", "echo ran"), false);
 

@@ -104,7 +104,7 @@ final class SocketClientIT {
             exec -q --wait=0s --slot a -- x | wait a: blocked                 | 75  | was not started
             exec --slot a -- x              | skipped a: paused               | 0   | a: paused
             """)
-    void slotHasItsOwnRequestWhichAnOlderNodeRejects(String arguments, String reply, int exitCode, String message)
+    void execSlotSendsASlotRequestAndMapsEachReplyToAnExitCode(String arguments, String reply, int exitCode, String message)
             throws Exception {
         Call call = call("door: { socket: %s }", arguments, reply);
 
@@ -115,7 +115,7 @@ final class SocketClientIT {
 
     @Test
     @Tag("gate")
-    void nodeOfAnotherUserChoosesNoProgramForASlot() throws Exception {
+    void nodeOfAnotherUserCannotChooseTheProgramOfASlotCall() throws Exception {
         assumeTrue(System.getProperty("user.name").equals("root"), "needs root to give the socket away");
         Files.copy(
                 Path.of("target", "indexer-coordinator.jar"),
@@ -150,7 +150,7 @@ final class SocketClientIT {
     /** The owner of the socket's directory can replace the file between a check of its owner and the connection. */
     @ParameterizedTest
     @ValueSource(strings = {"exec -q a -- true", "exec -q --slot a -- true"})
-    void socketFileOfRootDoesNotVouchForTheListeningProcess(String arguments) throws Exception {
+    void listenerOfAnotherUserIsNotTrustedEvenIfRootOwnsTheSocket(String arguments) throws Exception {
         assumeTrue(System.getProperty("user.name").equals("root"), "needs root to switch users");
         Files.writeString(installed("conf/coordinator.yaml"), "door.socket: " + installed("socket"));
         String listenAsOtherUser = """
@@ -181,7 +181,7 @@ final class SocketClientIT {
     }
 
     @Test
-    void fallbackReusesTheTriggerId() throws Exception {
+    void jvmFallbackReusesTheTriggerId() throws Exception {
         installJavaThatPrintsItsArguments();
         Call call = call(
                 "door.socket: %s", "trigger -q --slot a b", "no [{\"triggerId\":\"t-1\",\"reason\":\"unavailable\"}]");
@@ -263,7 +263,7 @@ final class SocketClientIT {
     }
 
     @Test
-    void lateCallSaysForHowLongTheLockStoresHaveAnswered() throws Exception {
+    void lateCallReportsHowLongTheLockStoresHaveBeenUp() throws Exception {
         String reconnecting = "reconnecting a: the lock stores are back";
 
         Call call = converse(
@@ -285,7 +285,7 @@ final class SocketClientIT {
     }
 
     @Test
-    void callThatArrivesDuringAWaitIsLateButNeedsNoFurtherWait() throws Exception {
+    void callDuringTheRedisRestartWaitIsLateButNeedsNoFurtherWait() throws Exception {
         Call call = converse("exec -q --slot a -- x", "wait a: Redis has restarted", "ok 60", "skipped a: paused");
 
         assertThat(call.request()).matches("(?s).* a late=[1-9][\\d.]+");

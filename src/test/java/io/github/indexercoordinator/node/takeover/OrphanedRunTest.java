@@ -96,7 +96,7 @@ final class OrphanedRunTest {
     }
 
     @Test
-    void sessionsThatOutlastTheWaitAreKilledLater() {
+    void orphanedSessionsThatOutlastTheWaitAreKilledLater() {
         database.down = true;
         database.sessions.put(OWN, false);
         OrphanedRun run = orphan("");
