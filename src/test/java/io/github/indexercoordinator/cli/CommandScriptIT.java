@@ -111,7 +111,7 @@ final class CommandScriptIT {
         assertTrue(script.archives().isEmpty());
     }
 
-    /** A full disk has the same effect. After exit code 78, systemd would not restart the node once space is free. */
+    /** A full disk has the same effect. The configuration is valid, so the exit code must not be 78. */
     @Test
     void failureToCreateTheHttpTokenExitsWithARestartableCode() throws Exception {
         Files.writeString(directory.resolve("c.yaml"), "indexers: { price: {} }");

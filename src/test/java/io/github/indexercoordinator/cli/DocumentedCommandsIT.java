@@ -31,7 +31,7 @@ final class DocumentedCommandsIT {
     private static final Pattern DECORATION =
             Pattern.compile("^ *(?:\\$ |(?:[*/0-9]+ +){5})?(?:sudo -u www-data )?| +# .*");
 
-    /** A program that exec starts by its absolute path, for which the test cannot put a stand-in on the PATH. */
+    /** A program that exec starts by its absolute path, so a stub on the PATH cannot replace it. */
     private static final Pattern INSTALLED_PROGRAM = Pattern.compile(" -- /\\S+");
 
     private static final String SETTINGS = """

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real nodes keep their runs on disk, and commands on a server without a node read them. */
+/** Tests that nodes store the output of their runs on disk, and that commands can read it from other servers. */
 @Tag("slow")
 @ExtendWith(VertxExtension.class)
 final class FullOutputIT {
@@ -68,7 +68,7 @@ final class FullOutputIT {
                 """.formatted(stores, JOBS);
     }
 
-    /** Runs a command in this JVM, as on the server of this node. */
+    /** Runs a command in this JVM, as if on the server of the given node. */
     private CommandResult type(String node, Path state, String settings, String arguments) throws IOException {
         String own = "node: %s%nhttp: { port: %d, token: not-a-secret }%n".formatted(node, Ports.free());
         Path file = Files.writeString(elsewhere.resolve("c.yaml"), own + settings);
@@ -104,7 +104,7 @@ final class FullOutputIT {
     void fullOutputOutlastsAThousandRunsAndARestartOfEveryNode(Vertx vertx) throws Exception {
         try (Site site = new Site("full-output")) {
             site.startRedis();
-            // The short history stream also loses the nightly run.
+            // The history stream is kept short, so that the other runs also evict the nightly run from it.
             String settings = settings("redis: { uris: ['%s'], commandTimeout: 5s }\nhistory: { maxLength: 100 }"
                     .formatted(site.redis().uri()));
             site.startNodes(settings, "web1", "web2");
@@ -130,7 +130,7 @@ final class FullOutputIT {
                                     .body())
                             .getBoolean("complete"))
                     .isFalse();
-            // After a second run, only web1's disk knows the first one.
+            // After a second run, the first run is recorded only on web1's disk.
             assertThat(onWeb2(settings, "trigger nightly --wait").exitCode()).isZero();
             assertAllLines(onWeb2(settings, "logs nightly --full --run=" + id));
             assertDownload(site.node("web2"), id);

@@ -63,7 +63,8 @@ final class MovedStoreCommandsIT {
                 redis: { uris: ["redis://localhost:%d"], commandTimeout: 10s }
                 jobs: { feed: { command: "true", directory: /, schedule: "* * * * *" } }
                 """.formatted(node.actualPort(), newRedis.port()));
-        // Commands wait only 3 s for the node. A busy machine can need longer to load the HTTP client and server.
+        // Warms up the HTTP client and server. On a busy machine, loading them can exceed the 3 s that commands wait
+        // for the node.
         answer(client.request(HttpMethod.GET, node.actualPort(), "127.0.0.1", "/")
                 .compose(request -> request.send().compose(HttpClientResponse::body)));
     }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Commands that send many statements to MySQL, their only lock store. */
+/** Tests commands that send many statements to MySQL, which is their only lock store. */
 @Tag("slow")
 final class MysqlCommandsIT {
     @Test

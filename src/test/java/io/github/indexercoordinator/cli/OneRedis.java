@@ -5,7 +5,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Gives each test a new site with Redis as the only lock store and the jobs {@code price} and {@code stock}. */
+/**
+ * Gives each test a new {@link OperationsSite} with Redis as the only lock store and the jobs {@code price} and {@code
+ * stock}.
+ */
 abstract class OneRedis {
     @TempDir
     Path directory;

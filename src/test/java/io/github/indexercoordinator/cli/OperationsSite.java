@@ -36,12 +36,20 @@ final class OperationsSite implements AutoCloseable {
         this(directory, "price: {}, stock: {}");
     }
 
-    /** @param indexers the jobs in YAML, such as {@code price: { group: catalog }} */
+    /**
+     * Creates a site with the given jobs.
+     *
+     * @param indexers the jobs in YAML, such as {@code price: { group: catalog }}
+     */
     OperationsSite(Path directory, String indexers) throws Exception {
         this(directory, indexers, "");
     }
 
-    /** @param more additional configuration sections; a {@code redis} section replaces the default one */
+    /**
+     * Creates a site with the given jobs and additional configuration.
+     *
+     * @param more additional configuration sections; a {@code redis} section replaces the default one
+     */
     OperationsSite(Path directory, String indexers, String more) throws Exception {
         this.directory = directory;
         redis.start();
@@ -85,7 +93,7 @@ final class OperationsSite implements AutoCloseable {
         return CompletableFuture.supplyAsync(() -> type(arguments));
     }
 
-    /** A running command. */
+    /** A command that runs on its own thread. Closing it interrupts the thread. */
     record RunningCommand(Thread thread, StringWriter writer) implements AutoCloseable {
         /** Returns the output so far. */
         String out() {

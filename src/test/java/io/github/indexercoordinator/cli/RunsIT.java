@@ -158,7 +158,7 @@ final class RunsIT extends OneRedis {
         assertThat(done("runs")).contains("by-exec  exec failed: exit code 3\n", "by-http  failed: exit code 3\n");
     }
 
-    /** Entries that are older than the server otherwise look as if they came from a snapshot. */
+    /** Denies INFO. Otherwise, entries that are older than the server's uptime appear to come from a snapshot. */
     private void hideUptime() throws Exception {
         site.redis.command("ACL", "SETUSER", "default", "-info");
     }

@@ -29,7 +29,7 @@ final class SentinelCommandsIT {
     @SuppressWarnings("NullAway.Init") // set before each test
     private Path folder;
 
-    @SuppressWarnings("NullAway.Init") // set before each test
+    @SuppressWarnings("NullAway.Init") // set once, before all tests
     private RedisGroup redis;
 
     @BeforeAll

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Gives each test a site with Redis and MySQL, either of which it may take down, and three jobs, two in one group. */
+/**
+ * Gives each test an {@link OperationsSite} with Redis and MySQL, either of which the test may take down. Two of its
+ * three jobs share a group.
+ */
 abstract class TwoStores {
     static final String WEB2 = "web2:7:0123456789abcdef";
 

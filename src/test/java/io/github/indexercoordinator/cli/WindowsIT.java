@@ -15,7 +15,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The command line in a JVM that reports Windows as its system. Its files and paths are still those of this host. */
+/**
+ * Tests the CLI in a JVM that reports Windows as its operating system. Files and paths are still those of this host.
+ */
 @Tag("gate")
 final class WindowsIT {
     @TempDir

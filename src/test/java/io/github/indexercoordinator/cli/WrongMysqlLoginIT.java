@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A process opens several connections to MySQL, but reports a wrong login once. */
+/** Tests that a process reports a wrong MySQL login only once, although it opens several connections. */
 @Tag("slow")
 final class WrongMysqlLoginIT {
     private static final String CAUSE = "the user or password is wrong";

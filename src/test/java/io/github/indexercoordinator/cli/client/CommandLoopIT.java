@@ -24,7 +24,7 @@ final class CommandLoopIT {
         assertThat(command.waitFor()).isZero();
     }
 
-    /** Like a reconnect that is still loading its certificates when the command ends. */
+    /** Simulates work that outlasts a command, such as a reconnect that is still loading its certificates. */
     static final class LateWork {
         private LateWork() {}
 

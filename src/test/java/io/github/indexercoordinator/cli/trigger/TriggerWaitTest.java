@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A trigger's result for each sequence of events and ledger states, in virtual time. */
+/** Tests the result of a trigger for various sequences of events and ledger states, in virtual time. */
 final class TriggerWaitTest implements TriggerWait.Source {
     private static final String ID = "t1";
     private static final long FENCE = 100;
@@ -96,7 +96,7 @@ final class TriggerWaitTest implements TriggerWait.Source {
                 .isEqualTo(Verdict.refusal(ExitCode.UNAVAILABLE, "not started: no live node may run it"));
     }
 
-    /** Released versions of the node use the wording in the first row. */
+    /** Older nodes use the wording in the first row. */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

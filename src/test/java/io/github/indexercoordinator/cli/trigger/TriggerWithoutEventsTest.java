@@ -22,7 +22,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code trigger --wait} against real ledgers and no history, as with MySQL alone when another node runs the job. */
+/**
+ * Tests {@code trigger --wait} with real ledgers and no history, as when MySQL is the only lock store and another node
+ * runs the job.
+ */
 final class TriggerWithoutEventsTest implements TriggerWait.Source {
     private static final String ID = "t1";
     private static final Duration DAY = Duration.ofDays(1);
@@ -296,7 +299,9 @@ final class TriggerWithoutEventsTest implements TriggerWait.Source {
         assertThat(wait.verdict().result().exitCode()).isEqualTo(ExitCode.HELD);
     }
 
-    /** The missing answer delays the first read of the ledger. */
+    /**
+     * Returns a wait that only one of two nodes has answered. The missing answer delays the first read of the ledger.
+     */
     private TriggerWait answeredByOneOfTwoNodes() {
         TriggerWait wait = newWait();
         wait.published(2);
