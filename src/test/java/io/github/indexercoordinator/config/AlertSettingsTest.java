@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Expectations, and the options of notification targets. */
+/** Tests {@code expectEvery}, {@code expectSchedule} and the options of notification targets. */
 final class AlertSettingsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """

@@ -25,7 +25,7 @@ final class CalendarScheduleTest {
 
     /**
      * Quartz computes the expected local times in UTC, because in a real zone it drops a time that a clock change
-     * skips. Our schedule runs a skipped time at the clock change, and a repeated time at its first occurrence.
+     * skips. {@link Schedule} runs a skipped time at the clock change, and a repeated time at its first occurrence.
      */
     @Test
     @SuppressWarnings("JavaUtilDate")

@@ -11,7 +11,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Crontab lines that break as jobs, and similar commands that do not. */
+/**
+ * Tests the warnings for crontab commands that would misbehave as jobs, and that similar harmless commands cause none.
+ */
 final class CommandWarningsTest {
     @TempDir
     Path folder;

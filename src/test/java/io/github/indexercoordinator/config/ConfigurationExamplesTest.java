@@ -17,7 +17,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.yaml.snakeyaml.Yaml;
 
-/** Loads every configuration that users are invited to copy. Loading opens no connection. */
+/**
+ * Loads the example configurations in the manual, the package and the Kubernetes manifest. Loading opens no connection.
+ */
 final class ConfigurationExamplesTest {
     private static final Path PACKAGED = Path.of("src/packaging/coordinator.yaml");
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A job written like a crontab line: under {@code jobs}, with a shell line as its command. */
+/** Tests jobs that are written like crontab lines: under {@code jobs}, with a shell line as the command. */
 final class CrontabFormTest {
     @TempDir
     @SuppressWarnings("NullAway.Init")

@@ -12,7 +12,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Jobs in included files. */
+/** Tests jobs that are defined in included files. */
 final class IncludeTest {
     private static final String MAIN = "include: [jobs.d/*.yaml]\n";
 

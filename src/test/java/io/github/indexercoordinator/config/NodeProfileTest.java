@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Jobs without a command, and the nodes that may run them. */
+/** Tests which nodes may run a job that has no command. */
 final class NodeProfileTest {
     @TempDir
     private Path folder;

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Secrets that are only a part of a value, and those of which only a part is printed. */
+/** Tests the masking of secrets that are only part of a value, and of secrets that are only partly printed. */
 final class PartialSecretTest {
     private final Redactor redactor = new Redactor()
             .with(Map.of(

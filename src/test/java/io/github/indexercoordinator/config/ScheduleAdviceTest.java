@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Schedules that their author cannot have meant, and the forms that warnings and errors suggest. */
+/** Tests the warnings and errors for schedules that are probably mistakes, and the corrections that they suggest. */
 final class ScheduleAdviceTest {
 
     @TempDir

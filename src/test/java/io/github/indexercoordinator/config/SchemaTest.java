@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A declaration in {@link Schema} is all that a setting needs in order to be loaded. */
+/** Checks that declaring a setting in {@link Schema} is enough to load it. */
 final class SchemaTest {
     @TempDir
     Path folder;

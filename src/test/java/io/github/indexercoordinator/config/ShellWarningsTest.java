@@ -12,7 +12,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Shell lines that hide a failure or need Bash, and habits from a crontab that do not work in a job. */
+/**
+ * Tests the warnings for shell lines that hide a failure or need Bash, and for crontab habits that do not work in a
+ * job.
+ */
 final class ShellWarningsTest {
     private final Path folder;
     private final LoadedConfiguration load;

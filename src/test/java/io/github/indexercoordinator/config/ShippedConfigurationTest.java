@@ -42,7 +42,7 @@ class ShippedConfigurationTest {
         assertTrue(document.values().containsKey(Schema.MYSQL_URI.path()));
     }
 
-    /** An active {@code shell: sh} would silence warnings, and the previous release refuses the job and lock keys. */
+    /** An active {@code shell: sh} would suppress warnings, and older releases reject these job and lock keys. */
     private static boolean isCommentedOut(Key<?> key) {
         return key.path()
                 .matches("mysql\\..*|lock\\.earlyTakeover"

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Input with one meaning is accepted; anything else is reported with its actual cause. */
+/** Checks that unambiguous input is accepted, and that other input is reported with its actual cause. */
 class TypedInputTest {
     @TempDir
     Path folder;

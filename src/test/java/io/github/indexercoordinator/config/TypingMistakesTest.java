@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Text that loads, but that YAML, the shell or cron reads differently from its author. */
+/** Tests text that YAML, the shell or cron interprets differently than its author intended. */
 final class TypingMistakesTest {
     @TempDir
     @SuppressWarnings("NullAway.Init")

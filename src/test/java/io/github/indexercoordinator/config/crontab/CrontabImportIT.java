@@ -41,7 +41,7 @@ final class CrontabImportIT {
         mv BASE/draft.$$ "BASE/records/$1"
         """;
 
-    /** Private mounts hide the host's crontabs and its settings for sessions. */
+    /** Private mounts hide the host's crontabs, {@code /etc/environment} and {@code sendmail}. */
     private static final String CRON = """
         for folder in /run /var/spool/cron /etc/cron.d; do mount -t tmpfs -o mode=755 none $folder; done
         touch empty

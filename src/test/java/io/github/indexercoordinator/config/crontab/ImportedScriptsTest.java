@@ -17,7 +17,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Lines that would lose work as ordinary jobs: schedulers, and scripts that leave processes in the background. */
+/**
+ * Tests the import of lines that would lose work as ordinary jobs: schedulers, and scripts that leave processes in the
+ * background.
+ */
 final class ImportedScriptsTest {
     private static final String WAITS = "waitForChildren: 12h";
     private static final String LAUNCHER = "#!/bin/sh⏎work --password=hunter2 &";
