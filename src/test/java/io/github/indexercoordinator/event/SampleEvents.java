@@ -15,7 +15,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** One event of each kind, for tests. */
+/** Sample events for tests. */
 public final class SampleEvents {
     public static final Instant AT = Instant.parse("2026-11-30T16:05:00Z");
     public static final String TOKEN = "web1:42:0123456789abcdef";
