@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The guard passes a command on unchanged, without showing it in the process list. */
+/** Tests that the guard passes a command on unchanged, and does not show it in its own entry in the process list. */
 @Tag("gate")
 final class GuardArgumentsIT {
     private static final String HOSTS = "io.github.indexercoordinator.guard.GuardHostsIT#hosts";

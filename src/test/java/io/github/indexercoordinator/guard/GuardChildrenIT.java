@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Child processes that outlive their command. */
+/** Tests child processes that outlive their command. */
 @Execution(ExecutionMode.CONCURRENT)
 final class GuardChildrenIT {
     private static final Duration LONG = Duration.ofMinutes(10);

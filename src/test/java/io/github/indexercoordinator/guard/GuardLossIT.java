@@ -40,8 +40,8 @@ class GuardLossIT {
         Signal.send("KILL", HostProcesses.guardOf(shell.runId));
         assertEquals(137, shell.exitCode());
         assertEquals(List.of(), shell.alive());
-        // Without its environment, that process can be found only by its argument. The other cases run at the same
-        // time.
+        // The child started with env -i has no run id, so only its argument identifies it. The other cases run
+        // concurrently and must not check for it.
         if (script.contains("602.5")) {
             assertEquals(List.of(), HostProcesses.withArgument("602.5"));
         }

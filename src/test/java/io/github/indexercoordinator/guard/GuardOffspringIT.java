@@ -37,8 +37,8 @@ class GuardOffspringIT {
             })
     void leftoverChildrenAreKilledWhenTheCommandExits(String offspring) throws Exception {
         assertEquals(5, new GuardedShell().sh(offspring + " exit 5").exitCode());
-        // Without its environment, that process can be found only by its argument. The other cases run at the same
-        // time.
+        // The child started with env -i has no run id, so only its argument identifies it. The other cases run
+        // concurrently and must not check for it.
         assertTrue(!offspring.contains("601.5")
                 || HostProcesses.withArgument("601.5").isEmpty());
     }
@@ -125,7 +125,10 @@ class GuardOffspringIT {
         }
     }
 
-    /** An example is a root shell in which an operator has run {@code su}. */
+    /**
+     * The mark is the run's {@code INDEXER_MARK}. An unmarked leader can be a root shell in which an operator ran
+     * {@code su}.
+     */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void markedProcessIsKilledButItsUnmarkedSessionLeaderSurvives(boolean withoutGuard) throws Exception {

@@ -17,8 +17,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A shell that cannot fork exits, and the guard forks to search for processes. Root is exempt from process limits, and
- * Bash retries for 15 seconds, so these tests replace the guard's grep with a function that kills the shell.
+ * Tests a guard that reaches the process limit. The guard forks to search for processes, and a shell that cannot fork
+ * exits. A real limit is impractical here, because root is exempt and Bash retries for 15 seconds, so these tests
+ * replace the guard's grep with a function that kills the shell.
  */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("gate")
@@ -59,7 +60,7 @@ final class GuardProcessLimitIT {
 
     @Test
     void failedSearchDoesNotEndTheRun(@TempDir Path folder) throws Exception {
-        // Three empty searches would end the run.
+        // If failed searches counted as empty, three of them would end the run.
         String failThreeTimes =
                 "for n in 1 2 3; do [ -e %1$s/$n ] || { : >%1$s/$n; %2$s; return; }; done; " + "command grep \"$@\"";
         GuardedShell shell =

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The rules that the guard must enforce by itself, because its node may be frozen or dead. */
+/** Tests the rules that the guard must enforce by itself, because its node may be frozen or dead. */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("gate")
 final class GuardScriptIT {

@@ -24,7 +24,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 
-/** On an overloaded host, each command either starts or fails. The tests decide when the launcher's threads run. */
+/**
+ * Tests that each command either starts or fails on an overloaded host. Most tests control when the launcher's threads
+ * run.
+ */
 final class GuardStartIT {
     private static final Duration LEASE = Duration.ofMinutes(2);
 
@@ -45,7 +48,7 @@ final class GuardStartIT {
     void commandStartsEvenIfItsTurnEndsBeforeItsThreadRuns() throws Exception {
         List<GuardedProcess> commands = new ArrayList<>();
         List<Runnable> starts = new ArrayList<>();
-        // The last command gets a turn only when an earlier turn has ended.
+        // The launcher limits concurrent starts, so the last command waits until an earlier start's turn has timed out.
         for (int i = 0; i <= GuardLauncher.STARTS_AT_ONCE; i++) {
             commands.add(launch());
             Runnable checkFiles = nextTask();

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-@Tag("quiet") // The leases in these tests last less than a second.
+@Tag("quiet") // Several commands must start before a stop deadline that is less than a second away.
 @Execution(ExecutionMode.CONCURRENT)
 class GuardTimeIT {
     private static final Duration LONG = Duration.ofSeconds(60);

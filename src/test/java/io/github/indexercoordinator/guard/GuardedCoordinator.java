@@ -22,7 +22,9 @@ final class GuardedCoordinator {
     /** The lease that each renewal grants. */
     static final Duration TTL = Duration.ofSeconds(5);
 
-    /** Printed on standard error once the renewals have been scheduled, which shorten the lease to {@link #TTL}. */
+    /**
+     * Printed on standard error once the renewals are scheduled. The first renewal shortens the lease to {@link #TTL}.
+     */
     static final String RENEWING = "renewing";
 
     /** Covers the guard's search for processes, which precedes TERM and is slow on a busy host. */
@@ -34,7 +36,8 @@ final class GuardedCoordinator {
     private GuardedCoordinator() {}
 
     /**
-     * Returns a builder for a JVM in its own session, so that its process group can stand for a terminal's foreground.
+     * Returns a builder for a JVM in its own session, so that its process group can simulate a terminal's foreground
+     * group.
      */
     static ProcessBuilder start(String runId, Streams streams, String script) {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();

@@ -86,7 +86,7 @@ final class RunSamplerTest {
         return sockets.tcp().stream().map(open -> open.remote().getPort()).toList();
     }
 
-    /** The table has a different port for each sample, so each port in the results stands for one read. */
+    /** Counts the reads of the TCP table. The port changes before each sample, so each distinct port means one read. */
     private int tcpReadsIn(int samples) throws IOException {
         Set<Integer> seen = new HashSet<>();
         for (int port = 1; port <= samples; port++) {

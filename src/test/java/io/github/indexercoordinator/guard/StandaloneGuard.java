@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs {@code guard.sh} through the protocol that its header describes. There is no node that could kill in the guard's
- * place, and no cgroup that could hide a fault in its scans. The guard reads its clock from a file, so time advances
- * only when the test sets it. All times are in centiseconds.
+ * place, and no real cgroup that could hide a fault in its scans. The guard reads its clock from a file, so time
+ * advances only when the test sets it. All times are in centiseconds.
  */
 final class StandaloneGuard implements AutoCloseable {
     static final long START = 1_000;
@@ -51,7 +51,7 @@ final class StandaloneGuard implements AutoCloseable {
         beforeEachScan(":");
     }
 
-    /** A command that prints "ready" and the signals that it receives. Only KILL stops it. */
+    /** Returns a command that prints "ready", and then reports and survives each TERM and USR1. */
     String worker() {
         return "sh " + folder.resolve("worker");
     }
@@ -65,8 +65,8 @@ final class StandaloneGuard implements AutoCloseable {
     }
 
     /**
-     * Makes {@link #start} run the guard as the launcher does for {@code exec}. The command's standard output then goes
-     * to the guard's, which {@link #protocolLines} returns.
+     * Makes {@link #start} run the guard as the launcher does for {@code exec}. The command then shares the guard's
+     * standard output, which {@link #protocolLines} returns.
      */
     void serveExec() {
         fifos = "open";
