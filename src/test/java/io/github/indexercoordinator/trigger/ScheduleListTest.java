@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A list of schedules has the times of all its items. Virtual time starts at 01:00 UTC. */
+/** Tests jobs with a list of schedules, which run at the times of every item. Virtual time starts at 01:00 UTC. */
 final class ScheduleListTest {
     private final VirtualFleet fleet;
 

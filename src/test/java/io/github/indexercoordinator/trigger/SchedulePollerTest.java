@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A reload between two polls, one of which crosses a slot. */
+/** Tests a reload between two polls of the schedules, one of which passes a slot. */
 final class SchedulePollerTest {
     private static final Instant SLOT = Instant.parse("2026-11-30T02:10:00Z");
     private static final String SCHEDULED = "feed: { schedule: '*/5 * * * *' }";

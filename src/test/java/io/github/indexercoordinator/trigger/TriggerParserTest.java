@@ -170,7 +170,7 @@ class TriggerParserTest {
         return new Trigger(indexer, Optional.of(id), source);
     }
 
-    /** Otherwise, a manual run with that id would make the scheduled run a duplicate. */
+    /** If the id were accepted, a manual run with it would make the later scheduled run a duplicate. */
     @Test
     void idOfASlotTooFarInTheFutureIsRejected() {
         Instant slot = Instant.parse("2026-11-30T02:10:00Z");
