@@ -142,7 +142,7 @@ final class CommandLinesTest {
         "start, run",
         "start feed, trigger feed"
     })
-    void runAndStopOfAJobSuggestTheRightCommand(String arguments, String suggestion) {
+    void runStartOrStopUsedByMistakeSuggestsTheRightCommand(String arguments, String suggestion) {
         CommandResult spoken = runWith(nothingConfigured(), arguments);
 
         assertThat(spoken.exitCode()).isEqualTo(ExitCode.USAGE.value());

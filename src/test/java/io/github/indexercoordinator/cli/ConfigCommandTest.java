@@ -18,7 +18,7 @@ class ConfigCommandTest {
     Path folder;
 
     @Test
-    void checkPrintsUpcomingTimesAndWarnings() throws Exception {
+    void configCheckPrintsUpcomingTimesAndWarnings() throws Exception {
         CommandResult result =
                 run("config check", "indexers: { a: { schedule: '0 3 */2 * 1', scheduleZone: Asia/Tokyo } }");
         assertThat(result.exitCode()).isZero();
@@ -29,7 +29,7 @@ class ConfigCommandTest {
     }
 
     @Test
-    void checkWarnsOnlyIfRedisHasNoAddress() throws Exception {
+    void configCheckWarnsIfRedisHasNoAddress() throws Exception {
         CommandResult result = run("config check", "redis: { required: true }");
 
         assertThat(result.exitCode()).isZero();
@@ -48,7 +48,7 @@ class ConfigCommandTest {
     }
 
     @Test
-    void showMasksSecrets() throws Exception {
+    void configShowMasksSecrets() throws Exception {
         CommandResult result = run("config show", """
                 redis: { uris: "redis://u:hunter1@h", password: hunter2, sentinel: { password: hunter3 } }
                 mysql: { uri: "mysql://u:hunter4@h/d" }
@@ -85,7 +85,7 @@ class ConfigCommandTest {
     }
 
     @Test
-    void importNeedsNoConfigurationAndReportsInvalidLines() throws Exception {
+    void configImportNeedsNoConfigurationAndReportsInvalidLines() throws Exception {
         Path crontab =
                 Files.writeString(folder.resolve("tab"), "\uFEFF@daily bin/feed\r\n@sometimes dump -phunter2\r\n");
 

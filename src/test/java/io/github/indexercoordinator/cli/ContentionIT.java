@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 @Tag("gate")
 final class ContentionIT extends OneRedis {
     @Test
-    void emptyHistoryIsReportedAsQuietButIncomplete() {
+    void contentionReportsAnEmptyHistoryAsQuietButIncomplete() {
         assertEquals("""
                 JOB    TRIES  WON  WAITED  SKIPPED  MID-RUN SKIPS  TYPICAL RUN  LONGEST  VERDICT
                 price  0      0    0       0        -              -            -        quiet
@@ -57,7 +57,7 @@ final class ContentionIT extends OneRedis {
     }
 
     @Test
-    void unreadableCountersAreAnError() throws Exception {
+    void contentionFailsIfTheSkipCountersAreUnreadable() throws Exception {
         String hour = Instant.now().toString().substring(0, "2026-11-30T16".length());
         site.probe.command("set", "indexer:history:skips:" + hour + "Z", "not a hash");
 

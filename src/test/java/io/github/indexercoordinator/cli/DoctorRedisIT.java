@@ -39,7 +39,7 @@ final class DoctorRedisIT extends OneRedis {
     }
 
     @Test
-    void redisReplicaIsAProblem() throws Exception {
+    void doctorFailsOnARedisReplica() throws Exception {
         try (RedisProcess primary = new RedisProcess()) {
             site.redis.follow(primary.start());
             problem("is a replica, and locks need the primary", "point redis.uris at the primary");
@@ -47,7 +47,7 @@ final class DoctorRedisIT extends OneRedis {
     }
 
     @Test
-    void redisUserWithoutEvalPermissionIsAProblem() throws Exception {
+    void doctorFailsIfTheRedisUserLacksTheEvalPermission() throws Exception {
         site.probe.command("acl", "setuser", "default", "-eval");
         problem("no permissions to run the 'eval' command", "docs/reference/redis.md");
     }
@@ -131,7 +131,7 @@ final class DoctorRedisIT extends OneRedis {
 
     @ParameterizedTest
     @ValueSource(strings = {"PSUBSCRIBE", "XADD"})
-    void unsupportedRedisCommandIsAProblem(String command) throws Exception {
+    void doctorFailsIfRedisLacksARequiredCommand(String command) throws Exception {
         try (RedisProcess reduced = new RedisProcess("--rename-command", command, "").start()) {
             site.close();
             site = new OperationsSite(directory, "price: {}", "redis: { uris: [" + reduced.uri() + "] }");
@@ -140,7 +140,7 @@ final class DoctorRedisIT extends OneRedis {
     }
 
     @Test
-    void shardedServerIsAProblem() throws Exception {
+    void doctorFailsOnAShardedRedis() throws Exception {
         try (DisguisedRedis sharded = DisguisedRedis.sharded(directory)) {
             site.close();
             site = new OperationsSite(directory, "price: {}", "redis: { uris: [" + sharded.uri() + "] }");
@@ -149,7 +149,7 @@ final class DoctorRedisIT extends OneRedis {
     }
 
     @Test
-    void oldServerIsAProblem() throws Exception {
+    void doctorFailsIfRedisIsTooOld() throws Exception {
         try (DisguisedRedis old = DisguisedRedis.version60()) {
             site.close();
             site = new OperationsSite(directory, "price: {}", "redis: { uris: [" + old.uri() + "] }");
@@ -158,13 +158,13 @@ final class DoctorRedisIT extends OneRedis {
     }
 
     @Test
-    void refusedSubscriptionIsAProblem() throws Exception {
+    void doctorFailsIfRedisRefusesTheSubscription() throws Exception {
         site.probe.command("acl", "setuser", "default", "-psubscribe");
         problem("PSUBSCRIBE failed", "docs/reference/redis.md");
     }
 
     @Test
-    void serverThatRejectsWritesIsDown() throws Exception {
+    void doctorReportsARedisThatRejectsWritesAsDown() throws Exception {
         site.probe.command("config", "set", "min-replicas-to-write", "1");
         CommandResult spoken = site.type("doctor");
         assertThat(spoken.exitCode()).isEqualTo(69);

@@ -23,7 +23,7 @@ final class DoctorRightsIT {
     private Path directory;
 
     @Test
-    void documentedPermissionsSufficeAndAMissingOneIsReported() throws Exception {
+    void doctorAcceptsTheDocumentedAclAndReportsAMissingPermission() throws Exception {
         try (GenericContainer<?> server = RedisImage.start("redis:8.0");
                 RespConnection admin =
                         new RespConnection(URI.create(RedisImage.uri(server)).getPort());

@@ -98,7 +98,7 @@ final class ExecGroupIT {
     }
 
     @Test
-    void waitForAGroupTimesOut() throws Exception {
+    void execTimesOutWaitingForAGroupLock() throws Exception {
         site.probe.command("set", "indexer_lock:group.catalog", "web2:1:0123456789abcdef", "px", 600_000);
         CommandResult refused = site.type("exec --wait=200ms --group=catalog -- work");
         assertEquals(ExitCode.ELAPSED.value(), refused.exitCode());

@@ -115,7 +115,7 @@ final class ExecIT {
     }
 
     @Test
-    void waitForALockTimesOut() throws Exception {
+    void execTimesOutWaitingForALock() throws Exception {
         probe.command("set", KEY, "wrapper", "px", 600_000);
         assertEquals(
                 ExitCode.ELAPSED.value(),
@@ -137,7 +137,7 @@ final class ExecIT {
 
     @ParameterizedTest
     @CsvSource({"INT, 42", "TERM, 43", "HUP, 44"})
-    void signalsReachTheCommand(String signal, int code) throws Exception {
+    void execForwardsSignalsToTheCommand(String signal, int code) throws Exception {
         CoordinatorProcess exec = exec(
                 "price",
                 "--",
@@ -190,7 +190,7 @@ final class ExecIT {
     }
 
     @Test
-    void missingProgramExitsWith127() throws Exception {
+    void execOfAMissingProgramExitsWith127() throws Exception {
         assertEquals(127, exec("price", "--", "/no/such/program").exitCode());
         assertEquals("null", probe.command("get", KEY));
     }

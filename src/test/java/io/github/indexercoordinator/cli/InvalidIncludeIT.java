@@ -24,7 +24,7 @@ final class InvalidIncludeIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"jobs: { feed: { comand: x } }", "jobs: { feed: { ttl: soon } }", "jobs: { feed: ["})
-    void invalidIncludeWarnsOnNamedJobsButBlocksExecAndAllJobs(String mistake) throws Exception {
+    void invalidIncludeOnlyWarnsUnlessTheCommandNeedsEveryJob(String mistake) throws Exception {
         Files.writeString(directory.resolve("feed.yaml"), mistake);
         try (OperationsSite site = new OperationsSite(directory, "price: { after: [feed] }", INCLUDE)) {
             for (String command : List.of(
@@ -61,7 +61,7 @@ final class InvalidIncludeIT {
     }
 
     @Test
-    void aMistakeInTheMainFileStillStopsEveryCommand() throws Exception {
+    void mistakeInTheMainFileDisablesEvenCancel() throws Exception {
         Files.writeString(directory.resolve("feed.yaml"), "jobs: { feed: [");
         try (OperationsSite site = new OperationsSite(directory, "price: {}", INCLUDE + "\nmysql: { url: x }")) {
             assertThat(site.type("cancel price").exitCode()).isEqualTo(ExitCode.CONFIGURATION.value());

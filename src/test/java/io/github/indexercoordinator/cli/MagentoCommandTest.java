@@ -42,7 +42,7 @@ final class MagentoCommandTest {
     }
 
     @Test
-    void installCopiesTheWholeModuleAndUninstallRemovesIt() throws Exception {
+    void magentoInstallCopiesTheWholeModuleAndUninstallRemovesIt() throws Exception {
         CommandResult installed = run("magento install " + shop);
         assertEquals(0, installed.exitCode(), installed.err());
         assertTrue(installed.out().contains("'socket' => '/srv/door'"), installed.out());
@@ -62,7 +62,7 @@ final class MagentoCommandTest {
     }
 
     @Test
-    void installSucceedsOnABuildServerWithoutConfiguration() throws Exception {
+    void magentoInstallSucceedsOnABuildServerWithoutConfiguration() throws Exception {
         Files.delete(shop.resolve("app/etc/env.php"));
         assertThat(run("magento install " + shop).exitCode()).isZero();
         CommandResult installed = run("magento install " + shop, shop.resolve("missing.yaml"));

@@ -98,7 +98,7 @@ final class MovedStoreCommandsIT {
     }
 
     @Test
-    void commandsShowALookupThatFailsOnlyInTheNode() throws Exception {
+    void statusAndDoctorShowADnsLookupThatFailsOnlyInTheNode() throws Exception {
         problem = problem.copy().put("kind", "store-down").put("summary", "redis is down: the DNS lookup timed out");
 
         assertThat(run(2, "status --check")).contains("DNS").doesNotContain("No node is running");

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class MysqlCommandsIT {
     @Test
-    void queuedReadsSurviveABusyCommand(@TempDir Path folder) throws Exception {
+    void queuedMysqlReadsDoNotTimeOutWhileTheEventLoopIsBusy(@TempDir Path folder) throws Exception {
         Configuration configuration = configure(folder, "busy_command", 5);
         try (StoreSession session = open(configuration)) {
             StatusReport report = session.ask(servers -> {

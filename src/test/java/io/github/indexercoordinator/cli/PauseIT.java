@@ -88,7 +88,7 @@ final class PauseIT extends OneRedis {
     }
 
     @Test
-    void execWorksUnderAPause() throws Exception {
+    void execRunsWhileTheJobIsPaused() throws Exception {
         assertEquals("price: paused for 1 h\n", done("pause price"));
         CompletableFuture<CommandResult> exec = CompletableFuture.supplyAsync(() -> site.type("exec price -- true"));
         site.launcher.next().exit(0);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 final class RunsIT extends OneRedis {
     @Test
-    void eachRunIsListedOnceNewestFirst() throws Exception {
+    void runsListsEachRunOnceNewestFirst() throws Exception {
         Instant now = Instant.now();
         run("aaaa", now.minus(Duration.ofMinutes(20)), "succeeded", "");
         run("bbbb", now.minus(Duration.ofMinutes(10)), "failed", "connecting\nSQLSTATE[HY000] gone away\n\nusage\n");
@@ -86,7 +86,7 @@ final class RunsIT extends OneRedis {
     }
 
     @Test
-    void afterDataLossRunsAndLogsPointToOtherDisks() throws Exception {
+    void runsAndLogsPointToOtherNodesDisksAfterDataLoss() throws Exception {
         hideUptime();
         run("aaaa", Instant.now().minus(Duration.ofDays(2)), "succeeded", "");
         site.probe.command("flushall");

@@ -100,7 +100,7 @@ final class SentinelCommandsIT {
     }
 
     @Test
-    void aServerInClusterModeIsRefused() throws Exception {
+    void clusterNodeConfiguredAsAStandaloneServerIsRejected() throws Exception {
         String state = folder.resolve("nodes.conf").toString();
         try (RedisProcess cluster = new RedisProcess("--cluster-enabled", "yes", "--cluster-config-file", state)) {
             refused("redis: { uris: [\"%s\"] }".formatted(cluster.start().uri()), "is in cluster mode");

@@ -321,7 +321,7 @@ final class StatusIT extends OneRedis {
     }
 
     @Test
-    void missingNodeIsReportedFirst() throws Exception {
+    void statusReportsAMissingNodeFirst() throws Exception {
         connect("web1", site.configurationHash());
         site.probe.command("hset", "indexer:history:nodes", "web1", System.currentTimeMillis());
         site.probe.command("hset", "indexer:history:nodes", "web2", millis(Duration.ofSeconds(200)));
@@ -350,7 +350,7 @@ final class StatusIT extends OneRedis {
     }
 
     @Test
-    void eachStoreShowsItsFenceAndPause() throws Exception {
+    void statusJsonShowsTheFencingTokenAndPausePerStore() throws Exception {
         storeStartedRun(Duration.ofSeconds(30));
         assertThat(site.type("pause price --reason deploy").exitCode()).isZero();
         JsonObject redis = status("price").getJsonObject("stores").getJsonObject("redis");
@@ -359,7 +359,7 @@ final class StatusIT extends OneRedis {
     }
 
     @Test
-    void checkUsesNagiosExitCodes() throws Exception {
+    void statusCheckUsesNagiosExitCodes() throws Exception {
         assertThat(site.type("status --check").exitCode()).isEqualTo(2);
         connect("web1", site.configurationHash());
         assertThat(done("status --check")).isEqualTo("OK: no problems\n");
@@ -393,7 +393,7 @@ final class StatusIT extends OneRedis {
     }
 
     @Test
-    void anExpectedRunIsShownWithoutChangingTheJson() throws Exception {
+    void statusShowsAnExpectedRunButNotAsNextScheduledAt() throws Exception {
         site.close();
         site = new OperationsSite(directory, "price: { expectEvery: 1h }, stock: { expectSchedule: '30 3 * * *' }");
         storeStartedRun(Duration.ofMinutes(5));
@@ -408,7 +408,7 @@ final class StatusIT extends OneRedis {
     }
 
     @Test
-    void aDeploymentIsOneLineAndJobsKeepTheirOwnState() throws Exception {
+    void statusShowsADeploymentOnceAndEachJobWithItsOwnState() throws Exception {
         storeStartedRun(Duration.ofMinutes(5));
         ended("succeeded", Duration.ofMinutes(3));
         assertThat(site.type("pause stock").exitCode()).isZero();
@@ -434,7 +434,7 @@ final class StatusIT extends OneRedis {
     }
 
     @Test
-    void aNamedJobShowsTheOutputOfItsSuccessfulRun() throws Exception {
+    void statusOfANamedJobShowsTheOutputOfItsSuccessfulRun() throws Exception {
         storeStartedRun(Duration.ofMinutes(5));
         ended("succeeded", Duration.ofMinutes(3));
         String run = JsonObject.of("runId", OwnerToken.runId(OWNER)).encode();

@@ -65,7 +65,7 @@ final class TriggerIT {
     }
 
     @Test
-    void aTriggerWithoutAnIdGetsOne() throws Exception {
+    void triggerWithoutAnIdGetsAUniqueId() throws Exception {
         ScriptedNode node = node("web1", event("lock-won"));
         assertEquals(ExitCode.DONE.value(), trigger("price").exitCode());
         assertEquals(ExitCode.DONE.value(), trigger("price").exitCode());
@@ -148,13 +148,13 @@ final class TriggerIT {
     }
 
     @Test
-    void usageErrorsNameTheirRemedy() throws Exception {
+    void triggerUsageErrorsSuggestARemedy() throws Exception {
         assertThat(trigger("--slot 10m price").err()).contains("use --slot=10m");
         assertThat(trigger("price -- --store=de").err()).contains("jobs take no arguments");
     }
 
     @Test
-    void onlySlotsThatCanSwallowACallGetAWarning() throws Exception {
+    void triggerWarnsOnlyOfSlotLengthsThatCanMergeTwoCalls() throws Exception {
         node("web1", event("lock-won"));
         assertThat(trigger("-q --slot price").err()).isEmpty();
         assertThat(trigger("--slot=10m price").err()).isEmpty();
@@ -163,7 +163,7 @@ final class TriggerIT {
     }
 
     @Test
-    void answerArrivesWhileTheFirstRedlockServerIsDown() throws Exception {
+    void triggerIsConfirmedWhileTheFirstRedlockServerIsDown() throws Exception {
         node("web1", event("skipped").put("reason", "paused"));
         try (RedisProcess down = new RedisProcess().start();
                 RedisProcess third = new RedisProcess().start()) {
@@ -214,7 +214,7 @@ final class TriggerIT {
     }
 
     @Test
-    void nodeOfADifferentDatabaseConfirmsNothing() throws Exception {
+    void nodeOnADifferentRedisDatabaseCannotConfirmATrigger() throws Exception {
         node(
                 "web1",
                 event("lock-won").put("redisDatabase", 5),

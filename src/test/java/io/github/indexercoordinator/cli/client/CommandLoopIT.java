@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("gate")
 final class CommandLoopIT {
     @Test
-    void workThatOutlastsTheLoopPrintsNothing() throws Exception {
+    void workThatOutlastsTheCommandLoopPrintsNothing() throws Exception {
         String java = Path.of(System.getProperty("java.home"), "bin/java").toString();
         Process command = new ProcessBuilder(
                         java, "-cp", System.getProperty("java.class.path"), LateWork.class.getName())

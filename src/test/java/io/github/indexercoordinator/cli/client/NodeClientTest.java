@@ -63,7 +63,7 @@ class NodeClientTest {
     }
 
     @Test
-    void namedSocketLockKeepsSpecialCharactersInAQuery(Vertx vertx) throws Exception {
+    void historyQueryPreservesSpecialCharactersInALockName(Vertx vertx) throws Exception {
         int port = vertx.createHttpServer()
                 .requestHandler(request -> {
                     received.add(request.getParam("indexer"));

@@ -40,7 +40,7 @@ class LineEncoderTest {
     }
 
     @Test
-    void jsonKeepsNumbersAndBooleans() {
+    void jsonLogKeepsNumbersAndBooleansUnquoted() {
         assertEquals(
                 "{\"ts\":\"2026-11-30T12:00:00.000Z\",\"level\":\"warn\",\"msg\":\"m\",\"n\":1.5,\"b\":true,"
                         + "\"none\":null,\"nan\":\"NaN\"}\n",
@@ -54,7 +54,7 @@ class LineEncoderTest {
     }
 
     @Test
-    void hostileTextStaysOnOneLine() {
+    void logfmtEscapesControlCharactersAndStaysOnOneLine() {
         String escaped = "\"a\\nb\\r\\t\\\"c\\\" \\\\ \\u001b[31m \\u0085 \\u2028 \\u202e ä 😀\"";
         assertEquals(
                 "ts=2026-11-30T12:00:00.000Z level=info msg=" + escaped + " k=" + escaped + "\n",
@@ -62,7 +62,7 @@ class LineEncoderTest {
     }
 
     @Test
-    void hostileTextSurvivesAJsonRoundTrip() {
+    void controlCharactersSurviveAJsonLogRoundTrip() {
         JsonObject json = new JsonObject(line("json", event(HOSTILE, Level.INFO, null), pair(HOSTILE, HOSTILE)));
         assertEquals(HOSTILE, json.getString("msg"));
         assertEquals(HOSTILE, json.getString(HOSTILE));

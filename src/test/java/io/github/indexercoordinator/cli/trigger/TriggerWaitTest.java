@@ -88,7 +88,7 @@ final class TriggerWaitTest implements TriggerWait.Source {
     }
 
     @Test
-    void refusalOverHttpNamesOneCause() {
+    void triggerRefusedOverHttpReportsOnlyTheNodesReason() {
         httpAnswer = Future.failedFuture(
                 "the node at URL refused the request: The job was not started: no live node may run it.");
         wait.askNode("Redis is unavailable: refused");
@@ -105,7 +105,7 @@ final class TriggerWaitTest implements TriggerWait.Source {
                 "Redis is unavailable: refused | has not started yet | Redis is unavailable",
                 "no node is subscribed         | has not started yet | its lock stores are unavailable"
             })
-    void unavailableOverHttpNamesTheIdForARetry(String reason, String wording, String cause) {
+    void storeOutageReportedOverHttpNamesTheTriggerIdForARetry(String reason, String wording, String cause) {
         httpAnswer = Future.failedFuture("the node at URL refused the request: The job " + wording
                 + ": its lock stores are unavailable. See /api/status.");
         wait.askNode(reason);
@@ -141,7 +141,7 @@ final class TriggerWaitTest implements TriggerWait.Source {
     }
 
     @Test
-    void slotCallAsksItsNodeAgainUntilTheTriggerIsDecided() {
+    void slotCallRetriesItsNodeUntilTheTriggerIsDecided() {
         startSlotCall();
         httpAnswer = refusedAs("unavailable", 300_000L);
         wait.askNode("Redis is unavailable");
@@ -153,7 +153,7 @@ final class TriggerWaitTest implements TriggerWait.Source {
     }
 
     @Test
-    void slotCallGivesUpWhenNoGraceIsLeft() {
+    void slotCallFailsWhenTheNodeReportsNoRemainingWait() {
         startSlotCall();
         httpAnswer = refusedAs("unavailable", 1_000L);
         wait.askNode("Redis is unavailable");
@@ -177,7 +177,7 @@ final class TriggerWaitTest implements TriggerWait.Source {
     }
 
     @Test
-    void slotCallDoesNotWaitForANodeThatIsDownOrDoesNotLetItWait() {
+    void slotCallFailsAtOnceIfItsNodeIsDownOrGrantsNoWait() {
         for (Future<Optional<JsonObject>> answer : List.of(httpAnswer, refusedAs("unavailable", null))) {
             startSlotCall();
             httpAnswer = answer;
@@ -189,7 +189,7 @@ final class TriggerWaitTest implements TriggerWait.Source {
     }
 
     @Test
-    void callThatTheLauncherPassesOnDoesNotWait() {
+    void slotCallForwardedByTheLauncherDoesNotWaitForAStore() {
         startSlotCall(/* waitsForStore= */ false);
         httpAnswer = refusedAs("unavailable", 60_000L);
 
@@ -224,7 +224,7 @@ final class TriggerWaitTest implements TriggerWait.Source {
     }
 
     @Test
-    void skipThatArrivesFirstWaitsForTheWinner() {
+    void triggerWaitsForTheWinnerIfASkipArrivesFirst() {
         wait = create(Optional.empty());
         wait.published(3);
         receive(skipped("held"));
@@ -246,7 +246,7 @@ final class TriggerWaitTest implements TriggerWait.Source {
     }
 
     @Test
-    void oneConfirmationOutweighsRefusals() {
+    void triggerSucceedsIfOneNodeConfirmsItDespiteRefusals() {
         wait = create(Optional.empty());
         wait.published(2);
         receive(skipped("unavailable"), skipped("unavailable"), event("trigger-rejected"));
@@ -256,7 +256,7 @@ final class TriggerWaitTest implements TriggerWait.Source {
     }
 
     @Test
-    void eventsOfOtherTriggersAndJobsAreNoAnswer() {
+    void eventsOfOtherTriggersAndJobsDoNotConfirmATrigger() {
         wait.published(1);
         receive(
                 released(FENCE, "succeeded").put("triggerId", "other"),
@@ -275,7 +275,7 @@ final class TriggerWaitTest implements TriggerWait.Source {
     }
 
     @Test
-    void httpResponseWithoutADecisionIsNoConfirmation() {
+    void httpResponseWithoutADecisionDoesNotConfirmATrigger() {
         wait = create(Optional.empty());
         state = Future.failedFuture("down");
         httpAnswer = Future.succeededFuture(Optional.empty());
@@ -303,7 +303,7 @@ final class TriggerWaitTest implements TriggerWait.Source {
     }
 
     @Test
-    void expiredUseOfTheSameIdIsNoAnswer() {
+    void earlierRunWithTheSameExpiredIdDoesNotConfirmATrigger() {
         state = Future.succeededFuture(
                 stateOf(Optional.of(run(1, ID, Stage.FINAL, "succeeded")), false, Optional.empty(), false, false));
         wait.published(1);
@@ -312,7 +312,7 @@ final class TriggerWaitTest implements TriggerWait.Source {
 
     @ParameterizedTest
     @ValueSource(strings = {"exec", "exec php 7 of root"})
-    void queuedTriggerIgnoresAnExecThatGetsInFirst(String source) {
+    void queuedTriggerIgnoresAnExecThatTakesTheLockFirst(String source) {
         wait.published(1);
         receive(
                 event("queued").put("since", FENCE),
@@ -331,7 +331,7 @@ final class TriggerWaitTest implements TriggerWait.Source {
     }
 
     @Test
-    void skipByTwoNodesOfOneNameStaysASkipWhenTheOtherRunEnds() {
+    void triggerSkippedByTwoNodesOfTheSameNameExitsAsHeld() {
         wait.published(2);
         receive(skipped("held"), skipped("held"));
         ledger(run(FENCE, "other", Stage.FINAL, "succeeded"));
@@ -339,7 +339,7 @@ final class TriggerWaitTest implements TriggerWait.Source {
     }
 
     @Test
-    void oneNodesSkipOutweighsAnotherNodesDuplicate() {
+    void heldSkipTakesPrecedenceOverAnotherNodesDuplicateSkip() {
         wait.published(2);
         receive(skipped("held"));
         ledger(run(FENCE, "other", Stage.FINAL, "succeeded"));
@@ -348,7 +348,7 @@ final class TriggerWaitTest implements TriggerWait.Source {
     }
 
     @Test
-    void duplicateWhoseIdWasNeverStoredIsASkip() {
+    void duplicateTriggerWhoseIdWasNeverStoredExitsAsHeld() {
         wait.published(1);
         receive(skipped("duplicate"));
         assertThat(code()).isEqualTo(ExitCode.HELD);
@@ -378,7 +378,7 @@ final class TriggerWaitTest implements TriggerWait.Source {
 
     @ParameterizedTest
     @ValueSource(strings = {ID, "merged"})
-    void duplicateReportsItsOwnRunFromTheHistory(String namedAfter) {
+    void duplicateTriggerReportsItsOwnRunFromTheHistory(String namedAfter) {
         ledger(run(FENCE + 9, "later", Stage.FINAL, "succeeded"));
         history.add(released(FENCE + 9, "succeeded").put("triggerId", "later"));
         history.add(released(FENCE + 1, "failed").put("triggerId", namedAfter));
@@ -389,7 +389,7 @@ final class TriggerWaitTest implements TriggerWait.Source {
     }
 
     @Test
-    void duplicateWhoseRunWasTrimmedIsUnknown() {
+    void duplicateTriggerHasAnUnknownOutcomeIfItsRunWasTrimmed() {
         ledger(run(FENCE + 9, "later", Stage.FINAL, "failed"));
         history.add(released(FENCE + 9, "failed").put("triggerId", "later"));
         wait.published(1);
@@ -407,7 +407,7 @@ final class TriggerWaitTest implements TriggerWait.Source {
     }
 
     @Test
-    void retriesAreFollowedToTheFinalOutcome() {
+    void triggerWaitFollowsRetriesToTheFinalOutcome() {
         ledger(run(FENCE, ID, Stage.AWAITS_RETRY, "failed"));
         wait.published(1);
         receive(
@@ -419,7 +419,7 @@ final class TriggerWaitTest implements TriggerWait.Source {
     }
 
     @Test
-    void runThatReplacesTheRetryIsFinal() {
+    void runThatReplacesAPendingRetryEndsTheTriggerWait() {
         wait.published(1);
         receive(
                 released(FENCE, "failed").put("retryInMs", 1),
@@ -454,14 +454,14 @@ final class TriggerWaitTest implements TriggerWait.Source {
     }
 
     @Test
-    void abandonedRunIsFinal() {
+    void abandonedRunEndsTheTriggerWaitAsAFailure() {
         wait.published(1);
         receive(released(FENCE, "interrupted").put("abandoned", true));
         assertThat(code()).isEqualTo(ExitCode.RUN_FAILED);
     }
 
     @Test
-    void onlyARevocationMakesALostLockFinal() {
+    void revokedLockEndsTheTriggerWaitButATakenLockDoesNot() {
         wait.published(1);
         receive(event("lock-lost").put("cause", "taken"));
         assertWaitsFor(1);

@@ -210,7 +210,7 @@ final class TriggerWithoutEventsTest implements TriggerWait.Source {
     }
 
     @Test
-    void resentIdLearnsItsOwnOutcomeAlthoughItsRunSkippedOthers() throws Exception {
+    void resentIdGetsItsOwnOutcomeAlthoughOtherIdsWereSkipped() throws Exception {
         fleet.start("indexers: { a: {} }", "web1");
         fleet.trigger("web1", "a", ID);
         fleet.advanceSeconds(1);
@@ -224,7 +224,7 @@ final class TriggerWithoutEventsTest implements TriggerWait.Source {
     }
 
     @Test
-    void skippedIdThatIsQueuedForTheRepeatOfADeadRunFollowsOnlyThatRepeat() throws Exception {
+    void skippedIdThatIsQueuedForATakeoverGetsTheTakeoversOutcome() throws Exception {
         fleet.start("indexers: { a: {} }", "web2");
         fleet.trigger("web2", "a", "earlier");
         fleet.advanceSeconds(1);
