@@ -30,7 +30,7 @@ final class AlertSettingsTest {
     }
 
     @Test
-    void ownExpectationReplacesAnInheritedOne() throws Exception {
+    void expectEveryOfAJobReplacesAnInheritedExpectSchedule() throws Exception {
         JobPolicy policy = load("defaults: { expectSchedule: '@daily' }\nindexers: { a: { expectEvery: 1h } }")
                 .indexers()
                 .values()
@@ -43,7 +43,7 @@ final class AlertSettingsTest {
     }
 
     @Test
-    void targetHasFiltersAndSecretHeaders() throws Exception {
+    void notificationTargetLoadsItsFiltersAndMasksItsHeaders() throws Exception {
         Configuration configuration = load("""
         indexers: { erp_in: {} }
         notify:

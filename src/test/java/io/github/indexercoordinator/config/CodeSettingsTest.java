@@ -87,7 +87,7 @@ final class CodeSettingsTest {
         "lock.ttl,hunter2-long,lock.ttl",
         "mysql.uri,jdbc:mysql://app:hunter2-long@db/app,mysql.uri"
     })
-    void mistakesAreNamedWithoutSecrets(String key, String value, String message) {
+    void invalidSettingInCodeIsReportedWithoutSecrets(String key, String value, String message) {
         assertThatThrownBy(() -> load(REPORT.with(key, value)))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining(message)
@@ -95,7 +95,7 @@ final class CodeSettingsTest {
     }
 
     @Test
-    void unsupportedTypeIsNotConvertedToText() {
+    void settingOfAnUnsupportedTypeIsRejected() {
         assertThatThrownBy(() -> REPORT.with("mysql.password", new char[1])).hasMessageContaining("not char[]");
     }
 

@@ -134,7 +134,7 @@ final class CommandWarningsTest {
     }
 
     @Test
-    void renameAdviceSaysToPauseTheJobFirst() {
+    void adviceToRenameAJobRecommendsPausingItFirst() {
         assertThat(new LoadedConfiguration(folder)
                         .of("jobs: { redis: { command: job } }")
                         .warnings())

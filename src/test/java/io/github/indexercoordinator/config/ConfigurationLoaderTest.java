@@ -131,7 +131,7 @@ class ConfigurationLoaderTest {
     }
 
     @Test
-    void secretsComeFromFilesWithoutTheirNewline() {
+    void secretFileIsReadWithoutItsTrailingNewline() {
         load.write("password", "s3cret \n");
         Configuration configuration = load.of("redis: { passwordFile: password }");
         assertEquals("s3cret ", configuration.redis().password().value());

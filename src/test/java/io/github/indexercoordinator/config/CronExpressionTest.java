@@ -63,7 +63,7 @@ class CronExpressionTest {
     }
 
     @Test
-    void mistypedExpressionIsRejectedOrAdvances() {
+    void mistypedCronExpressionIsRejectedOrYieldsIncreasingTimes() {
         String typos = "*/,-0379 L#?|@";
         for (int i = 0; i < 3000; i++) {
             StringBuilder text = new StringBuilder("0-10/2 1,2 */3 feb 1-5");

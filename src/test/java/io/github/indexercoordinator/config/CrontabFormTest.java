@@ -28,7 +28,7 @@ final class CrontabFormTest {
     }
 
     @Test
-    void aProgramsNameAloneStillRunsWithoutAShell() {
+    void bareProgramNameRunsWithoutAShell() {
         Configuration configuration = load().of("jobs: { a: { command: '${BIN}/warm' } }", Map.of("BIN", "/opt/bin"));
 
         assertThat(configuration.indexers().values())
@@ -88,7 +88,7 @@ final class CrontabFormTest {
     }
 
     @Test
-    void aPastedScheduleIsReported() {
+    void schedulePastedIntoACommandCausesAWarning() {
         assertThat(load().of("jobs: { a: { command: '15 2 * * mon php feed.php' } }")
                         .warnings())
                 .anyMatch(warning -> warning.endsWith("move them to schedule"));

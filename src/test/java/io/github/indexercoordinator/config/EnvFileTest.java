@@ -74,7 +74,7 @@ final class EnvFileTest {
     }
 
     @Test
-    void referenceOutsideSingleQuotesCausesAWarning() throws Exception {
+    void envFileReferenceOutsideSingleQuotesCausesAWarning() throws Exception {
         String text = "A='${hunter2}\n'\nB=\"mysql://app@${A}/hunter2\"\n# ${C}\nD=\"\\${A}\"\nE=${A}\nF=1 # ${A}";
 
         assertThat(content(text, ".env").warnings())
@@ -85,7 +85,7 @@ final class EnvFileTest {
     }
 
     @Test
-    void localFileThatIsLeftOutCausesAWarning() throws Exception {
+    void unlistedEnvLocalFileCausesAWarning() throws Exception {
         new LoadedConfiguration(folder).write(".env.local", "APP_ENV=prod");
 
         assertThat(content("APP_ENV=dev", ".env").warnings())

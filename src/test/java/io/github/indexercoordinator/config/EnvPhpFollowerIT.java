@@ -100,7 +100,7 @@ final class EnvPhpFollowerIT {
         "shop1, shop2, dbname",
         "user1, user2, username"
     })
-    void newLoginIsReportedUntilItIsReverted(String from, String to, String key) throws Exception {
+    void changedDatabaseLoginInEnvPhpIsReportedUntilItIsReverted(String from, String to, String key) throws Exception {
         Running node = start("");
         node.writeAndCheck(ROTATED.replace(from, to));
         assertThat(node.changes()).containsExactly(key);
@@ -132,7 +132,7 @@ final class EnvPhpFollowerIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"mysql: { password: first-word }", "mysql: { passwordFile: password }"})
-    void explicitPasswordStaysButAMoveIsReported(String yaml) throws Exception {
+    void explicitPasswordIsKeptButADatabaseMoveIsReported(String yaml) throws Exception {
         Files.writeString(folder.resolve("password"), "first-word");
         Running node = start(yaml);
         node.writeAndCheck(ROTATED);
@@ -194,7 +194,7 @@ final class EnvPhpFollowerIT {
     }
 
     @Test
-    void moveIsReportedAlthoughThePasswordCannotBeEvaluated() throws Exception {
+    void databaseMoveIsReportedAlthoughThePasswordCannotBeEvaluated() throws Exception {
         Running node = start("");
         node.writeAndCheck(ORIGINAL.replace("db1", "db2").replace("'first-word'", "getenv('PASSWORD')"));
         assertThat(node.changes()).containsExactly("host");
@@ -210,7 +210,7 @@ final class EnvPhpFollowerIT {
 
     @ParameterizedTest
     @CsvSource({"db1, db1:3306", "db1:3306, db1", "db1, DB1"})
-    void differentSpellingOfTheAddressIsNoMove(String before, String after) throws Exception {
+    void equivalentDatabaseAddressIsNotReportedAsAMove(String before, String after) throws Exception {
         Files.writeString(file, ORIGINAL.replace("db1", before));
         Running node = start("");
         node.writeAndCheck(ROTATED.replace("db1", after));
@@ -260,7 +260,7 @@ final class EnvPhpFollowerIT {
     }
 
     @Test
-    void reloadStillListsExplicitSettings() throws Exception {
+    void reloadListsExplicitMysqlSettingsAsNeedingARestart() throws Exception {
         Configuration explicit = load("mysql: { password: mine, table: locks }");
         assertThat(ReloadPlan.of(load(""), explicit).restartRequired())
                 .containsExactly("mysql.password", "mysql.table");

@@ -96,7 +96,7 @@ class EnvironmentTest {
     }
 
     @Test
-    void unknownVariablesAreOneWarning() {
+    void unknownEnvironmentVariablesCauseASingleWarning() {
         Configuration configuration = load.of(
                 "node: ${COORDINATOR_MINE}",
                 Map.of(

@@ -26,7 +26,7 @@ final class IncludeTest {
     }
 
     @Test
-    void jobsFollowThoseOfTheMainFileInTheOrderOfTheFileNames() {
+    void includedJobsFollowTheMainFilesJobsInFileNameOrder() {
         load.write("jobs.d/b.yaml", "indexers: { b: { after: a } }");
         load.write("jobs.d/a.yaml", "indexers: { a: {} }");
         load.write("jobs.d/.#a.yaml", "not: [yaml");
@@ -42,7 +42,7 @@ final class IncludeTest {
     }
 
     @Test
-    void defaultsOfAFileApplyOnlyToItsJobs() {
+    void defaultsOfAnIncludedFileApplyOnlyToItsJobs() {
         load.write("jobs.d/a.yaml", """
             defaults: { timeout: 1h, env: { B: file, C: file }, after: a, expectEvery: 1h, catchUp: 1h }
             indexers:
@@ -67,7 +67,7 @@ final class IncludeTest {
     }
 
     @Test
-    void errorsNameTheirFileAndLine() {
+    void errorsInIncludedFilesNameTheirFileAndLine() {
         load.write("jobs.d/a.yaml", "defaults:\n  timeout: soon\nindexers:\n  a: {}\n  a2: { shedule: x }\n  z: {}");
         load.write("jobs.d/b.yaml", "redis: { password: s3cret }\ninclude: x.yaml\nindexers:\n  a: {}\n");
         load.write("jobs.d/c.yaml", "indexers:\n\tc: {}");
@@ -88,7 +88,7 @@ final class IncludeTest {
     }
 
     @Test
-    void sizeLimitAppliesToAllFilesTogether() {
+    void sizeLimitAppliesToAllIncludedFilesTogether() {
         String half = "# padding\n".repeat(Limits.CONFIGURATION_BYTES / 20);
         load.write("jobs.d/a.yaml", half);
         assertThat(load.of(MAIN).indexers()).isEmpty();
@@ -99,7 +99,7 @@ final class IncludeTest {
     }
 
     @Test
-    void jobsThatWouldBeLeftOutAreReported() throws IOException {
+    void includeThatWouldOmitJobsIsReported() throws IOException {
         load.write("jobs.d/a.yml", "indexers: { a: {} }");
         assertThat(load.of(MAIN).warnings()).singleElement().asString().contains("does not match", "a.yml");
         assertThat(load.of("include: [jobs.d/*.yaml, jobs.d/*.yml]").warnings()).isEmpty();
@@ -133,7 +133,7 @@ final class IncludeTest {
     }
 
     @Test
-    void environmentNamesFilesAndOverridesTheirJobs() {
+    void environmentVariablesIncludeFilesAndOverrideTheirJobs() {
         load.write("jobs.d/a.yaml", "indexers: { a: { timeout: 1h } }");
         var environment = Map.of("COORDINATOR_INCLUDE", "jobs.d/a.yaml", "COORDINATOR_INDEXERS_A_TIMEOUT", "2h");
 
@@ -153,7 +153,7 @@ final class IncludeTest {
     }
 
     @Test
-    void reloadAppliesAddedAndDeletedFilesButNotAnEmptiedOne() throws Exception {
+    void reloadAppliesAddedAndDeletedIncludesButRejectsAnEmptiedFile() throws Exception {
         Path file = load.write("jobs.d/a.yaml", "indexers: { a: {} }");
         ReloadPlan added = ReloadPlan.of(load.of("indexers: {}"), load.of(MAIN));
         assertThat(added.restartRequired()).isEmpty();

@@ -49,7 +49,7 @@ final class JdbcUrlTest {
     }
 
     @Test
-    void separateUserKeySaysWhereTheUserBelongs() {
+    void errorForAMysqlUserKeyPointsToTheUri() {
         assertThat(new LoadedConfiguration(folder).faultsOf("mysql: { uri: 'mysql://db/shop', user: app }"))
                 .anyMatch(fault -> fault.contains("mysql.user: unknown key; put the user in mysql.uri"));
     }

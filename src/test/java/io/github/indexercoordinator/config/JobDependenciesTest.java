@@ -40,7 +40,7 @@ class JobDependenciesTest {
 
     @Test
     @Tag("gate")
-    void parentsAreRefusedOnlyIfTheLedgerCannotHoldThem() {
+    void longAfterListIsRefusedOnlyIfTheLedgerCannotHoldIt() {
         LoadedConfiguration loaded = new LoadedConfiguration(folder);
 
         assertThat(loaded.of(parents(60)).warnings()).isEmpty();
@@ -82,7 +82,7 @@ class JobDependenciesTest {
         "index:, name a Magento index as",
         "view:price, name a Magento index as"
     })
-    void anUnknownIndexIsRefused(String entry, String advice) {
+    void dependencyOnAnUnknownIndexIsRefused(String entry, String advice) {
         assertThat(shop().faultsOf(SHOP + "  warm: { command: [warm], after: ['" + entry + "'] }"))
                 .singleElement()
                 .asString()

@@ -26,7 +26,7 @@ final class JobKeysTest {
         schedule: '0,30 6 * * *', shell: bash                      | false
         schedule: '0,30 6 * * *', enabled: false                   | false
         """)
-    void hashChangesOnlyIfTheJobsBehaviorChanges(String keys, boolean same) {
+    void hashIgnoresDefaultValuesDescriptionAndEnvFile(String keys, boolean same) {
         String job = "jobs: { a: { command: dump all, %s } }";
 
         assertThat(load.of(job.formatted(keys))

@@ -34,7 +34,7 @@ class JobPolicyTest {
     }
 
     @Test
-    void cycleIsRejectedButADiamondIsNot() {
+    void dependencyCycleIsRejectedButADiamondIsNot() {
         String yaml = "indexers: { a: { after: [b, c] }, b: { after: d }, c: { after: d }, d: { after: [%s] } }";
         assertThat(load().of(yaml.replace("%s", "")).indexers()).hasSize(4);
         assertThat(load().faultsOf(yaml.replace("%s", "a")))

@@ -66,7 +66,7 @@ final class MagentoConfigurationTest {
     }
 
     @Test
-    void indexerOfAnExtensionAlsoJoinsTheCatalogWithoutChangingTheHash() {
+    void extensionIndexerJoinsTheCatalogGroupWithoutChangingTheHash() {
         String hash = load().of(ROOT).hash();
         found.put("feed", Optional.empty());
         found.put("words", Optional.of("synonyms"));
@@ -83,7 +83,7 @@ final class MagentoConfigurationTest {
     }
 
     @Test
-    void explicitGroupKeepsAnExtensionOutOfTheCatalog() {
+    void explicitGroupKeepsAnExtensionIndexerOutOfTheCatalogGroup() {
         found.put("feed", Optional.empty());
         found.put("words", Optional.of("synonyms"));
 
@@ -96,7 +96,7 @@ final class MagentoConfigurationTest {
     }
 
     @Test
-    void javaAndPhpKnowTheSameStandardIndexers() throws Exception {
+    void javaAndPhpListTheSameStandardIndexers() throws Exception {
         String php = Files.readString(Path.of("src/main/resources/magento/Shop/StandardIndexers.php"));
         List<String> ids = Pattern.compile("'(\\w+)'")
                 .matcher(php)
@@ -120,7 +120,7 @@ final class MagentoConfigurationTest {
     }
 
     @Test
-    void explicitSettingsOverrideDiscoveredOnes() {
+    void explicitSettingsOverrideDiscoveredSettings() {
         Configuration configuration = load().of(ROOT + """
                 mysql: { uri: "mysql://other@db2/locks", table: ours }
                 defaults: { directory: /elsewhere, command: [run] }
@@ -194,12 +194,12 @@ final class MagentoConfigurationTest {
     }
 
     @Test
-    void anEmptyAddressMeansNoMysql() {
+    void emptyMysqlUriDisablesMysql() {
         assertEquals(Optional.empty(), load().of(ROOT + "mysql: { uri: \"\" }").mysql());
     }
 
     @Test
-    void configuredIndexerWithoutAGroupGetsTheDiscoveredOne() {
+    void configuredIndexerWithoutAGroupGetsTheDiscoveredGroup() {
         assertEquals(
                 List.of("catalog"),
                 indexer(load().of(ROOT + "indexers: { price: {} }"), "price").groups());
@@ -271,7 +271,7 @@ final class MagentoConfigurationTest {
     }
 
     @Test
-    void faultNamesTheCommandThatOverridesIndexCron() {
+    void opcacheErrorNamesTheCommandThatOverridesIndexCron() {
         assertThat(load().faultsOf("""
                 magento: { root: shop, indexCron: true, opcache: true }
                 jobs: { index_cron: { command: "php update-views.php" } }

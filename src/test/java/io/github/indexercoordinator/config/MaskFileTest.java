@@ -38,7 +38,7 @@ final class MaskFileTest {
         API_TOKEN=${UNSET:-hunter2}                             ¦ hunter2
         INDEXER_ID=1⏎PATH=$PATH:/opt⏎NONCE_SALT=hunter2         ¦ hunter2
         """)
-    void secretOfAnyDialectIsMasked(String text, String secret) throws Exception {
+    void maskFileSecretsAreMaskedInCommonFileSyntaxes(String text, String secret) throws Exception {
         for (byte[] bytes : new byte[][] {
             text.replace('⏎', '\n').getBytes(ISO_8859_1),
             (text + "⏎").replace("⏎", "\r\n").getBytes(UTF_16)
@@ -51,7 +51,7 @@ final class MaskFileTest {
     }
 
     @Test
-    void malformedLinesAreNamedAndSkipped() throws Exception {
+    void malformedMaskFileLinesAreReportedAndSkipped() throws Exception {
         MaskFile file =
                 read("A=\"hunter1\nsome words é\nAPI_TOKEN=\"hunter2\"\nauth.username=admin\n".getBytes(ISO_8859_1));
 
@@ -64,7 +64,7 @@ final class MaskFileTest {
     }
 
     @Test
-    void missingFileDoesNotHideTheOthers() throws Exception {
+    void missingMaskFileDoesNotDisableTheOtherMaskFiles() throws Exception {
         Files.writeString(folder.resolve(".env"), "API_TOKEN=hunter2");
 
         MaskFile file = read("[.env.local, .env]");
@@ -74,7 +74,7 @@ final class MaskFileTest {
     }
 
     @Test
-    void referencesCannotExhaustTheMemory() throws Exception {
+    void variableReferencesInAMaskFileCannotExhaustMemory() throws Exception {
         String doubling =
                 IntStream.range(0, 100).mapToObj(line -> "KEY=${KEY}${KEY}").collect(Collectors.joining("\n"));
 

@@ -22,7 +22,7 @@ class NotifyTargetsTest {
     }
 
     @Test
-    void readsEveryKindFromTheFileAndTheEnvironment() {
+    void everyKindOfTargetIsReadFromTheFileAndTheEnvironment() {
         String json = """
                 [{"webhook": "https://a/1"}, {"slack": "https://b/2"}, {"command": ["page", "-q"]},
                  {"mail": {"uri": "smtps://c", "from": "Cron <x@c>", "to": "y@c"}}]""";

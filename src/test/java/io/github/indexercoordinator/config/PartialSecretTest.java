@@ -33,7 +33,7 @@ final class PartialSecretTest {
     }
 
     @Test
-    void unfinishedLineDoesNotShowACutSecret() {
+    void unfinishedLineDoesNotShowATruncatedSecret() {
         String line = "login('correct-horse-b...')";
         for (int length = 0; length <= line.length(); length++) {
             String unfinished = line.substring(0, length);

@@ -134,7 +134,7 @@ final class ScheduleAdviceTest {
         -                   | empty schedule
         @every PT1H30M      | write "@every 90m"
         """)
-    void errorSuggestsTheSameDaysOrSaysThatTheyDiffer(String written, String advice) {
+    void scheduleErrorSuggestsAnEquivalentOrExplainsTheDifference(String written, String advice) {
         assertThatThrownBy(() -> CronExpression.parse(written)).hasMessageContaining(advice);
     }
 

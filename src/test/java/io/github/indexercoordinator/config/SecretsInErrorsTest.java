@@ -59,7 +59,7 @@ class SecretsInErrorsTest {
                 "notify: {targets: [{slack:https://h/hunter2}]}",
                 "notify: {targets: [mail: {uri: 'smtp://h', from: 'smtp://u:hunter2@h:25', to: a@h}]}"
             })
-    void aMistakeIsReportedWithoutTheSecret(String yaml) {
+    void configurationErrorDoesNotShowTheSecret(String yaml) {
         List<String> errors = new LoadedConfiguration(folder).faultsOf(yaml, Map.of("API_TOKEN", "hunter2:a"));
 
         assertThat(String.join("\n", errors)).startsWith("c.yaml:").doesNotContain("hunter");

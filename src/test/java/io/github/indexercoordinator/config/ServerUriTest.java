@@ -22,7 +22,7 @@ class ServerUriTest {
     private final Random random = new Random(1);
 
     @Test
-    void anyLoginSurvivesEncoding() {
+    void anyUserAndPasswordSurviveUriEncoding() {
         for (int i = 0; i < 2000; i++) {
             ServerUri uri = new ServerUri(
                     "redis",

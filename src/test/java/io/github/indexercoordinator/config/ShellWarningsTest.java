@@ -74,7 +74,7 @@ final class ShellWarningsTest {
                 "false \"$${A:-it's}\""
             })
     @Tag("gate")
-    void warnsExactlyIfTheFailureIsHidden(String line) throws Exception {
+    void shellLineCausesAWarningExactlyIfItHidesAFailure(String line) throws Exception {
         for (String shell : List.of("", "shell: bash")) {
             Configuration configuration = load.of(job(line, shell));
             Process run = new ProcessBuilder(

@@ -22,7 +22,7 @@ class ShippedConfigurationTest {
     Path folder;
 
     @Test
-    void everyKeyIsListedWithItsDefault() throws Exception {
+    void shippedFileListsEveryActiveKeyWithItsDefault() throws Exception {
         Document document = ParsedYaml.document(Files.readString(SHIPPED));
         for (Key<?> key : Schema.keys()) {
             if (!key.forIndexers() && !isCommentedOut(key)) {

@@ -18,7 +18,7 @@ final class SizesTest {
         "2G, 2000000000, 2GB",
         "7B, 7, 7B"
     })
-    void sizeIsReadAndShown(String text, long bytes, String shown) throws Exception {
+    void sizeIsParsedAndFormatted(String text, long bytes, String shown) throws Exception {
         assertThat(Sizes.read(text)).isEqualTo(bytes);
         assertThat(Sizes.show(bytes)).isEqualTo(shown);
     }

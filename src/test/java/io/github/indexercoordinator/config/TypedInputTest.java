@@ -62,7 +62,7 @@ class TypedInputTest {
             command: [echo, ${HOME}]            | needs quotes
             command: [date, "+\\%F"]            | use single quotes
             """)
-    void errorNamesTheLineAndTheCause(String line, String cause) {
+    void invalidJobSettingIsReportedWithItsLineAndCause(String line, String cause) {
         assertThat(load().faultsOf("indexers:\n  a:\n    " + line))
                 .singleElement()
                 .asString()
@@ -105,7 +105,7 @@ class TypedInputTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void secretFileIsReadAsEditorsSaveIt(String charset) throws Exception {
+    void secretFileMayHaveAByteOrderMarkAndWindowsLineEndings(String charset) throws Exception {
         Files.write(folder.resolve("secret"), "\uFEFFpä ss\r\n\r\n".getBytes(charset));
         assertThat(load().of("redis: { passwordFile: secret }")
                         .redis()
@@ -130,7 +130,7 @@ class TypedInputTest {
     }
 
     @Test
-    void pasteArtifactsAreNamed() {
+    void pastedNoBreakSpaceOrMarkdownFenceIsNamedInTheError() {
         assertThat(load().faultsOf("node:\u00A0a\nhttp:\n  port: 1"))
                 .singleElement()
                 .asString()

@@ -46,7 +46,7 @@ final class TypingMistakesTest {
             [sh, -c, ! bin/is-stale]                         ¦ [sh, -c, '! bin/is-stale']
             php a.php\u00a0--full "1\u00a0kg"                ¦ 'php a.php --full "1\u00a0kg"'
             """)
-    void theWarningShowsACorrectedCommandThatCausesNone(String written, String corrected) {
+    void warningSuggestsACorrectedCommandThatLoadsWithoutWarnings(String written, String corrected) {
         assertThat(commandWarnings(written)).singleElement().asString().endsWith(", write command: " + corrected);
         assertThat(commandWarnings(corrected)).isEmpty();
     }
@@ -120,7 +120,7 @@ final class TypingMistakesTest {
     }
 
     @Test
-    void choicesIgnoreLetterCase() {
+    void keywordValuesAreCaseInsensitive() {
         String yaml = "defaults: { hungAfter: %s }\nnotify: { targets: [{ command: [a], severity: %s }] }";
 
         Configuration typed = load().of(yaml.formatted("Auto", "Critical"));
@@ -137,7 +137,7 @@ final class TypingMistakesTest {
             schedule: '0 3 LW * *'              ¦ L (the last day of the month)
             schedule: '0 3 ? * 6#3'             ¦ needs the day's name
             """)
-    void anErrorNamesItsCause(String setting, String cause) {
+    void errorForAMistypedJobSettingNamesItsCause(String setting, String cause) {
         assertThat(load().faultsOf("indexers:\n  a:\n    " + setting))
                 .singleElement()
                 .asString()
@@ -145,7 +145,7 @@ final class TypingMistakesTest {
     }
 
     @Test
-    void anExtensionInCapitalsCausesAWarning() throws IOException {
+    void uppercaseFileExtensionInAnIncludeDirectoryCausesAWarning() throws IOException {
         Files.writeString(Files.createDirectory(folder.resolve("jobs.d")).resolve("b.YAML"), "indexers: { b: {} }");
 
         assertThat(load().of("include: [jobs.d/*.yaml]").warnings())

@@ -16,7 +16,7 @@ final class UnfinishedSecretTest {
             'key=',            Zq9%2fZq8+Zq7, '&a=1'
             'see mysql://app:', Zunknown,    '@db/shop'
             """)
-    void noPartOfASecretIsShown(String before, String secret, String after, @TempDir Path folder) {
+    void secretThatArrivesInPiecesIsNeverPartlyShown(String before, String secret, String after, @TempDir Path folder) {
         Redactor redactor = new Redactor(new LoadedConfiguration(folder).of(""), Map.of("API_KEY", "Zq9/Zq8 Zq7"));
         String line = before + secret + after + " ";
 

@@ -98,7 +98,7 @@ final class UnreadableConfigurationIT {
     }
 
     @Test
-    void commandWarnsAndTakesEveryDeclaredJobIfItsUserCannotRunMagento() throws Exception {
+    void commandWarnsAndUsesDeclaredIndexersIfItsUserCannotRunMagento() throws Exception {
         var unused = installMagento();
 
         Exit exit = call("pause nonexistent");

@@ -62,7 +62,7 @@ final class CrontabImportTest {
     }
 
     @Test
-    void assumptionsSayWhatToChangeForSupercronic() throws Exception {
+    void importExplainsWhatToChangeForSupercronic() throws Exception {
         assertThat(imported("CRON_TZ=Europe/Warsaw\n*/5 * * * * php bin/console app:sync", DEBIAN)
                         .lines())
                 .anySatisfy(line -> assertThat(line).contains("supercronic", "PATH", "directory", "CRON_TZ"));
@@ -93,7 +93,7 @@ final class CrontabImportTest {
         flock -n /tmp/a -c 'dump > ${APP}/\\%F 2>&1'   ¦ dump        ¦ /var/www ¦ dump > ${APP}/%F 2>&1
         /usr/bin/Send-Report.sh >>log 2>/dev/null      ¦ send_report ¦ /var/www ¦ /usr/bin/Send-Report.sh >>log 2>/dev/null
         """)
-    void lineBecomesAJobWithCronsDefaults(String command, String name, String directory, String line) throws Exception {
+    void crontabLineBecomesAJobWithCronsDefaults(String command, String name, String directory, String line) throws Exception {
         String yaml = imported("APP=/opt\nMAILTO=\"\"\nCRON_TZ=Asia/Tokyo\n0 6 * * * " + command, DEBIAN);
 
         assertThat(yaml)
@@ -198,7 +198,7 @@ final class CrontabImportTest {
 
     @Test
     @Tag("gate")
-    void anyTextGivesAValidFileWithAtMostOneJob() throws Exception {
+    void randomCrontabLineGivesAValidFileWithAtMostOneJob() throws Exception {
         String[] parts =
                 "cd ,flock ,-c ,/a ,a,&& ,&,;,|,',\",\\,%,${,},$(,),#, ,\t,>/dev/null,: ,if ,\u2028  b: {},\u0001,ü,~,null,<<"
                         .split(",", -1);

@@ -48,7 +48,7 @@ final class IgnoredCrontabsIT {
     }
 
     @Test
-    void importTakesTheFilesThatCronRuns() throws Exception {
+    void importSelectsExactlyTheFilesThatCronRuns() throws Exception {
         List<String> imported = imported("");
         Process cron = new ProcessBuilder("unshare", "--mount", "sh", "-ec", FILES + "exec /usr/sbin/cron -f -L 0")
                 .directory(base.toFile())

@@ -71,7 +71,7 @@ final class ImportedEnvironmentTest {
         etc/systemd/system/cron.service.d/override.conf ¦ ExecStart=⏎ExecStart=/usr/sbin/cron -f
         etc/pam.d/cronie                                ¦ session required pam_env.so
         """)
-    void otherCronsIgnoreTheSystemsPath(String file, String content) throws Exception {
+    void systemPathIsIgnoredUnlessCronRunsWithOptionP(String file, String content) throws Exception {
         installUbuntu();
         write(file, content);
 
@@ -112,7 +112,7 @@ final class ImportedEnvironmentTest {
     }
 
     @Test
-    void lostVariablesAreNamedWithoutTheirValues() throws Exception {
+    void systemVariablesThatJobsWouldLoseAreListedWithoutValues() throws Exception {
         write("etc/environment", "PATH=/bin⏎APP_ENV=production⏎export DB_PASSWORD='hunter2'⏎OWN=1");
         CrontabImport result = imported("OWN=2\n" + LINE);
 
@@ -139,7 +139,7 @@ final class ImportedEnvironmentTest {
     }
 
     @Test
-    void unreadableVariablesAreReported() throws Exception {
+    void unreadableEtcEnvironmentIsReported() throws Exception {
         Files.createDirectory(root.resolve("etc/environment"));
 
         assertThat(summary(LINE)).contains("/etc/environment, which cron reads but this user cannot");
@@ -175,7 +175,7 @@ final class ImportedEnvironmentTest {
     }
 
     @Test
-    void usersOwnUmaskOverridesTheSystems() throws Exception {
+    void usersOwnUmaskOverridesTheSystemUmask() throws Exception {
         write("etc/pam.d/common-session-noninteractive", "session optional pam_umask.so usergroups");
         write("etc/passwd", "www-data:x:33:33:Shop,umask=077:/var/www:/bin/sh");
 
@@ -214,7 +214,7 @@ final class ImportedEnvironmentTest {
 
     @ParameterizedTest
     @CsvSource({"crond", "cronie"})
-    void cronieIsRecognizedUnderBothNames(String service) throws Exception {
+    void cronieIsRecognizedByEitherPamServiceName(String service) throws Exception {
         write("etc/pam.d/" + service, "session required pam_env.so");
 
         assertThat(zoneOf("CRON_TZ=Asia/Tokyo\n" + LINE)).isEqualTo(ZoneId.of("Asia/Tokyo"));

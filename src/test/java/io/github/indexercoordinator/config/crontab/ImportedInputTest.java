@@ -49,7 +49,7 @@ final class ImportedInputTest {
 
     @ParameterizedTest
     @MethodSource("inputs")
-    void inputArrivesUnchanged(String written, String expected) throws Exception {
+    void standardInputOfAnImportedLineArrivesUnchanged(String written, String expected) throws Exception {
         assertThat(run("/bin/sh", "true; cat%" + written)).isEqualTo(expected);
         assertThat(run("/bin/bash", "cat%" + written)).isEqualTo(expected);
     }

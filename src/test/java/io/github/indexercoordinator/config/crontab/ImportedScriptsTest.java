@@ -77,7 +77,7 @@ final class ImportedScriptsTest {
         wp cron event run --due-now
         bin/console scheduled-task:run --no-wait
         """)
-    void commandThatLosesNothingIsImported(String command) throws Exception {
+    void commandThatOnlyResemblesAFrameworkSchedulerIsImported(String command) throws Exception {
         assertThat(imported("* * * * * " + command)).doesNotContain("NOT IMPORTED", "is a scheduler");
     }
 
@@ -108,7 +108,7 @@ final class ImportedScriptsTest {
         DIR="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"⏎"${DIR}"/inner
         cd `dirname $0`⏎. ./inner
         """)
-    void backgroundWorkIsFound(String script) throws Exception {
+    void scriptWithBackgroundWorkIsImportedWithWaitForChildren(String script) throws Exception {
         write("bin/inner", LAUNCHER);
         write("bin/start", "#!/bin/sh⏎" + script);
 
@@ -140,7 +140,7 @@ final class ImportedScriptsTest {
         . bin/inner; wait
         bin/start; bin/start
         """)
-    void foregroundScriptKeepsTheDefault(String script) throws Exception {
+    void foregroundScriptKeepsTheDefaultWaitForChildren(String script) throws Exception {
         write("bin/inner", LAUNCHER);
         for (String lineBreak : List.of("\n", "\r\n")) {
             write("bin/start", ("#!/usr/bin/env bash⏎" + script + "⏎").replace("⏎", lineBreak));
@@ -168,7 +168,7 @@ final class ImportedScriptsTest {
         'my bin/10-plain'
         my\\ bin/10-plain
         """)
-    void scriptIsFoundHoweverItIsCalled(String command) throws Exception {
+    void backgroundScriptIsDetectedInManyFormsOfInvocation(String command) throws Exception {
         write("bin/start", LAUNCHER);
         write("my bin/10-plain", "work &");
         Files.createFile(home.resolve("lock"));
@@ -193,7 +193,7 @@ final class ImportedScriptsTest {
                 "sh -n start",
                 "docker exec app sh ./start"
             })
-    void otherFilesAreNotTakenForScripts(String command) throws Exception {
+    void fileThatIsNotRunAsALocalShellScriptIsNotInspected(String command) throws Exception {
         write("start", LAUNCHER);
         write("perl", "#!/usr/bin/perl⏎$a & $b");
         write("binary", "ELF\0⏎a &");
@@ -214,7 +214,7 @@ final class ImportedScriptsTest {
         0,5 3 * * *                              ¦ false
         0-15 * * * *                             ¦ false
         """)
-    void frequentLauncherStaysInCron(String times, boolean stays) throws Exception {
+    void frequentScriptWithBackgroundWorkIsNotImported(String times, boolean stays) throws Exception {
         write("start", LAUNCHER);
 
         assertThat(imported(times + " ./start"))
@@ -234,7 +234,7 @@ final class ImportedScriptsTest {
     }
 
     @Test
-    void onlyTheLaunchersJobWaitsLonger() throws Exception {
+    void onlyTheJobWithBackgroundWorkGetsALongerWaitForChildren() throws Exception {
         write("start", LAUNCHER);
         String yaml = imported("@daily ./start\n@daily ./feed");
         write("c.yaml", yaml);

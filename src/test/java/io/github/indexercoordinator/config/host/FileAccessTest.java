@@ -28,7 +28,7 @@ final class FileAccessTest {
     }
 
     @Test
-    void aStuckAccessFailsWithThePathAndLaterOnesTakeNoThread() throws Exception {
+    void stuckFileAccessTimesOutAndLaterAccessesUseNoThread() throws Exception {
         assertThatThrownBy(
                         () -> FileAccess.to(path).within(Duration.ofMillis(1)).call(this::hang))
                 .hasMessageStartingWith(path + " does not respond");

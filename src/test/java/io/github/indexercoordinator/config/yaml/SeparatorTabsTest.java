@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 final class SeparatorTabsTest {
     @Test
-    void allTabsBetweenTokensAreReplacedInOnePassAndThoseInValuesStay() {
+    void tabsBetweenYamlTokensAreReplacedButTabsInValuesAreKept() {
         String yaml = "a:\t'x\ty'\t# 😀\n\t\nb:\t[\tc\td,\te]\nf:\t|\t# g\n  h\ti\n  \tj\n\t\nk:\tl\n";
 
         assertThat(SeparatorTabs.replace(yaml))
