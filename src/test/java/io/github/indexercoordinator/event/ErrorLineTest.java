@@ -28,13 +28,13 @@ final class ErrorLineTest {
     }
 
     @Test
-    void wrappedMessageIsJoinedWithoutItsSuggestions() {
+    void wrappedSymfonyMessageIsJoinedWithoutItsSuggestions() {
         assertThat(ErrorLine.of(box("Command \"imprt\"", "is not defined.", "", "Did you mean this?", "    import")))
                 .isEqualTo("Command \"imprt\" is not defined.");
     }
 
     @Test
-    void verboseTraceIsSkipped() {
+    void errorLineOmitsSymfonysVerboseTrace() {
         assertThat(ErrorLine.of(box("[RuntimeException]", MESSAGE) + """
                 Exception trace:
                   at /app/src/Import.php:42

@@ -53,7 +53,7 @@ class EventJsonTest {
     }
 
     @Test
-    void absentValuesAreNull() {
+    void absentEventFieldsAreWrittenAsNull() {
         Skipped nobodyKnown = new Skipped(
                 "price",
                 SampleEvents.AT,

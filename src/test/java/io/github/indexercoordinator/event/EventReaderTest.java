@@ -86,7 +86,7 @@ final class EventReaderTest {
     }
 
     @Test
-    void unknownEventIsIgnoredAndUnknownReasonIsHeld() {
+    void unknownEventIsIgnoredAndUnknownSkipReasonIsReadAsHeld() {
         JsonObject skipped = JSON.write(SampleEvents.skipped()).put("reason", "future");
         assertThat(EventReader.read(skipped, Skipped.class).map(Skipped::reason))
                 .contains(SkipReason.HELD);
@@ -95,7 +95,7 @@ final class EventReaderTest {
 
     @ParameterizedTest
     @CsvSource({"cli,JOB", "executive,JOB", "exec,EXEC", "exec php 7 of root,HOLD"})
-    void sourceDeterminesTheKindButATriggerCannotChooseIt(String source, RunKind kind) {
+    void sourceDeterminesTheRunKindButATriggerIsAlwaysAJobRun(String source, RunKind kind) {
         assertThat(RunKind.of(source)).isEqualTo(kind);
         assertThat(RunKind.of(new Trigger("price", Optional.empty(), source).source()))
                 .isEqualTo(RunKind.JOB);

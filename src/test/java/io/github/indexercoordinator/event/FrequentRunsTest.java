@@ -27,7 +27,7 @@ final class FrequentRunsTest {
     }
 
     @Test
-    void outputCannotImitateTheSource() {
+    void jobOutputCannotMakeARunCountAsFrequent() {
         String frequent =
                 JsonObject.of("source", TriggerOrigin.CHANGELOG.source()).encode();
         assertThat(FrequentRuns.includes(frequent)).isTrue();

@@ -105,7 +105,7 @@ class LogPublisherTest {
 
     @ParameterizedTest
     @MethodSource("events")
-    void noLineShowsAWholeOwnerToken(CoordinatorEvent event) {
+    void noLogLineShowsAWholeOwnerToken(CoordinatorEvent event) {
         logger.setLevel(Level.DEBUG);
 
         ILoggingEvent line = log(event);
@@ -125,7 +125,7 @@ class LogPublisherTest {
     }
 
     @Test
-    void controlCharactersAreEscaped() {
+    void controlCharactersInLogFieldsAreEscaped() {
         CoordinatorEvent hostile = new CoordinatorEvent.StoreDown(SampleEvents.AT, "redis", "a\nINFO faked=line");
 
         assertEquals("a\\u000aINFO faked=line", fields(log(hostile)).get("error"));
@@ -161,7 +161,7 @@ class LogPublisherTest {
 
     @ParameterizedTest
     @CsvSource({"succeeded, INFO", "interrupted, INFO", "failed, WARN", "timed-out, WARN", "lock-lost, WARN"})
-    void aRunThatFailedIsAWarning(String outcome, String level) {
+    void failedRunIsLoggedAsAWarning(String outcome, String level) {
         assertEquals(Level.toLevel(level), log(SampleEvents.released(outcome)).getLevel());
     }
 

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class PublishersTest {
     @Test
-    void aPublisherThatThrowsDoesNotDisturbTheOthers() {
+    void publisherThatThrowsDoesNotAffectOtherPublishers() {
         List<String> published = new ArrayList<>();
         EventPublisher broken = (event, publishedByStore) -> {
             throw new IllegalStateException("broken on purpose");

@@ -20,7 +20,7 @@ class RecentEventsTest {
     private final List<RecentEvents.EncodedEvent> followed = new ArrayList<>();
 
     @Test
-    void theNewestThousandEventsAreRemembered() {
+    void onlyTheNewestThousandEventsAreKept() {
         for (int second = 0; second < Limits.EVENTS + 3; second++) {
             recent.publish(new CoordinatorEvent.StoreUp(Instant.ofEpochSecond(second), "redis"), false);
         }
@@ -62,7 +62,7 @@ class RecentEventsTest {
     }
 
     @Test
-    void eventsOfANewerVersionAreKeptAndMalformedOnesDropped() {
+    void eventsOfANewerVersionAreKeptAndMalformedEventsAreDropped() {
         JsonObject later = new JsonObject().put("event", "split").put("v", 2).put("indexer", 7);
         recent.addReceived(later);
         recent.addReceived(new JsonObject());

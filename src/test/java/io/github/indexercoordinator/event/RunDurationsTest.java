@@ -29,7 +29,7 @@ class RunDurationsTest {
             hungAfter: 0s              | 26         |
             hungAfter: auto            | 26         | PT15M
             """)
-    void limitFollowsTheSettingsAndTheLongestSuccess(String settings, String seconds, @Nullable Duration limit)
+    void hungAfterFollowsTheSettingsAndTheLongestSuccessfulRun(String settings, String seconds, @Nullable Duration limit)
             throws Exception {
         List<JsonObject> runs = new ArrayList<>(List.of(run("failed", 9_000)));
         Stream.of(seconds.split(" ", -1))
@@ -39,14 +39,14 @@ class RunDurationsTest {
     }
 
     @Test
-    void usualLengthIsTheMedianSuccess() throws Exception {
+    void usualDurationIsTheMedianOfSuccessfulRuns() throws Exception {
         List<JsonObject> runs =
                 List.of(run("succeeded", 50), run("failed", 3), run("succeeded", 70), run("succeeded", 20));
         assertThat(RunDurations.of(runs, job("")).median()).contains(Duration.ofSeconds(50));
     }
 
     @Test
-    void socketLocksNeverCountAndExecCountsOnlyWithoutJobRuns() throws Exception {
+    void medianIgnoresSocketLocksAndUsesExecOnlyWithoutJobRuns() throws Exception {
         JsonObject hold = run("succeeded", 0).put("source", "exec of root");
         JsonObject exec = run("succeeded", 5).put("source", "exec");
         assertThat(RunDurations.of(List.of(hold, hold, exec, run("succeeded", 600)), job(""))

@@ -12,7 +12,7 @@ final class ShortOutputTest {
     }
 
     @Test
-    void aLongLineKeepsBothEndsAndWholeCharacters() {
+    void shortenedLineKeepsBothEndsAndWholeCharacters() {
         assertThat(ShortOutput.line("start" + ".".repeat(100) + "error", 11)).isEqualTo("start…error");
         assertThat(ShortOutput.line("😀".repeat(10), 7)).isEqualTo("😀…😀");
         assertThat(ShortOutput.line("short", 5)).isEqualTo("short");

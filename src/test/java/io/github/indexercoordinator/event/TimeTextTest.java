@@ -32,7 +32,7 @@ class TimeTextTest {
     }
 
     @Test
-    void absoluteTimesHaveOneForm() {
+    void absoluteTimesUseAConsistentFormat() {
         Instant moment = LocalDateTime.parse("2026-12-27T14:05:09.700")
                 .atZone(ZoneId.systemDefault())
                 .toInstant();
