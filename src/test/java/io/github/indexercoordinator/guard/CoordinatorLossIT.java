@@ -51,7 +51,7 @@ class CoordinatorLossIT {
     }
 
     @Test
-    void stoppedGuardIsResumedWhenItsNodeDies() throws Exception {
+    void suspendedGuardIsResumedWhenItsNodeDies() throws Exception {
         assumeTrue(GuardTools.find().child().contains("setpriv"), "needs setpriv --pdeathsig");
         start(GuardedCoordinator.start(runId, Streams.CAPTURED, STUBBORN));
         Signal.send("STOP", coordinator().pid());
@@ -90,7 +90,7 @@ class CoordinatorLossIT {
     }
 
     @Test
-    void inheritedStreamsAreUntouched() throws Exception {
+    void commandWithInheritedStreamsKeepsItsInputOutputAndEnvironment() throws Exception {
         Process process = GuardedCoordinator.start(
                         runId, Streams.INHERITED, "read a; echo \"$a,$COORDINATOR_SECRET\"; exit 7")
                 .redirectOutput(ProcessBuilder.Redirect.PIPE)
@@ -104,7 +104,7 @@ class CoordinatorLossIT {
     }
 
     @Test
-    void secretsOfTheCoordinatorAreNotHandedToCommands() throws Exception {
+    void coordinatorVariablesAreNotPassedToCapturedCommands() throws Exception {
         Process process = GuardedCoordinator.start(
                         runId, Streams.CAPTURED, "echo \"${COORDINATOR_SECRET-none}\"; read a || echo end")
                 .redirectOutput(ProcessBuilder.Redirect.PIPE)

@@ -51,7 +51,7 @@ class GuardExitIT {
     }
 
     @Test
-    void windowsLineEndingsAreNamed(@TempDir Path directory) throws Exception {
+    void scriptWithWindowsLineEndingsGetsAnExplanation(@TempDir Path directory) throws Exception {
         script(directory.resolve("job"), "#!/bin/sh\r\necho hello\r\n");
         GuardedShell shell = new GuardedShell().directory(directory).run("./job");
         assertThat(shell.exitCode()).isEqualTo(127);

@@ -81,7 +81,7 @@ class GuardHostsIT {
     }
 
     @Test
-    void nothingEscapesFromACgroup() throws Exception {
+    void detachedChildWithoutAnEnvironmentIsKilledThroughTheCgroup() throws Exception {
         Optional<Path> parent = RunCgroups.ofThisProcess().parent();
         assumeTrue(parent.isPresent() && Files.isWritable(parent.get()), "no cgroup v2 is delegated to us here");
         GuardedShell shell = new GuardedShell().sh("echo up; setsid env -i sleep 603.5 & sleep 0.3; exit 5");

@@ -89,7 +89,7 @@ class GuardLossIT {
     }
 
     @Test
-    void renewalResumesAStoppedGuard() throws Exception {
+    void renewalResumesASuspendedGuard() throws Exception {
         GuardedShell shell = new GuardedShell().sh("trap 'exit 4' TERM; echo $$; while :; do sleep 0.05; done");
         Waiting.until("its process id", () -> !shell.lines.isEmpty());
         suspendGuard(shell);
@@ -102,7 +102,7 @@ class GuardLossIT {
     }
 
     @Test
-    void stoppedGuardBlocksNoCaller() throws Exception {
+    void suspendedGuardBlocksNoCaller() throws Exception {
         GuardedShell shell = new GuardedShell()
                 .grace(Duration.ofMillis(300))
                 .sh("trap '' TERM; echo up; sleep 600")

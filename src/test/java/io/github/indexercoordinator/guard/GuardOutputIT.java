@@ -35,7 +35,7 @@ class GuardOutputIT {
     }
 
     @Test
-    void outputThatIsNotReadInTimeIsReportedAsCut() throws Exception {
+    void outputThatIsNotReadInTimeIsReportedAsTruncated() throws Exception {
         GuardedShell shell = new GuardedShell();
         Semaphore reading = new Semaphore(0);
         shell.beforeLine = reading::acquireUninterruptibly;

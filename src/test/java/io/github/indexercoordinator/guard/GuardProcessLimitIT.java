@@ -59,7 +59,7 @@ final class GuardProcessLimitIT {
     }
 
     @Test
-    void failedSearchDoesNotEndTheRun(@TempDir Path folder) throws Exception {
+    void failedProcessSearchDoesNotEndTheRun(@TempDir Path folder) throws Exception {
         // If failed searches counted as empty, three of them would end the run.
         String failThreeTimes =
                 "for n in 1 2 3; do [ -e %1$s/$n ] || { : >%1$s/$n; %2$s; return; }; done; " + "command grep \"$@\"";

@@ -99,7 +99,7 @@ final class GuardScriptIT {
     }
 
     @Test
-    void sigtermAfterTheCommandOfExecHasExitedKeepsItsResult() throws Exception {
+    void execKeepsItsResultIfSigtermArrivesAfterTheCommandExits() throws Exception {
         guard.serveExec();
         guard.beforeEachScan(TERM_TO_GUARD);
 

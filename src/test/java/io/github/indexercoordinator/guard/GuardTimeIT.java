@@ -24,7 +24,7 @@ class GuardTimeIT {
     }
 
     @Test
-    void nothingIsAliveAtTheLeasesEnd() throws Exception {
+    void noProcessIsAliveWhenTheLeaseExpires() throws Exception {
         GuardTerm term = GuardedShell.in(Duration.ofMillis(800), Duration.ofMillis(1500));
         GuardedShell shell = new GuardedShell().grace(LONG).term(term).sh(STUBBORN);
         Waiting.until("the end", () -> GuardedShell.CLOCK.now().compareTo(term.killBy()) >= 0);

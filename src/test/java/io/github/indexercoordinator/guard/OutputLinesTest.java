@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class OutputLinesTest {
     @Test
-    void lastLineNeedsNoLineBreak() {
+    void lastOutputLineNeedsNoLineBreak() {
         assertEquals(List.of("a", "", "b"), lines("a\n\nb"));
     }
 

@@ -27,7 +27,7 @@ class RunCgroupsTest {
     }
 
     @Test
-    void directoryWithoutCgroupKillIsNotUsedAndIsRemoved(@TempDir Path directory) {
+    void cgroupWithoutAKillFileIsRemovedAndNotUsed(@TempDir Path directory) {
         assertEquals(Optional.empty(), new RunCgroups(Optional.of(directory)).create("run"));
         assertEquals(false, Files.exists(directory.resolve("indexer-run-run")));
     }

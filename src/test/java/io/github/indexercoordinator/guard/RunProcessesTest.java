@@ -37,7 +37,7 @@ final class RunProcessesTest {
     }
 
     @Test
-    void runStartsWithItsGuardAndTheStartIsUnknownAfterItsExit() throws Exception {
+    void runStartTimeComesFromItsGuardAndIsUnknownAfterTheGuardExits() throws Exception {
         Path proc = Path.of("/proc");
         RunProcesses processes = new RunProcesses(proc, "run", Optional.empty(), new VirtualTime());
         Process guard = new ProcessBuilder("cat").start();

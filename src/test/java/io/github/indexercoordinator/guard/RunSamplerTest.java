@@ -97,7 +97,7 @@ final class RunSamplerTest {
     }
 
     @Test
-    void filesOfAnOlderProcessAreNotReadAgain() throws IOException {
+    void procFilesOfAProcessOlderThanTheRunAreNotReadAgain() throws IOException {
         process(OTHER, OTHER, START - 1, "");
         assertThat(ports(sample())).containsOnly(COMMAND);
 

@@ -103,7 +103,7 @@ final class TcpTableTest {
     }
 
     @Test
-    void ourOwnConnectionIsFoundOnThisHost() throws IOException {
+    void connectionOfThisJvmIsFoundInTheRealProcTable() throws IOException {
         assumeTrue(Files.isReadable(Path.of("/proc/net/tcp")), "skipped: no /proc/net/tcp here");
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 Socket client = new Socket(server.getInetAddress(), server.getLocalPort())) {
