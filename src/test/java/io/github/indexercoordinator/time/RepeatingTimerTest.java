@@ -65,7 +65,7 @@ final class RepeatingTimerTest {
     }
 
     @Test
-    void cancelDuringATickEndsTheRepetition() {
+    void cancelDuringATickStopsTheTimer() {
         Promise<Void> slow = Promise.promise();
         tick = slow::future;
         timer.startNow();
@@ -76,7 +76,7 @@ final class RepeatingTimerTest {
     }
 
     @Test
-    void startReplacesTheScheduledTick() {
+    void restartingTheTimerReplacesTheScheduledTick() {
         timer.start();
         timer.startAfter(Duration.ofSeconds(1));
         time.advance(INTERVAL);
