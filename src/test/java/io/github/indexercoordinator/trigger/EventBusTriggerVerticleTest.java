@@ -81,7 +81,7 @@ class EventBusTriggerVerticleTest {
     }
 
     @Test
-    void aRejectionIsAnsweredWithItsEvent() throws TimeoutException {
+    void rejectedTriggerIsAnsweredWithItsRejectionEvent() throws TimeoutException {
         JsonObject answer = (JsonObject) ask("stick");
 
         assertEquals("trigger-rejected", answer.getString("event"));

@@ -53,7 +53,7 @@ class TriggerParserTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"changelog", "reindex-required", "retry"})
-    void callerCannotChooseAnOrigin(String source) {
+    void callerCannotImitateAnInternalTriggerSource(String source) {
         Trigger trigger = parser.parse(JsonObject.of("indexer", "stock", "source", source), "http")
                 .triggers()
                 .get(0);

@@ -23,7 +23,7 @@ final class TriggerSlotTest {
         "2026-11-30T02:10:44Z,     PT15S, 2026-11-30T02:10:30Z",
         "2026-11-30T02:10:44Z,     PT90S, 2026-11-30T02:10:30Z",
     })
-    void momentsOfOneSlotShareTheId(Instant now, Duration length, String id) {
+    void allInstantsInASlotShareItsTriggerId(Instant now, Duration length, String id) {
         assertEquals(id, new TriggerSlot(length).id(now));
     }
 
