@@ -29,6 +29,17 @@ final class CheckerTest {
     }
 
     @Test
+    void runThatIsGivenUpInTheSameSecondExcusesATrigger() {
+        Checker checker =
+                new Checker(List.of(), List.of("ts=1970-01-01T00:00:05.400Z msg=skipped indexer=grid reason=given-up"));
+
+        assertThat(checker.lostTriggers(List.of(new Accepted(Job.GRID, "t-1", 5_000_000))))
+                .isEmpty();
+        assertThat(checker.lostTriggers(List.of(new Accepted(Job.GRID, "t-2", 6_000_000))))
+                .hasSize(1);
+    }
+
+    @Test
     void fleetWithoutRunsFailsTheProgressChecks() {
         assertThat(checker().noProgress()).isPresent();
         assertThat(checker().lostSlots(1, 130_000_000)).hasSize(2);

@@ -2,9 +2,12 @@ package io.github.indexercoordinator.chaos;
 
 import io.github.indexercoordinator.chaos.Triggers.Accepted;
 import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
@@ -24,6 +27,9 @@ record Checker(List<RecordedRun> runs, List<String> log) {
     private static final String FREED_EARLY = "freed the locks of a run that died with this node's previous process";
     private static final Pattern REFUSED = skipped("unavailable|draining|given-up|not-eligible");
     private static final Pattern HELD = skipped("held");
+    /** Always has three fractional digits, like the log, so that times can be compared as text. */
+    private static final DateTimeFormatter LOG_TIME =
+            new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
 
     private static Pattern skipped(String reasons) {
         return Pattern.compile("msg=skipped .*triggerId=(\\S+) .*reason=(" + reasons + ")\\b");
@@ -170,7 +176,7 @@ record Checker(List<RecordedRun> runs, List<String> log) {
      * because the log names only the newest trigger that a run covered.
      */
     private boolean givenUpSince(Job job, long time) {
-        String since = "ts=" + Instant.ofEpochMilli(time / 1000);
+        String since = "ts=" + LOG_TIME.format(Instant.ofEpochMilli(time / 1000));
         return log.stream()
                 .filter(line -> line.contains(" reason=given-up") || line.contains(" abandoned=true"))
                 .anyMatch(line -> line.contains(" indexer=" + job.id() + " ") && line.compareTo(since) > 0);
