@@ -29,7 +29,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Nodes that are configured from code. */
+/** Tests embedded nodes that are configured with the builder instead of a file. */
 final class EmbeddedBuilderIT {
     @AutoClose
     private final TestStores stores = new TestStores();

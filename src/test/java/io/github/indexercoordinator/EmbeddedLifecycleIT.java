@@ -26,7 +26,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests what a framework needs from an embedded node, such as a blocking stop and a log without key-value pairs. */
+/**
+ * Tests what a framework needs from an embedded node, such as a blocking stop and log messages that are readable
+ * without their key-value pairs.
+ */
 final class EmbeddedLifecycleIT {
     private final Vertx vertx = Vertx.vertx();
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How a node reacts to the way it was started. {@code scripts/test-packages} covers a real systemd. */
+/** Tests how a node reacts to the way it was started. {@code scripts/test-packages} covers a real systemd. */
 @Tag("gate")
 class ForegroundNodeIT {
     @TempDir

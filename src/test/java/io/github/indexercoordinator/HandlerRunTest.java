@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
-/** Tests a handler's view of its lease, when only the clock shows that the lease has expired. */
+/** Tests lease expiry and stop requests for one run of a handler, on a clock that the test advances. */
 final class HandlerRunTest {
     private Duration now = Duration.ZERO;
     private final HandlerRun run = new HandlerRun(

@@ -56,7 +56,7 @@ final class JavaUpdateIT {
     enum Update {
         /** The new release has the same path, and its spawn helper rejects the running JVM. */
         IN_PLACE,
-        /** The path contains the version, so the old directory disappears. */
+        /** The JDK's path contains its version, so the update removes the old directory. */
         NEW_DIRECTORY
     }
 
@@ -172,7 +172,7 @@ final class JavaUpdateIT {
     private void updateDuringFirstRun(Update update, String... arguments) throws Exception {
         ProcessBuilder builder = new ProcessBuilder(folder + "/jdk/bin/java", "-XX:TieredStopAtLevel=1");
         builder.command().addAll(List.of(arguments));
-        // Exceeds the capacity of the pipe to the spawn helper, as the command of a Magento job does.
+        // This variable exceeds the capacity of the pipe to the spawn helper, as the command of a Magento job does.
         builder.environment().put("PADDING", "x".repeat(100_000));
         builder.environment().put("XDG_STATE_HOME", folder.toString());
         node = builder.directory(folder.toFile())

@@ -47,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Jobs that are Java code, on embedded nodes with real lock stores. */
+/** Tests jobs that run a Java handler instead of a command, on embedded nodes. */
 @Tag("slow")
 final class JobHandlerIT {
     private static final String JOB = "indexers: { report: { command: [], minInterval: 0s } }\n";
@@ -60,7 +60,7 @@ final class JobHandlerIT {
     private final List<JsonObject> events = new CopyOnWriteArrayList<>();
     private final List<Call> calls = new CopyOnWriteArrayList<>();
 
-    /** Ignores stop requests, and completes only when the test says so. */
+    /** Ignores stop requests, and completes only when the test completes the call's result. */
     private final JobHandler manual = context -> {
         Call call = new Call(context, Promise.promise());
         calls.add(call);
