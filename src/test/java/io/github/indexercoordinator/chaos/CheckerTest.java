@@ -6,7 +6,7 @@ import io.github.indexercoordinator.chaos.Triggers.Accepted;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The checker must detect each violation that it claims to rule out. */
+/** Tests that the chaos test's checker detects violations in constructed histories. */
 final class CheckerTest {
     private static RecordedRun run(Job job, long start, long last, String state) {
         return new RecordedRun(job, "run" + start, start, "t-1", 1, "web2:1", start, last, 0, state);

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Each history has a run of {@code price} on web1 from second 100 to 102, and faults from second 99 to 101. */
+/**
+ * Tests the verdicts on killed and repeated runs. In most tests, {@code price} runs on web1 from second 100 to 102, and
+ * the faults last from second 99 to 101.
+ */
 final class DisruptionCheckerTest {
     private static final long SECOND = 1_000_000;
 
