@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code scripts/demo} in a terminal, and types the commands that it prints. */
 @Tag("slow")
-@Tag("quiet") // The demo's leases last four seconds.
+@Tag("quiet") // Depends on timing, because the demo's lock TTL is four seconds.
 final class DemoIT {
     private static final int CTRL_C = 3;
 
@@ -94,7 +94,7 @@ final class DemoIT {
     private static ProcessBuilder shell(String line) {
         ProcessBuilder builder = new ProcessBuilder("sh", "-c", line).redirectErrorStream(true);
         builder.command().addAll(0, Signal.RESET_ALL);
-        // Without a cache, the launcher starts no background build of its class archive.
+        // Without a cache directory, the launcher script does not build its class archive in the background.
         builder.environment()
                 .putAll(Map.of(
                         "SKIP_BUILD",

@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs the story of {@code scripts/demo --magento}, in which every step verifies what it prints. */
+/** Runs the scenario of {@code scripts/demo --magento}, whose steps verify the results that they print. */
 @Tag("slow")
 final class MagentoDemoIT {
     @Test
