@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Builds a history of the job {@code price} from the events that nodes would have published. */
+/**
+ * Builds a history of the job {@code price} from the events that nodes would have published. The parameters {@code at}
+ * and {@code hour} are offsets from {@link #START}.
+ */
 final class HistoryBuilder {
     static final Instant START = Instant.parse("2026-11-30T00:00:00Z");
     private static final Instant END = START.plus(Duration.ofHours(24));
@@ -45,7 +48,7 @@ final class HistoryBuilder {
         addEvent("queued", at, node, event().put("reason", "held"));
     }
 
-    /** Adds the run that serves the queued triggers. */
+    /** Adds the run that starts for the queued triggers. */
     void queuedRunStarted(Duration at, String node) {
         started(at, node, event().put("reason", "queued"));
     }
@@ -76,7 +79,10 @@ final class HistoryBuilder {
         started(at, node, event().put("reason", "handoff").put("previousNode", from));
     }
 
-    /** Adds one trigger with an id that two nodes receive. The loser receives it after {@code delay}. */
+    /**
+     * Adds a trigger with an id that two nodes receive. The winner starts a run, and the loser skips the trigger {@code
+     * delay} later.
+     */
     void receivedByTwoNodes(Duration at, String winner, String loser, Duration delay, String id) {
         String run = started(at, winner, event().put("reason", "trigger").put("triggerId", id));
         held(

@@ -75,7 +75,7 @@ class TimelineJsonTest {
                 .containsEntry("tries", 2L);
     }
 
-    /** Any Redis client can write to the history. */
+    /** Any Redis client can write to the history, so an event can contain any time. */
     @Test
     void eventsWithImpossibleTimesAreIgnored() {
         for (Instant never : List.of(Instant.MIN, Instant.MAX)) {

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Tests each verdict with a history that causes it, and with a similar history that does not. */
+/** Tests which verdicts the contention report derives from a job's history. */
 class VerdictsTest {
     private final HistoryBuilder sketch = new HistoryBuilder();
 
@@ -275,7 +275,7 @@ class VerdictsTest {
         assertTrue(text.matches("Did not run between \\S+:01:00Z and \\S+:31:00Z: .* to web1, web3\\. .*"), text);
     }
 
-    /** Triggers both nodes at once at each interval. The nodes take turns winning the lock. */
+    /** Adds triggers at a fixed interval that both nodes receive at the same time. The nodes take turns winning. */
     private void everyMinutes(int minutes, int times, Duration work) {
         for (int i = 0; i < times; i++) {
             Duration at = ofMinutes((long) minutes * i);

@@ -32,9 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Tests the heartbeats, health rules and notifiers of nodes whose connections to Redis and an optional MySQL can fail.
- */
+/** Tests the heartbeats, health rules and notifiers of nodes whose connections to Redis and MySQL can fail. */
 @Tag("gate")
 final class TwoStoresTest {
     private static final Instant START = Instant.parse("2027-01-04T03:00:00Z");
@@ -274,7 +272,7 @@ final class TwoStoresTest {
         answer(silences.set(subject, new Silences.Order(length, "ops", ""), wallClock.instant()));
     }
 
-    /** No job runs, so the nodes need not share their locks. */
+    /** One node's connection to one store. No job runs, so the nodes need not share their locks. */
     private record Link(SilenceableStore locks, FaultyRecordStore records) {
         LockStores.Member member(boolean required) {
             return new LockStores.Member(locks, required, Duration.ZERO);

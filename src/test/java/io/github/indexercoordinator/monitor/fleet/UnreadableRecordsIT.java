@@ -27,7 +27,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A damaged shared record is reported, hides no other record, resolves nothing, and can be overwritten. */
+/**
+ * Tests damaged shared records. A damaged record must be reported, must not hide other records or resolve a problem,
+ * and must be replaceable.
+ */
 @Tag("gate")
 final class UnreadableRecordsIT {
     private static final String JOBS = "indexers: { feed: { expectEvery: 1m } }";

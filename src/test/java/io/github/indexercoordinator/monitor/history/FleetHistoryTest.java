@@ -27,7 +27,10 @@ final class FleetHistoryTest {
     private static final SampleRun OLD = SampleRun.failed("price", 1, START);
     private static final SampleRun NEW = SampleRun.succeeded("price", 2, START.plusSeconds(60));
 
-    /** A source that reports itself as complete, and records each event {@code delayMs} after it happened. */
+    /**
+     * Returns a history of these runs that reports itself as complete. Each event is recorded {@code delayMs} after it
+     * happened.
+     */
     private static History with(int delayMs, SampleRun... runs) {
         List<EventEntry> events = Stream.of(runs)
                 .<CoordinatorEvent>flatMap(run -> Stream.of(run.won(), run.released()))

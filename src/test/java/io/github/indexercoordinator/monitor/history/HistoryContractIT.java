@@ -72,7 +72,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
 
-/** The contract of every history source. Each source is filled with the same runs, and read through its interface. */
+/**
+ * Tests the contract of {@code History} against each source. All sources describe the same three runs, except that the
+ * ledgers keep only the last run of each job.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class HistoryContractIT {
     private static final Instant START = Instant.parse("2020-11-30T16:00:00Z");
@@ -100,7 +103,7 @@ final class HistoryContractIT {
     @BeforeAll
     void fill(@TempDir Path folder) throws Exception {
         redis.start();
-        // The entries are older than the server, which would otherwise count as restarted.
+        // Denies INFO. Otherwise the server would count as restarted, because the entries are older than it is.
         redis.command("ACL", "SETUSER", "default", "-info");
         RedisAddress address = RedisAddress.of(redis.uri(), Duration.ofSeconds(20), "history");
         RedisLink link =

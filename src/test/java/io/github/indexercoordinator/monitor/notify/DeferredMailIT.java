@@ -104,7 +104,8 @@ final class DeferredMailIT extends NotifierFixture {
     @Test
     void mailIsSentAlthoughEveryRecipientHasWaitingMails(@TempDir Path folder) throws Exception {
         try (SmtpServer server = new SmtpServer("localhost", Mode.PLAIN, SelfSigned.of("localhost", folder))) {
-            // Only overlapping mails can defer everyone. The clock is read just before a deferral is recorded.
+            // All recipients can have waiting mails only if two deliveries overlap. The clock is read just before a
+            // deferral is recorded, so the first read starts the second delivery.
             Promise<Void> clockRead = Promise.promise();
             MailDelivery delivery = new MailDelivery(new MailTransport(vertx, targetAt(server)), () -> {
                 if (!clockRead.future().isComplete()) {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The sample payload and the PagerDuty script in docs/reference/notifications.md. */
+/** Tests the sample payload and the PagerDuty script in docs/reference/notifications.md. */
 final class DocumentedPayloadIT {
     private static final Problem FAILURE = Problem.critical(
                     ProblemKind.FAILING, "feed", "feed failed on web2", "indexer-coordinator logs feed --run=ab12")

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Mail and chat collect related problems for a minute, and lose none of them. */
+/** Tests how mail and chat targets hold related problems for up to a minute, and then send them in one message. */
 final class GroupingTest extends NotifierFixture {
     private static final Problem FIRST = failing("first", 1);
     private static final Problem HELD = failing("held", 1);
@@ -42,7 +42,10 @@ final class GroupingTest extends NotifierFixture {
         assertThat(batches()).containsExactly("opened first");
     }
 
-    /** The jobs fail one after the other within {@code spread} seconds. The report changes every three seconds. */
+    /**
+     * Fails the jobs one after another within {@code spread} seconds, each for {@code duration} seconds. The health
+     * report is updated every three seconds.
+     */
     private void failAndRecover(int jobs, int spread, int duration) {
         for (int second = 0; second < spread + duration + 130; second += 3) {
             int at = second;

@@ -15,7 +15,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An outage of 30 seconds or more is one incident per store, and is never left unreported. */
+/**
+ * Tests the notifications for store outages of 30 seconds or more. Normally, each store's outage is opened once and
+ * resolved once. A follower is a node that is not the elected sender.
+ */
 @Tag("gate")
 final class LastingOutageTest extends OutageFixture {
     @ParameterizedTest

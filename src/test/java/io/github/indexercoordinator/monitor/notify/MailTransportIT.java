@@ -26,7 +26,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Each TLS setting against each kind of relay. The loopback address 127.0.0.2 counts as a remote host. */
+/**
+ * Tests mail delivery with combinations of TLS settings and SMTP server modes. The mail transport treats the loopback
+ * address 127.0.0.2 as a remote host.
+ */
 @Tag("gate")
 final class MailTransportIT {
     private final Configuration configuration = Fleet.configuration("web1", "");

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Health reports reach the configured webhooks, on a clock that the test advances. */
+/** Tests that health reports reach the configured webhooks, on a clock that the test advances. */
 @Tag("gate")
 final class NotifyVerticleIT {
     private static final Instant START = Instant.parse("2027-01-04T03:00:00Z");
@@ -56,7 +56,7 @@ final class NotifyVerticleIT {
     private final NotifyVerticle verticle;
 
     NotifyVerticleIT() throws Exception {
-        // The store's clock is fixed, so that no sender loses its role during a slow delivery.
+        // The store's clock is fixed, so that the sender's record cannot expire during a slow delivery.
         SharedRecords records = new SharedRecords(List.of(new MemoryRecordStore(() -> START.toEpochMilli() * 1000)), 1);
         FailedRuns runs = new FailedRuns(live, records, run -> Optional.empty());
         verticle = new NotifyVerticle(live, health, localProblems, runs, now::get);

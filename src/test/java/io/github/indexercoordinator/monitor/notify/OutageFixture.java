@@ -36,7 +36,7 @@ import java.util.stream.Collectors;
 
 /**
  * Five nodes with real heartbeats and health rules, a mail target and a webhook, in virtual time. Each node's
- * connection to each store can fail. The first node is the sender.
+ * connection to each store can fail. After {@link #start}, the first node is the elected sender.
  */
 abstract class OutageFixture {
     private static final Instant START = Instant.parse("2027-01-04T03:00:00Z");
@@ -96,7 +96,7 @@ abstract class OutageFixture {
         return node;
     }
 
-    /** Stops stores for all nodes. Here and in the methods below, {@code names} are store names separated by spaces. */
+    /** Makes stores unreachable for all nodes. In this class, {@code names} is a space-separated list of stores. */
     void stop(String names) {
         downStores.addAll(names(names));
         nodes.forEach(node -> node.lose(names));
@@ -120,7 +120,10 @@ abstract class OutageFixture {
         }
     }
 
-    /** Each message as its status and the sorted subjects of its outages. Other problems are left out. */
+    /**
+     * Formats each message as its status and the sorted names of the stores that it reports. Other problems are
+     * omitted.
+     */
     static List<String> outages(List<Notification> messages) {
         return messages.stream()
                 .filter(message -> !subjects(message).isEmpty())
@@ -137,8 +140,8 @@ abstract class OutageFixture {
     }
 
     /**
-     * Asserts that the webhook has received these statuses for each store, and the mail target one message for each
-     * status.
+     * Asserts that the webhook has received one outage message per status and store, and that the mail target has
+     * received one per status, which covers all of the stores.
      */
     void assertSent(String names, String... statuses) {
         List<String> expectedMails = new ArrayList<>();

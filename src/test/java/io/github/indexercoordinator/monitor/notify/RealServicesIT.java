@@ -32,7 +32,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Real nodes that notify through a real mail server and a real proxy. */
+/** Tests real nodes that notify through a real mail server and a real proxy. */
 @Tag("slow")
 final class RealServicesIT {
     private static final Duration LIMIT = Duration.ofSeconds(90);
@@ -153,7 +153,7 @@ final class RealServicesIT {
         assertThat(run(3, "status", "--check", "--unknown")).startsWith("UNKNOWN: ");
     }
 
-    /** Returns the port of an HTTPS server that requires a header. */
+    /** Starts an HTTPS server that requires an API key header, and returns its port. */
     private int startPager(SelfSigned identity, List<JsonObject> pages) {
         PemKeyCertOptions keys = new PemKeyCertOptions()
                 .setCertPath(identity.certificate().toString())

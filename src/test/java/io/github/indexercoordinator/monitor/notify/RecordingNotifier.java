@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** A node's real notifier and routing for one target, which passes the problems of each message to a recorder. */
+/** A node's real notifier and routing for one target. Passes each problem of each message to a recorder. */
 public final class RecordingNotifier {
     static final MessageText TEXT = new MessageText("web1", "", Map.of(), new NextStep("", Path.of("/c.yaml")));
 

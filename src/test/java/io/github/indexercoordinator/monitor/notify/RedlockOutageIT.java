@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A minority of Redlock servers can neither grant a lock nor elect the node that sends notifications. */
+/**
+ * Tests notifications while only a minority of the Redlock servers is up. A minority can neither grant a lock nor elect
+ * the node that sends notifications.
+ */
 @Tag("slow")
 final class RedlockOutageIT {
     @Test
@@ -31,11 +34,10 @@ final class RedlockOutageIT {
                     indexers: { report: { command: ['true'], directory: . } }
                     """.formatted(first.uri(), second.uri(), third.uri());
             answer(EmbeddedNode.start(vertx, Files.writeString(folder.resolve("coordinator.yaml"), yaml)));
-            // The node was never the sender, so it first waits in case another node is the sender and reports the
-            // outage.
+            // This node has never been the sender, so it first waits for another node to report the outage.
             expectMessages(sink, 0, "opened redis-2", "opened redis-3");
 
-            // With a majority, the elected sender continues the incident of the remaining server.
+            // With a majority, the node is elected as the sender, and keeps the incident of redis-3 open.
             second.start();
             expectMessages(sink, 2, "resolved redis-2");
 

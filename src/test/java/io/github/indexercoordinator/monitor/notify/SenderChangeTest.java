@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** No alert is lost while a rollout or a fault changes the sending node. */
+/** Tests that alerts are still sent while a rollout or a fault changes the sending node. */
 final class SenderChangeTest extends NotifierFixture {
     private static final Succession FEED_REMOVED =
             new Succession(List.of(), Set.of("feed"), Set.of(), Set.of(), Set.of("feed"));

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A store outage of under 30 seconds causes no notification, unless it recurs or splits the fleet. */
+/**
+ * Tests store outages of under 30 seconds. Such an outage causes no notification, unless it recurs, it splits the
+ * fleet, or the sender runs a release before 1.2.
+ */
 @Tag("gate")
 final class ShortOutageTest extends OutageFixture {
     @ParameterizedTest
@@ -84,7 +87,7 @@ final class ShortOutageTest extends OutageFixture {
         assertSent("redis mysql", "opened", "resolved");
     }
 
-    /** Each side only sees that it lacks one store, and that the other side's heartbeats have stopped. */
+    /** Each side detects only that one store is unreachable, and that the other side's heartbeats have stopped. */
     @Test
     void splitThatNoNodeSeesFromBothSidesIsSentToo() throws Exception {
         start(Setup.BOTH);
@@ -99,7 +102,7 @@ final class ShortOutageTest extends OutageFixture {
         assertThat(openAtReceiver()).isEmpty();
     }
 
-    /** A sender of an earlier release would not report the runs that the outage has dropped. */
+    /** A sender of a release before 1.2 would not report the runs that were missed during the outage. */
     @Test
     void followerOfAnEarlierReleasesSenderReportsItsOwnOutageAtOnce() throws Exception {
         use(Setup.REDIS);

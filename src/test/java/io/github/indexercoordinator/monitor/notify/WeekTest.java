@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A week of a shop in virtual time, from Monday, with the real workers, schedules, health rules and notifiers. */
+/**
+ * Simulates one week of a shop in virtual time, starting on a Monday, with the real workers, schedules, health rules
+ * and notifiers.
+ */
 @Tag("slow")
 final class WeekTest {
     private static final Instant MONDAY = Instant.parse("2027-01-04T00:00:00Z");
@@ -141,7 +144,7 @@ final class WeekTest {
         fleet.time().after(Duration.ofMinutes(14), () -> deployment.exit(exitCode));
     }
 
-    /** The queue is usually empty, and sometimes takes a thousand times as long. */
+    /** Simulates a run. The job {@code queue} usually takes one second, but one run in four takes 1 to 13 minutes. */
     private void work(ScriptedLauncher.Command command) {
         String job = command.command().environment().getOrDefault("INDEXER_ID", "");
         int seconds =

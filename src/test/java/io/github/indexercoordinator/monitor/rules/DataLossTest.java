@@ -9,7 +9,10 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests a data loss during a deployment or a pause. The simulation of due runs produces these cases only rarely. */
+/**
+ * Tests a lock store that loses its data during a deployment or a pause. The randomized simulation produces these cases
+ * only rarely.
+ */
 final class DataLossTest {
     private static final String JOBS = "indexers: { a: {}, b: {} }";
 

@@ -17,7 +17,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The problems that web1 reports while it drains, and web2 has a different configuration. */
+/**
+ * Tests the health rules on a node that drains (web1) while a node with a different configuration (web2) is running.
+ */
 final class DrainingNodeTest {
     private static final String HOURLY = "schedule: '0 * * * *'";
 

@@ -176,7 +176,7 @@ final class JobRulesTest {
         assertThat(fleet.problems()).isEqualTo(expected);
     }
 
-    /** Each run is a node's number, with + for a success and - for a failure. */
+    /** In {@code runs}, each run is the number of its node, followed by + for a success or - for a failure. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             1-             | price failed on web1

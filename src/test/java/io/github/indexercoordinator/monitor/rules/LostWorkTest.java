@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Work that is interrupted or that a store forgets is done later, or reported. */
+/** Tests that interrupted runs, and work whose record a lock store has lost, are either completed later or reported. */
 @Tag("gate")
 final class LostWorkTest {
     private final VirtualFleet fleet;

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A pause drops triggers, but hides nothing. */
+/** Tests paused jobs. A pause drops triggers, but missed runs and overdue jobs must still be reported. */
 @Tag("gate")
 final class PausedJobTest {
     private final VirtualFleet fleet;
@@ -91,7 +91,7 @@ final class PausedJobTest {
 
     @Test
     void newestPauseOrResumeWinsAfterADataLoss() throws Exception {
-        fleet.time().advance(Duration.ofDays(57 * 365)); // Pauses are numbered by the time since 2024.
+        fleet.time().advance(Duration.ofDays(57 * 365)); // The clock must be past 2024, from which pauses are numbered.
         ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: {}, b: {} }");
         shop.pause("a", Duration.ofHours(1));
         shop.resume("a");

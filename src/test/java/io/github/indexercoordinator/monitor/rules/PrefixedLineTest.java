@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The problems of jobs that cron starts through {@code exec --slot}. */
+/** Tests the problems of jobs that cron starts through {@code exec --slot}. */
 final class PrefixedLineTest {
     private final VirtualFleet fleet;
 

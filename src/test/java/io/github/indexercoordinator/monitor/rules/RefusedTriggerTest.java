@@ -15,7 +15,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A trigger that a node refuses during a store outage is a missed run, until it is made up for or dismissed. */
+/**
+ * Tests triggers that a node refuses during a store outage. Such a trigger is reported as a missed run until a run
+ * covers it or an operator dismisses it.
+ */
 @Tag("gate")
 final class RefusedTriggerTest {
     private static final String JOB = "indexers: { a: {} }";

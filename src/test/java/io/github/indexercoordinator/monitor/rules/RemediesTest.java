@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Following a problem's remedy neither loses nor doubles a run. */
+/** Tests that the remedies of problems fit the job's state, so that following them does not lose or duplicate a run. */
 @Tag("gate")
 final class RemediesTest {
     private static final Duration HOUR = Duration.ofHours(1);
@@ -205,7 +205,7 @@ final class RemediesTest {
         fleet.advanceSeconds(60);
     }
 
-    /** Gives the problem three minutes to open. */
+    /** Advances the clock by three minutes so that the problem can open, and returns the problem's remedy. */
     private String remedy(ObservedFleet shop, String problem) {
         fleet.advanceSeconds(180);
         assertThat(shop.problems()).contains(problem);

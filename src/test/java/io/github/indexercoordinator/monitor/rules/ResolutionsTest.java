@@ -19,7 +19,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A problem is called recovered only on evidence. */
+/**
+ * Tests the resolution that a problem gets when it ends. A problem is resolved as recovered only if there is evidence
+ * of the recovery.
+ */
 final class ResolutionsTest {
     private final VirtualFleet fleet;
 
@@ -165,7 +168,7 @@ final class ResolutionsTest {
         assertThat(fleet.report().isResolved(missed)).isFalse();
     }
 
-    /** The fleet has the store redis and the job price, and no record of any run. */
+    /** The snapshot has one store ({@code redis}), one job ({@code price}), and no record of any run. */
     @ParameterizedTest
     @CsvSource({
         "unreadable-state, old_job, REMOVED",
@@ -194,7 +197,7 @@ final class ResolutionsTest {
         assertThat(fleet.report().resolutions().apply(fault)).isEqualTo(Resolution.EXPIRED);
     }
 
-    /** A problem that started a minute ago, as a stored incident has it. */
+    /** Returns a problem that started a minute ago, as it would be read from a stored incident. */
     private static Problem stored(String kind, String subject) {
         return Problem.fromJson(JsonObject.of("kind", kind, "subject", subject, "summary", "text"))
                 .orElseThrow()

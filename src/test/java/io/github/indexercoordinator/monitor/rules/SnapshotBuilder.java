@@ -45,7 +45,10 @@ final class SnapshotBuilder {
     final Configuration configuration;
     final Map<String, Instant> stopped = new HashMap<>();
     final Map<String, Silence> silences = new HashMap<>();
-    /** The identity of each node's MySQL database. Set it before adding the node. The observer is web1. */
+    /**
+     * The identity of each node's MySQL database. Set it before adding the node. The entry for web1 is also the
+     * database of the snapshot's reader.
+     */
     final Map<String, String> databases = new HashMap<>();
 
     Pause pause = Pause.NONE;

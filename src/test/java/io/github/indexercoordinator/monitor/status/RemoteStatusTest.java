@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class RemoteStatusTest {
-    /** In the format of a version 0.1 node. */
+    /** The lock list in the format of a version 0.1 node. */
     private static final String LOCKS = """
             {"node": "old1", "at": "2026-11-30T06:10:00Z", "locks": [
               {"indexer": "bad", "held": false, "lastRun": {"runId": "eioq0db5uieakhuf", "node": "old1", "fence": 1,

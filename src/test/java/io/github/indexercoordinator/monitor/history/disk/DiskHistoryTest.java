@@ -93,7 +93,7 @@ final class DiskHistoryTest {
             return end(begin(job, "succeeded", "http", lines));
         }
 
-        /** Returns the whole output, with the notice of its last chunk. */
+        /** Reads all chunks of a run's output. The notice that the output is partial comes from the last chunk. */
         OutputChunk full(SampleRun run) {
             StringBuilder text = new StringBuilder();
             OutputChunk chunk = new OutputChunk("", "", Optional.of(0L), Optional.empty());

@@ -30,7 +30,10 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The history and the journal reach the same verdict from each kind of evidence, with the documented ACL. */
+/**
+ * Tests that the Redis history and the event journal agree on whether events may have been lost. The client has the ACL
+ * from the manual.
+ */
 final class CompletenessRuleIT {
     private static final EventNames NAMES = new EventNames("indexer:events", "indexer:history", new DatabaseTag(0));
     private static final int MAX_LENGTH = 10;

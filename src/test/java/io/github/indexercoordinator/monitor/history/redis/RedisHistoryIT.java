@@ -53,7 +53,7 @@ class RedisHistoryIT {
     void start() throws Exception {
         server.start();
         redis = new RedisProbe(vertx, server.uri());
-        // The entries are older than the server, which would otherwise count as restarted.
+        // Denies INFO. Otherwise the server would count as restarted, because the entries are older than it is.
         server.command("ACL", "SETUSER", "default", "-info", "-xrange");
         RedisLink link = closedWith(
                 vertx,

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The hourly skip counters, from the publisher to the contention report. */
+/** Tests the hourly skip counters, from the publisher to the contention report. */
 class SkipCountersIT {
     private static final EventNames NAMES = new EventNames("indexer:events", "indexer:history", new DatabaseTag(0));
     private static final Instant HOUR = SampleEvents.AT.truncatedTo(ChronoUnit.HOURS);
@@ -140,7 +140,10 @@ class SkipCountersIT {
                 .hasStackTraceContaining("WRONGTYPE");
     }
 
-    /** Counts one skip for each of {@code nodes} nodes, as every release does until the hour's hash is full. */
+    /**
+     * Writes a counter of one skip for each of {@code nodes} nodes, in the publisher's format, but without its limit on
+     * the number of counters per hour.
+     */
     private void count(EventNames names, Instant hour, String job, String nodePrefix, int nodes) throws Exception {
         String script = """
                 for node = 1, ARGV[3] do
