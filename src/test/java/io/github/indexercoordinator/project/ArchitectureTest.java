@@ -44,7 +44,7 @@ final class ArchitectureTest {
             "cli", "node", "magento", "monitor", "indexer", "trigger", "store", "lock", "event", "guard", "config",
             "time");
 
-    /** Holds only the name that Logback files use for {@code cli.log.LineEncoder}. */
+    /** This package holds only the alias by which Logback configuration files refer to {@code cli.log.LineEncoder}. */
     private static final String ENCODER_ALIAS = ROOT + ".log";
 
     /**
@@ -69,8 +69,9 @@ final class ArchitectureTest {
             entry("store.link.RedisSession", "reads the remote address of a pooled connection"));
 
     /**
-     * This rule cannot see names in strings. {@code VertxRequirements} probes internal classes, {@code LogSetup}
-     * silences one, and {@code ResolvedHost} rewrites the arguments of each method whose name starts with "connect".
+     * This rule cannot detect names in strings. {@code VertxRequirements} probes for internal classes, {@code LogSetup}
+     * names the logger of an internal class, and {@code ResolvedHost} rewrites the arguments of methods whose names
+     * start with "connect".
      */
     @ArchTest
     static void onlyListedClassesUseVertxInternals(JavaClasses classes) {

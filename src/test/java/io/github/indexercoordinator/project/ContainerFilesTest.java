@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.Yaml;
 
-/** Checks the properties of {@code conf/container} that a cluster would show only during a rollout or an outage. */
+/** Checks {@code conf/container} for mistakes that a cluster would reveal only during a rollout or an outage. */
 final class ContainerFilesTest {
     private final Map<String, JsonObject> manifests = new HashMap<>();
 

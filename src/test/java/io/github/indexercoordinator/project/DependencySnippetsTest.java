@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.w3c.dom.Document;
 
-/** The manual's dependency snippets agree with the build and the examples. */
+/** Checks that the manual's dependency snippets agree with the build and the examples. */
 final class DependencySnippetsTest {
     @Test
     void manualNamesTheVersionsOfTheBuild() throws Exception {

@@ -154,7 +154,7 @@ final class EventBusExampleIT {
         return printed(REACTION);
     }
 
-    /** The rest of each line of the example's output that starts with this prefix. */
+    /** Returns the lines of the example's output that start with {@code prefix}, without the prefix. */
     private List<String> printed(String prefix) {
         return contentOf(log.toFile())
                 .lines()

@@ -25,7 +25,7 @@ final class GateSelectionTest {
         project = new ScratchProject(folder);
     }
 
-    /** Maven ignores a name that matches nothing, so a renamed test would silently leave the gate. */
+    /** Maven ignores a name that matches no class, so a renamed test would silently be dropped from the CI run. */
     @Test
     void everyListedGateTestExists() throws Exception {
         List<Path> sources;

@@ -7,7 +7,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Our {@code mvnw} differs from the original wrapper, and an update must keep that change. */
+/**
+ * Unlike the original wrapper, our {@code mvnw} unpacks Maven with {@code jar} if {@code unzip} is missing. An update
+ * of the wrapper must keep that change.
+ */
 @Tag("gate")
 final class MavenWrapperTest {
     @Test

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The folders of the PHP package depend on each other only in the order of the design page. */
+/** Checks that each folder of the PHP package uses only the folders listed below it in docs/internals/magento.md. */
 final class PhpLayersTest {
     private static final Path SOURCES = Path.of("src/main/resources/magento");
     private static final Pattern TABLE_ROW = Pattern.compile("(?m)^\\| `(\\w+)` \\|");

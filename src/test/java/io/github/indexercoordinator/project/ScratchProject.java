@@ -10,7 +10,11 @@ import java.nio.file.Path;
 
 /** A directory in which a test runs the project's scripts on files of its own. */
 record ScratchProject(Path root) {
-    /** @param output standard output and standard error */
+    /**
+     * The result of a shell command.
+     *
+     * @param output standard output and standard error
+     */
     record Result(int exitCode, String output) {}
 
     void write(String file, String text) throws IOException {
@@ -27,7 +31,9 @@ record ScratchProject(Path root) {
         writeProgram(file, Files.readString(Path.of(file)));
     }
 
-    /** Runs Bash without the caller's environment. Programs in {@code bin} take precedence. */
+    /**
+     * Runs a line in Bash with only {@code PATH} set. Programs in the project's {@code bin} directory take precedence.
+     */
     Result shell(String line) throws Exception {
         ProcessBuilder builder =
                 new ProcessBuilder("bash", "-ec", line).directory(root.toFile()).redirectErrorStream(true);
@@ -39,7 +45,7 @@ record ScratchProject(Path root) {
         return new Result(process.waitFor(), output);
     }
 
-    /** The output of a line that must succeed. */
+    /** Runs a line in Bash, asserts that it succeeds, and returns its output. */
     @CanIgnoreReturnValue
     String output(String line) throws Exception {
         Result result = shell(line);

@@ -10,12 +10,12 @@ import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A clone with the defaults of Git for Windows has the same files as any other. */
+/** Checks that a clone with the default settings of Git for Windows has the same files as a clone on Linux. */
 final class WindowsCloneTest {
     private static final String FORBIDDEN_ON_WINDOWS =
             "(?i).*[<>:\"\\\\|?*].*|.*[. ](/.*)?|(.*/)?(con|prn|aux|nul|com\\d|lpt\\d)([./].*)?";
 
-    /** Windows allows 260 characters, including the directory of the clone. */
+    /** Windows limits a path to 260 characters, including the directory of the clone. */
     private static final int LONGEST_PATH = 180;
 
     @Test
