@@ -23,10 +23,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A MySQL server that requests a file receives nothing that depends on that file. */
+/**
+ * Tests that a MySQL server that requests a local file ({@code LOAD DATA LOCAL INFILE}) receives no reply, whether or
+ * not the file exists.
+ */
 @Tag("slow")
 final class FileRequestIT {
-    /** Protocol 10, version 8.0.0, mysql_native_password, and no CLIENT_DEPRECATE_EOF. */
+    /** The server's handshake: protocol 10, version 8.0.0, mysql_native_password, and no CLIENT_DEPRECATE_EOF. */
     private static final String GREETING = "0a" + hex("8.0.0\0") + "01000000" + hex("12345678\0") + "8fa22d02000f0015"
             + "00".repeat(10) + hex("123456789012\0mysql_native_password\0");
 
@@ -35,7 +38,7 @@ final class FileRequestIT {
     private static final String EOF_WITH_MORE_RESULTS = "fe00000a00";
     private static final String TEXT_COLUMN = "03646566000000016100" + "0c2d0010000000fd0000000000";
 
-    /** For each connection, the first byte after the request, or -1 if the client closed it. */
+    /** For each connection, the first byte that the client sent after the file request, or -1 if it disconnected. */
     private final List<Integer> replies = new CopyOnWriteArrayList<>();
 
     @AutoClose

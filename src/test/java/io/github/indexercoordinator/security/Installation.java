@@ -25,7 +25,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** A configuration and a state directory, from which the product starts in any of its forms, each in its own JVM. */
+/**
+ * A configuration and a state directory from which a test starts commands, nodes and embedded nodes, each in its own
+ * JVM.
+ */
 final class Installation implements AutoCloseable {
     private static final HttpClient CLIENT =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();

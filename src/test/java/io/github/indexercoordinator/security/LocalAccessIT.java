@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What triggers, local users and the shop's code can and cannot do on a node's host. */
+/** Tests what triggers, local users and the shop's code can and cannot do on a node's host. */
 @Tag("slow")
 final class LocalAccessIT {
     private static final String STATE = "state/indexer-coordinator";

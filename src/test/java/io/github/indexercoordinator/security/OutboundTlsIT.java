@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Every TLS client trusts the system's CA bundle and verifies the server's name. */
+/** Tests outbound TLS connections. By default, they trust the system's CA bundle and verify the server's host name. */
 @Tag("slow")
 final class OutboundTlsIT {
     private static final String HOST = "127.0.0.1";
