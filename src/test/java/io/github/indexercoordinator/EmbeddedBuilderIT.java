@@ -78,7 +78,7 @@ final class EmbeddedBuilderIT {
     }
 
     @Test
-    void timeoutInterruptsTheJobWhichKeepsItsLockAndCannotSucceed() throws Exception {
+    void timedOutJobIsInterruptedKeepsItsLockAndCannotSucceed() throws Exception {
         StubbornJob job = new StubbornJob();
         EmbeddedNode node = job.runOn(builder.set("redis.topology", "none").set("jobs.report.timeout", "200ms"));
 
@@ -188,7 +188,7 @@ final class EmbeddedBuilderIT {
     }
 
     @Test
-    void closeFailsATriggerThatStillWaits() {
+    void closeFailsAPendingTrigger() {
         EmbeddedNode node = answer(builder.set("redis.topology", "none")
                 .job("report", context -> {})
                 .start());

@@ -131,7 +131,7 @@ final class EmbeddedReportingIT {
     }
 
     @Test
-    void listenerReceivesRunsOfOtherNodes() throws Exception {
+    void listenerReceivesEventsOfOtherNodes() throws Exception {
         List<String> events = new CopyOnWriteArrayList<>();
         EmbeddedNode observer = start(
                 node("app1").onEvent(event -> events.add(event.getString("event") + " " + event.getString("node"))));

@@ -46,7 +46,7 @@ final class HandlerLauncherTest {
     }
 
     @Test
-    void errorBeforeAHandlerStartsLetsTheRunBeRepeated() {
+    void errorBeforeAHandlerStartsIsRetryable() {
         Vertx vertx = Vertx.vertx();
         try {
             HandlerLauncher launcher = new HandlerLauncher(

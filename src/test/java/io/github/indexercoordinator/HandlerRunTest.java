@@ -31,7 +31,7 @@ final class HandlerRunTest {
             Runnable::run);
 
     @Test
-    void leaseEndsByTheClockAndALateRenewalDoesNotRestoreIt() {
+    void leaseExpiresAtItsDeadlineAndALateRenewalDoesNotRestoreIt() {
         run.extend(until(20));
         now = Duration.ofSeconds(19);
         assertThat(run.holdsLease()).isTrue();

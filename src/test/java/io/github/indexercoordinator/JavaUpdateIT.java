@@ -127,7 +127,7 @@ final class JavaUpdateIT {
 
     @ParameterizedTest
     @EnumSource
-    void nodeKeepsRunningJobsAndSendsItsFirstAlerts(Update update) throws Exception {
+    void nodeRunsJobsAndSendsItsFirstAlertsAfterAJavaUpdate(Update update) throws Exception {
         updateDuringFirstRun(update, "-jar", JAR, "-c", "node.yaml", "run");
 
         awaitLog("outcome=succeeded");
@@ -136,7 +136,7 @@ final class JavaUpdateIT {
     }
 
     @Test
-    void chosenLaunchMechanismIsKept() throws Exception {
+    void explicitLaunchMechanismIsKeptAndItsErrorsNameTheJavaUpdate() throws Exception {
         String choice = "-Djdk.lang.Process.launchMechanism=POSIX_SPAWN";
         updateDuringFirstRun(Update.IN_PLACE, choice, "-jar", JAR, "-c", "node.yaml", "run");
 
@@ -149,7 +149,7 @@ final class JavaUpdateIT {
 
     @ParameterizedTest
     @EnumSource
-    void embeddedNodeAsksForARestart(Update update) throws Exception {
+    void embeddedNodeAdvisesARestartAfterAJavaUpdate(Update update) throws Exception {
         String classPath = JAR + ":" + Path.of("target/test-classes").toAbsolutePath();
         updateDuringFirstRun(update, "-cp", classPath, Application.class.getName());
 

@@ -89,7 +89,7 @@ final class JobHandlerIT {
     }
 
     @Test
-    void failuresAreRetriedAndCarryTheMaskedOutput() throws Exception {
+    void handlerFailuresAreRetriedAndReportedWithMaskedOutput() throws Exception {
         List<JobContext> attempts = new CopyOnWriteArrayList<>();
         JobHandler flaky = context -> {
             attempts.add(context);
@@ -317,7 +317,7 @@ final class JobHandlerIT {
     }
 
     @Test
-    void handlerForAnUnknownJobOrACommandFailsTheStart() {
+    void handlerForAnUnknownJobOrAJobWithACommandFailsStartup() {
         String yaml = "redis: { topology: none }\nindexers: { report: { command: [make] } }\n";
 
         assertThatThrownBy(() -> start("app", yaml, Map.of("report", manual, "export", manual)))

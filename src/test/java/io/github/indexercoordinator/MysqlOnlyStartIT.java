@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 final class MysqlOnlyStartIT {
 
     @Test
-    void mysqlOnlyNodeWarnsAboutAMistakenScheduleButNotAboutRedis() throws Exception {
+    void mysqlOnlyNodeWarnsAboutAMisleadingScheduleButNotAboutRedis() throws Exception {
         try (LogCapture log = new LogCapture("ROOT")) {
             EmbeddedNode.builder()
                     .mysql("mysql://app@127.0.0.1:%d/app".formatted(Ports.free()))
