@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 final class ReportTest {
 
     @Test
-    void onlyAFailedCheckSetsTheExitCode() {
+    void onlyAFailedCheckMakesTheExitCodeNonZero() {
         ByteArrayOutputStream output = new ByteArrayOutputStream();
         Report report = new Report(new PrintStream(output, true, UTF_8));
         report.row("start", "900 s");
