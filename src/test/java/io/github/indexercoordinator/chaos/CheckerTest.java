@@ -17,7 +17,7 @@ final class CheckerTest {
     }
 
     @Test
-    void queuedTriggerNeedsARunThatStartsAfterIt() {
+    void queuedTriggerIsLostUnlessARunStartsAfterIt() {
         Checker checker = new Checker(
                 List.of(run(Job.GRID, 1, 9, "end"), run(Job.PRICE, 1, 9, "end")),
                 List.of("msg=skipped indexer=grid triggerId=t-2 reason=held"));

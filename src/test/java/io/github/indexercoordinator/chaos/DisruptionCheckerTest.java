@@ -35,7 +35,7 @@ final class DisruptionCheckerTest {
         "REDLOCK, stores-silent, redis-1 web1-redis-2, UNAVOIDABLE",
         "REDLOCK, taken, redis-1 redis-2, VIOLATION"
     })
-    void aKillNeedsAFaultThatExplainsIt(Stores stores, String cause, String targets, Verdict verdict) {
+    void killedRunIsAViolationUnlessAFaultExplainsIt(Stores stores, String cause, String targets, Verdict verdict) {
         DisruptionChecker checker = new DisruptionChecker(
                 List.of(run(Job.PRICE, 100, "beat")), List.of(lost(cause)), faults(stores, targets));
 
@@ -79,7 +79,7 @@ final class DisruptionCheckerTest {
     }
 
     @Test
-    void faultsOfTwoStoresExcuseNothingAfterTheStoresHaveConverged() {
+    void storeFaultsFarApartDoNotCountAsADocumentedException() {
         FaultLog faults = new FaultLog(
                 Stores.FALLBACK,
                 List.of(
