@@ -64,7 +64,7 @@ final class SkipPeriodsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"draining", "not-eligible", "unavailable", "disabled"})
-    void skipOfOneNodeCountsOnlyIfNoOtherNodeRanTheTrigger(String reason) {
+    void nodeSpecificSkipCountsOnlyIfNoOtherNodeRanTheTrigger(String reason) {
         onBothNodes("skipped", reason, 1, 2);
         sketch.storedSlotStarted(ofSeconds(61), "web3", "slot-1");
 
@@ -111,7 +111,7 @@ final class SkipPeriodsTest {
     }
 
     @Test
-    void waitForALockOfADeploymentNamesTheDeployment() {
+    void waitForADeploymentsLockHasTheReasonDeployment() {
         String run = "0123456789abcdef";
         sketch.addEvent("lock-won", ofMinutes(1), "ci", JsonObject.of("source", "exec", "scope", "all", "runId", run));
         sketch.addEvent("queued", ofMinutes(2), "web1", heldBy(run).put("reason", "held"));
@@ -132,7 +132,7 @@ final class SkipPeriodsTest {
     }
 
     @Test
-    void withoutRedisEachDeploymentIsOnePeriod() {
+    void withoutRedisEachDeploymentIsOneSkipPeriod() {
         runsSince = Optional.empty();
         onBothNodes("skipped", "duplicate", 1, 2, 3, 4, 5, 6);
         onBothNodes("queued", "deployment", 7, 8, 9, 20, 21);
@@ -166,7 +166,7 @@ final class SkipPeriodsTest {
     }
 
     @Test
-    void frequentLongRunsDoNotDisplaceAPause() {
+    void pauseStaysListedAmongManyNewerSkipPeriods() {
         onBothNodes("skipped", "paused", 1);
         for (int minute = 2; minute <= 20; minute += 2) {
             sketch.won(ofMinutes(minute), "web1");

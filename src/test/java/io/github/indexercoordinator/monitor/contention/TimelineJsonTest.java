@@ -19,7 +19,7 @@ class TimelineJsonTest {
     private final HistoryBuilder sketch = new HistoryBuilder();
 
     @Test
-    void triesAreTheWonAndSkippedTriggersOfEachHost() {
+    void timelineCountsWonAndSkippedTriggersPerHostAndHour() {
         String run = sketch.won(ofMinutes(90), "web1");
         sketch.held(ofMinutes(90), "web2", "web1", ofMillis(4));
         sketch.held(ofMinutes(91), "web2", "web1", ofMinutes(1));
@@ -63,7 +63,7 @@ class TimelineJsonTest {
     }
 
     @Test
-    void slotThatABusyNodeLeftToTheOthersIsWonImmediately() {
+    void storedSlotCountsAsWonAfterWaitingOnlyIfItWasQueued() {
         sketch.storedSlotStarted(ofMinutes(3), "web2", "00:02");
         sketch.slotQueued(ofMinutes(2), "web1", "00:02");
         sketch.storedSlotStarted(ofMinutes(1), "web2", "00:01");

@@ -29,7 +29,7 @@ class VerdictsTest {
     }
 
     @Test
-    void simultaneousTriggersOnSeveralNodesAreNormal() {
+    void simultaneousTriggersOnSeveralNodesGetANormalVerdict() {
         everyMinutes(5, 12, ofMinutes(1));
         Verdict verdict = only(Kind.SAME_MOMENT);
         assertEquals(Level.NORMAL, verdict.level());
@@ -37,7 +37,7 @@ class VerdictsTest {
     }
 
     @Test
-    void aJobThatFailsIsNeverCalledNormal() {
+    void failingJobGetsOnlyTheFailingVerdictUntilItSucceeds() {
         everyMinutes(5, 12, ofMinutes(1));
         sketch.ended(ofMinutes(70), sketch.won(ofMinutes(69), "web1"), ofMinutes(1), "failed");
         sketch.ended(ofMinutes(75), sketch.won(ofMinutes(74), "web2"), ofMinutes(1), "timed-out");
@@ -93,7 +93,7 @@ class VerdictsTest {
     }
 
     @Test
-    void runsThatAreShorterThanTheirIntervalDoNotOutlastIt() {
+    void runsShorterThanTheIntervalGetNoOutlastsScheduleVerdict() {
         for (int i = 0; i < 20; i++) {
             Duration at = ofSeconds(26L * i);
             String run = sketch.won(at, "web1");
@@ -206,7 +206,7 @@ class VerdictsTest {
     }
 
     @Test
-    void aHolderThatVanishedIsNamed() {
+    void takeoverVerdictNamesTheVanishedHolder() {
         sketch.won(ofMinutes(1), "web2");
         sketch.takenOver(ofMinutes(2), "web1", "web2");
         sketch.takenOver(ofMinutes(62), "web3", "web2");
@@ -256,7 +256,7 @@ class VerdictsTest {
     }
 
     @Test
-    void aNodeWithoutAStoreIsNamedAndAPauseIsNormal() {
+    void noStoreVerdictNamesTheNodeAndPrecedesTheNormalPauseVerdict() {
         sketch.skipped(ofMinutes(1), "web3", "unavailable");
         assertEquals(Optional.of("web3"), of(Kind.NO_STORE).get(0).node());
         assertEquals(List.of(), of(Kind.PAUSED));
@@ -266,7 +266,7 @@ class VerdictsTest {
     }
 
     @Test
-    void anOutageIsOneVerdictHoweverManyNodesItHit() {
+    void outageOnSeveralNodesGetsOneVerdict() {
         sketch.skipped(ofMinutes(1), "web3", "unavailable");
         sketch.skipped(ofMinutes(1), "web1", "unavailable");
         sketch.skipped(ofMinutes(31), "web3", "unavailable");

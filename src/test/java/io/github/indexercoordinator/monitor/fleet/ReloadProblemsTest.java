@@ -27,7 +27,7 @@ final class ReloadProblemsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"host", "dbname", "table_prefix"})
-    void remedyForAMoveInEnvPhpStopsAllNodesBeforeAnyStarts(String key) {
+    void remedyForADatabaseMoveInEnvPhpStopsAllNodesFirst(String key) {
         Problem problem = new EnvPhpProblem("web1", false).of(change("username", key), ReloadStatus.APPLIED);
         assertThat(problem.severity()).isEqualTo(Problem.Severity.CRITICAL);
         assertThat(problem.remedy())
@@ -35,7 +35,7 @@ final class ReloadProblemsTest {
     }
 
     @Test
-    void newUserAllowsARollingRestartUnlessAReloadMovesTheLocks() {
+    void newDatabaseUserAllowsARollingRestartUnlessTheLocksMove() {
         EnvPhpProblem problems = new EnvPhpProblem("web1", false);
         Problem alone = problems.of(change("username"), ReloadStatus.APPLIED);
         assertThat(alone.quiet()).isFalse();

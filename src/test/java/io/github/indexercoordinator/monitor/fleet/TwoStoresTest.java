@@ -67,7 +67,7 @@ final class TwoStoresTest {
     }
 
     @Test
-    void cleanStopDuringABackupLockSurvivesAnEmptiedRedis() throws Exception {
+    void cleanStopWhileMysqlRejectsWritesSurvivesARedisDataLoss() throws Exception {
         pass(30);
         running.forEach(node -> node.toMysql.records.refusesWrites = true);
         web2.stop();
@@ -139,7 +139,7 @@ final class TwoStoresTest {
     }
 
     @Test
-    void heartbeatThatTheRemainingStoreMissedStillCounts() {
+    void heartbeatStoredOnlyInTheLostStoreMakesTheOutageCritical() {
         pass(30);
         web2.lose(web2.toMysql);
         web1.toMysql.records.refusesWrites = true;
@@ -152,7 +152,7 @@ final class TwoStoresTest {
     }
 
     @Test
-    void cleanStopKeepsAnOutageAWarningEvenIfTheRemainingStoreMissedIt() {
+    void cleanStopThatOneStoreMissedDoesNotMakeAnOutageCritical() {
         pass(30);
         web2.toMysql.records.refusesWrites = true;
         web2.stop();
@@ -164,7 +164,7 @@ final class TwoStoresTest {
     }
 
     @Test
-    void nodeThatReachesBothStoresSeesTheSplitToo() throws Exception {
+    void nodeThatReachesBothStoresReportsASplitOfOtherNodes() throws Exception {
         Node web3 = new Node("web3");
         pass(30);
         web2.lose(web2.toMysql);
@@ -217,7 +217,7 @@ final class TwoStoresTest {
     }
 
     @Test
-    void theSenderAfterASplitResolvesWhatTheOtherSideHasOpened() {
+    void senderResolvesTheIncidentsOfBothSidesAfterASplit() {
         pass(30);
         web1.lose(web1.toMysql);
         web2.lose(web2.toRedis);

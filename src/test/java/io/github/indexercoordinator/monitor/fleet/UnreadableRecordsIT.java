@@ -73,7 +73,7 @@ final class UnreadableRecordsIT {
     }
 
     @Test
-    void anIntactCopyInTheOtherStoreIsUsed() throws Exception {
+    void damagedRecordIsReadFromTheStoreWithAnIntactCopy() throws Exception {
         Reader reader = connect(Setup.BOTH);
         stores.redis().command("HSET", "indexer:history:records:node", "web2", "garbage");
 
@@ -100,7 +100,7 @@ final class UnreadableRecordsIT {
     }
 
     @Test
-    void anUnreadableExpectationResolvesNoOverdueJobAndIsReportedUntilDeleted() throws Exception {
+    void unreadableExpectationKeepsOverdueOpenAndIsReportedUntilDeleted() throws Exception {
         Reader reader = connect(Setup.REDIS);
         reader.put("expected", "feed", JsonObject.of("cadence", "PT1M", "since", FAR_FUTURE));
 

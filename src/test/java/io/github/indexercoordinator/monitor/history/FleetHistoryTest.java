@@ -56,7 +56,7 @@ final class FleetHistoryTest {
     }
 
     @Test
-    void aRedlockServerThatIsDownOrEmptyHidesNothing() {
+    void historyIsCompleteIfOneRedlockServerIsDownOrEmpty() {
         for (History first : List.of(DOWN, with(0), with(0, NEW))) {
             FleetHistory history = redlock(first, with(1, OLD, NEW), with(2, OLD, NEW));
             History.Page page = answer(history.read(ALL));
@@ -78,7 +78,7 @@ final class FleetHistoryTest {
     }
 
     @Test
-    void redlockHistoryIsCompleteSinceAMajorityHasKeptItsData() {
+    void redlockHistoryIsCompleteOnlyForThePeriodThatAMajorityKept() {
         Instant loss = START.plusSeconds(90);
         History emptied = query -> Future.succeededFuture(History.Page.of(query, List.of(), Optional.of(loss)));
 
@@ -117,7 +117,7 @@ final class FleetHistoryTest {
     }
 
     @Test
-    void theDiskFillsAGapInRedis() {
+    void diskFillsAGapInTheRedisHistory() {
         SampleRun duringOutage = SampleRun.failed("price", 3, START.plusSeconds(30));
         FleetHistory.Local local =
                 new FleetHistory.Local(Optional.of("web1"), DOWN, "", Optional.of(with(0, OLD, duringOutage, NEW)));
@@ -165,7 +165,7 @@ final class FleetHistoryTest {
     }
 
     @Test
-    void aCommandWaitsOnlyOnceForItsStoppedNode() {
+    void commandReadsOutputFromDiskAfterOneFailedRelayRequest() {
         List<Long> relayed = new ArrayList<>();
         History relay = chunks(offset -> {
             relayed.add(offset);
@@ -199,7 +199,7 @@ final class FleetHistoryTest {
     }
 
     @Test
-    void theOnlyNodesHistoryIsIncompleteIfItsDiskFails() {
+    void singleNodeHistoryWarnsIfTheDiskCannotBeRead() {
         History node = query -> Future.succeededFuture(History.Page.of(query, List.of(), Optional.empty()));
         FleetHistory history = FleetHistory.ofOnlyNode(
                 LedgerHistory.NONE, new FleetHistory.Local(Optional.empty(), node, "recent events", Optional.of(DOWN)));

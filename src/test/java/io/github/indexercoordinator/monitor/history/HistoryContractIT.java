@@ -281,7 +281,7 @@ final class HistoryContractIT {
 
     @ParameterizedTest
     @EnumSource(value = Source.class, mode = Mode.EXCLUDE, names = "RELAY")
-    void pagesHaveEveryEventOnce(Source source) {
+    void pagingReturnsEachEventExactlyOnce(Source source) {
         History.Query one = query(Optional.empty(), Instant.EPOCH, 1);
         History.Page page = answer(history(source).read(one));
         List<String> paged = new ArrayList<>(describe(page));
@@ -318,7 +318,7 @@ final class HistoryContractIT {
             value = Source.class,
             mode = Mode.EXCLUDE,
             names = {"LEDGERS", "REDIS"})
-    void theFullOutputAndNewLinesAreReturned(Source source) {
+    void historySourceReturnsTheFullOutputAndTheLinesAfterAnOffset(Source source) {
         assertThat(answer(history(source).chunk(FIRST.reference(), 0)))
                 .isEqualTo(new OutputChunk("web1", "one\ntwö\t€\nrun 1\n", Optional.empty(), Optional.empty()));
         assertThat(answer(history(source).tail(FIRST.reference(), 2)).text()).isEqualTo("run 1\n");

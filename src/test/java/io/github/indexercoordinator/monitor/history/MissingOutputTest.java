@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 final class MissingOutputTest {
     @Test
-    void outputOfAnUnreachableNodeMayBeInItsLog() {
+    void adviceForAnUnreachableNodeIsToSearchItsLog() {
         assertThat(new MissingOutput(MissingOutput.Kind.UNREACHABLE, "pod1 did not respond").sentence("r1"))
                 .contains("search its log for the run ID");
     }

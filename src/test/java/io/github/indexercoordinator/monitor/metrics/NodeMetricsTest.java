@@ -43,7 +43,7 @@ class NodeMetricsTest {
     }
 
     @Test
-    void countersStartAtZeroAlsoForAJobThatAReloadAdds() {
+    void countersStartAtZeroForInitialAndAddedJobs() {
         metrics.setJobs(Map.of("price", HEARTBEAT, "feed", HEARTBEAT));
 
         for (String job : List.of("price", "feed")) {
@@ -78,7 +78,7 @@ class NodeMetricsTest {
     }
 
     @Test
-    void aHeldLockIsShownWithItsAgeUntilItIsReleased() {
+    void metricsShowTheAgeOfAHeldLockUntilItIsReleased() {
         assertScraped("indexer_lock_held_seconds{indexer=\"price\"} 0.0");
         publish(SampleEvents.won());
         pass(HEARTBEAT);

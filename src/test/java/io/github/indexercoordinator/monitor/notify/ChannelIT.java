@@ -81,7 +81,7 @@ final class ChannelIT {
     }
 
     @Test
-    void commandReadsTheJsonFromStandardInput(@TempDir Path directory) throws Exception {
+    void commandTargetReceivesTheJsonOnStandardInput(@TempDir Path directory) throws Exception {
         Path file = directory.resolve("received");
         send(new NotifySettings.Command(List.of("tee", file.toString())));
 
@@ -90,7 +90,7 @@ final class ChannelIT {
     }
 
     @Test
-    void failuresAreReportedWithoutSecrets() {
+    void deliveryFailuresAreReportedWithoutSecrets() {
         assertFailure(new NotifySettings.Webhook(new Secret(sink.url("/broken/s3cret"))), "HTTP status 500");
         assertFailure(new NotifySettings.Slack(new Secret(sink.url("/moved?s3cret"))), "HTTP status 302");
         assertFailure(mail(sink.smtpUri().replace("a+b", "s3cret")), "535");
@@ -115,7 +115,7 @@ final class ChannelIT {
     }
 
     @Test
-    void failingCommandShowsItsMaskedError() {
+    void errorOfAFailingCommandTargetIsReportedWithSecretsMasked() {
         assertFailure(
                 new NotifySettings.Command(
                         List.of("sh", "-c", "echo first >&2; echo login hunter2secret refused >&2; exit 1")),

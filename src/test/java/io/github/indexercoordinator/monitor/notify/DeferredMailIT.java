@@ -30,7 +30,7 @@ final class DeferredMailIT extends NotifierFixture {
     }
 
     @Test
-    void aDeferredRecipientGetsEachMailLaterAndTheOthersOnlyOnce(@TempDir Path folder) throws Exception {
+    void deferredMailIsRetriedInOrderAndOnlyForTheDeferredRecipient(@TempDir Path folder) throws Exception {
         try (SmtpServer server = new SmtpServer("localhost", Mode.PLAIN, SelfSigned.of("localhost", folder))) {
             server.replyTo("grey@example.test", "450 greylisted");
             server.replyTo("left@example.test", "550 unknown user");

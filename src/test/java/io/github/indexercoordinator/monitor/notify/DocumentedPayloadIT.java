@@ -97,7 +97,7 @@ final class DocumentedPayloadIT {
     }
 
     @Test
-    void pagerDutyScriptFailsIfTheServiceRefuses() {
+    void pagerDutyScriptFailsOnAnHttpError() {
         assumeTools();
         assertThatThrownBy(() -> runScript("/broken/enqueue", Notification.opened(FAILURE)))
                 .hasStackTraceContaining("exit code 22");

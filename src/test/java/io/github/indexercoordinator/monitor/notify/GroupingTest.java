@@ -98,7 +98,7 @@ final class GroupingTest extends NotifierFixture {
     }
 
     @Test
-    void recoveriesThatTwoSuccessiveReportsShowShareAMail() {
+    void recoveriesInTwoSuccessiveReportsShareOneMail() {
         pass(30, FIRST, HELD);
         pass(3, HELD);
         pass(130);
@@ -162,7 +162,7 @@ final class GroupingTest extends NotifierFixture {
     }
 
     @Test
-    void stoppingSenderSendsWhatItHoldsAndItsSuccessorDoesNotRepeatIt() {
+    void heldMessageIsSentByTheStoppingSenderAndNotByItsSuccessor() {
         holdOne();
         TargetNotifier stopping = nodes.remove(0);
 
@@ -226,7 +226,7 @@ final class GroupingTest extends NotifierFixture {
     }
 
     @Test
-    void problemThatTheTargetDoesNotReceiveHoldsNothingBack() {
+    void filteredOutProblemDoesNotDelayOtherProblems() {
         wanted = problem -> problem.subject().equals("held");
         pass(10, FIRST);
         pass(3, FIRST, HELD);

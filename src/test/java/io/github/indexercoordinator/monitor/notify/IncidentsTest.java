@@ -65,7 +65,7 @@ final class IncidentsTest extends NotifierFixture {
     }
 
     @Test
-    void alertThatWasDueIsSentAlthoughItsProblemFallsBelowTheThreshold() throws Exception {
+    void dueAlertIsSentAlthoughItsProblemFallsBelowTheThreshold() throws Exception {
         requireThreeFailures();
         pass(5);
         pass(1, failing("feed", 3));
@@ -76,7 +76,7 @@ final class IncidentsTest extends NotifierFixture {
     }
 
     @Test
-    void recoveryIsWithdrawnWhenItsEvidenceIsGone() {
+    void pendingRecoveryIsNotSentIfTheProblemsStateBecomesUnknown() {
         pass(10, failing("feed", 1));
         pass(1);
 
@@ -112,7 +112,7 @@ final class IncidentsTest extends NotifierFixture {
     }
 
     @Test
-    void storedFlapCountThatIsTooLargeStopsNoMessage() {
+    void excessiveStoredFlapCountDoesNotBlockNotifications() {
         JsonObject stored = announced(HUNG, now).toJson().put("flaps", 9);
         answer(records.put("notify-abc", "hung:feed", stored, Duration.ofDays(1)));
 
@@ -122,7 +122,7 @@ final class IncidentsTest extends NotifierFixture {
     }
 
     @Test
-    void malformedSenderRecordStopsNoMessage() {
+    void malformedSenderRecordDoesNotBlockNotifications() {
         answer(records.put("notify-sender", "abc", JsonObject.of("instance", 7), Duration.ofDays(1)));
 
         pass(10, failing("feed", 1));

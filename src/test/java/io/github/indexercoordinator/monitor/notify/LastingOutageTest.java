@@ -100,7 +100,7 @@ final class LastingOutageTest extends OutageFixture {
 
     @ParameterizedTest
     @CsvSource({"redis, mysql", "mysql, redis"})
-    void storeThatReturnsMinutesLaterIsNotOpenedAgain(String first, String second) throws Exception {
+    void outageOfAStoreThatReturnsMinutesLaterIsNotOpenedAgain(String first, String second) throws Exception {
         start(Setup.BOTH);
         stop("redis mysql");
         pass(60);
@@ -116,7 +116,7 @@ final class LastingOutageTest extends OutageFixture {
 
     @ParameterizedTest
     @ValueSource(ints = {10, 25})
-    void redlockServerThatReturnsBeforeTheMajorityIsResolvedOnce(int secondsApart) throws Exception {
+    void outageOfARedlockServerThatReturnsFirstIsResolvedOnce(int secondsApart) throws Exception {
         start(Setup.REDLOCK);
         stop("redis-1 redis-2 redis-3");
         pass(40);
@@ -130,7 +130,7 @@ final class LastingOutageTest extends OutageFixture {
     }
 
     @Test
-    void outageThatEndsWhileItWaitsForTheOtherStoreIsSent() throws Exception {
+    void outageThatEndsWhileHeldForTheOtherStoreIsStillSent() throws Exception {
         start(Setup.BOTH);
         stop("redis");
         pass(20);
@@ -184,7 +184,7 @@ final class LastingOutageTest extends OutageFixture {
     }
 
     @Test
-    void relayThatFailedWithTheStoreIsNotBlamedOnTheSender() throws Exception {
+    void relayFailureDuringAStoreOutageLeavesNoDeliveryFault() throws Exception {
         start(Setup.REDIS);
         relayDown = true;
         outage("redis", 60);
@@ -210,7 +210,7 @@ final class LastingOutageTest extends OutageFixture {
 
     @ParameterizedTest
     @CsvSource({"REDIS, redis", "BOTH, redis mysql", "REDLOCK, redis-1 redis-2"})
-    void followersReportWithinTwoMinutesAndOneNodeResolves(Setup setup, String down) throws Exception {
+    void followersReportAnOutageWithinTwoMinutesAndOneNodeResolvesIt(Setup setup, String down) throws Exception {
         start(setup);
         nodes.remove(0);
         stop(down);
@@ -227,7 +227,7 @@ final class LastingOutageTest extends OutageFixture {
     }
 
     @Test
-    void followersReportAStoreThatIsNeverUpForLong() throws Exception {
+    void followersReportAnOutageDespiteABriefRecovery() throws Exception {
         start(Setup.REDIS);
         nodes.remove(0);
         outage("redis", 55);
@@ -238,7 +238,7 @@ final class LastingOutageTest extends OutageFixture {
     }
 
     @Test
-    void followersCountTheirWaitFromTheFirstOfTwoStores() throws Exception {
+    void followersWaitFromTheStartOfTheFirstOfTwoOutages() throws Exception {
         start(Setup.BOTH);
         nodes.remove(0);
         stop("redis");
@@ -274,7 +274,7 @@ final class LastingOutageTest extends OutageFixture {
     }
 
     @Test
-    void nodeThatStartsDuringTheOutageReportsItIfItLasts() throws Exception {
+    void lastingOutageIsReportedByANodeThatStartedDuringIt() throws Exception {
         start(Setup.REDIS);
         nodes.clear();
         stop("redis");
@@ -286,7 +286,7 @@ final class LastingOutageTest extends OutageFixture {
 
     @ParameterizedTest
     @CsvSource({"0, 60", "0, 200", "3, 200"})
-    void nodeThatIsCutOffAloneReportsItAndNothingStaysOpen(int index, int seconds) throws Exception {
+    void isolatedNodeReportsItsOutageAndNoProblemStaysOpen(int index, int seconds) throws Exception {
         start(Setup.REDIS);
         nodes.get(index).lose("redis");
         pass(Math.min(seconds, 105));
@@ -300,7 +300,7 @@ final class LastingOutageTest extends OutageFixture {
     }
 
     @Test
-    void followerThatWasReportedAsGoneAddsNoOutage() throws Exception {
+    void followerThatWasReportedAsGoneSendsNoOutageMessage() throws Exception {
         start(Setup.REDIS);
         nodes.get(3).lose("redis");
         pass(70);
@@ -311,7 +311,7 @@ final class LastingOutageTest extends OutageFixture {
     }
 
     @Test
-    void followerThatNoNodeHasMissedSendsItsOutageAsEnded() throws Exception {
+    void followerThatWasNotReportedAsGoneSendsItsOutageAsEnded() throws Exception {
         settings = "minNodes: 2";
         start(Setup.REDIS);
         nodes.get(3).lose("redis");
@@ -353,7 +353,7 @@ final class LastingOutageTest extends OutageFixture {
     }
 
     @Test
-    void senderRemindsOfAnOutage() throws Exception {
+    void senderSendsAReminderDuringAnOutage() throws Exception {
         remind = Duration.ofMinutes(1);
         start(Setup.REDIS);
         outage("redis", 95);
@@ -375,7 +375,7 @@ final class LastingOutageTest extends OutageFixture {
     }
 
     @Test
-    void silencedOutageIsNotSentAfterwardsEither() throws Exception {
+    void silencedOutageIsNotSentAfterItEnds() throws Exception {
         start(Setup.BOTH);
         stop("mysql");
         pass(20);

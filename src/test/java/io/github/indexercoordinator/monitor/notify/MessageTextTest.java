@@ -27,7 +27,7 @@ final class MessageTextTest {
             new NextStep("www-data", Path.of("/etc/indexer-coordinator/coordinator.yaml")));
 
     @Test
-    void exitCodeOfASilentRunIsNotShownAsItsOutput() {
+    void mailForARunWithoutOutputDoesNotShowTheExitCodeAsOutput() {
         Problem problem = Problem.critical(ProblemKind.FAILING, "feed", "feed failed", "Retry")
                 .withOutput("exit code 1");
         FailedRun run = new FailedRun("ab12", Duration.ofSeconds(1), Optional.of(1), List.of());
@@ -41,7 +41,7 @@ final class MessageTextTest {
     }
 
     @Test
-    void failureMailIsEnoughToActOn() {
+    void failureMailHasTheRunDetailsDashboardLinkAndNextStep() {
         Problem problem = Problem.critical(
                         ProblemKind.FAILING, "feed", "feed failed on web2", "indexer-coordinator logs feed --run=ab12")
                 .withRun("ab12");
@@ -100,7 +100,7 @@ final class MessageTextTest {
     }
 
     @Test
-    void descriptionIsOneLineOfPlainText() throws Exception {
+    void jobDescriptionIsSentAsOneLineOfPlainText() throws Exception {
         MessageText described = MessageText.of(
                 Fleet.configuration("web1", "indexers: { feed: { description: \"Prices for\\n@channel\\n\" } }"));
         Notification message =
@@ -113,7 +113,7 @@ final class MessageTextTest {
     }
 
     @Test
-    void outputCannotMentionOrLinkInChat() {
+    void jobOutputCannotCreateMentionsOrLinksInChat() {
         Notification message =
                 Notification.opened(Problem.critical(ProblemKind.FAILING, "feed", "feed failed", "Read the log")
                         .withOutput("@channel x.@all <!here> [click](https://example.com) <https://example.com|a>"));
@@ -131,7 +131,7 @@ final class MessageTextTest {
         "REPLACED, Replaced by",
         "REMOVED, No longer applies"
     })
-    void resolvedMessageSaysHowTheProblemEnded(Resolution resolution, String words) {
+    void resolvedMessageStatesHowTheProblemEnded(Resolution resolution, String words) {
         Problem problem = Problem.warning(ProblemKind.HUNG, "feed", "feed hangs", "Cancel it");
         JsonObject json = text.forProgram(new Notification(
                 Notification.Status.RESOLVED,

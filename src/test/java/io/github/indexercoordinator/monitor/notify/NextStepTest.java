@@ -20,7 +20,7 @@ final class NextStepTest {
     private final NextStep step = new NextStep("root", ConfigurationLoader.OF_SYSTEM);
 
     @Test
-    void remediesWithoutACommandStayAsTheyAre() {
+    void remediesWithoutARecognizedCommandAreUnchanged() {
         List<String> remedies = List.of(
                 LinkAdvice.LINKAGE, LedgerFault.newerFormat(3).remedy(), "See journalctl -u indexer-coordinator -e");
 
@@ -42,13 +42,13 @@ final class NextStepTest {
     }
 
     @Test
-    void userWithoutANameGetsNoSudo() {
+    void nextStepOmitsSudoIfTheUserHasNoName() {
         assertThat(new NextStep("?", ConfigurationLoader.OF_SYSTEM).lines("indexer-coordinator logs feed"))
                 .containsExactly("indexer-coordinator logs feed");
     }
 
     @Test
-    void containerHasNeitherSudoNorSystemd() throws Exception {
+    void nextStepInAContainerOmitsSudoAndSystemctl() throws Exception {
         NextStep inPod = NextStep.of(Fleet.configuration("web1", ""), Map.of("KUBERNETES_SERVICE_HOST", "127.0.0.1"));
 
         assertThat(inPod.lines("indexer-coordinator logs feed").get(0)).startsWith("indexer-coordinator ");

@@ -79,7 +79,7 @@ final class NotifyIT {
     }
 
     @Test
-    void unreadableLedgerOfARemovedJobIsNotRecovered() throws Exception {
+    void unreadableLedgerOfARemovedJobIsResolvedAsRemoved() throws Exception {
         site.startRedis();
         site.redis().command("HSET", "{indexer_lock:broken}:ledger", "ledger", "{\"format\":99}");
         String jobs = "indexers: { broken: {} }\n";
@@ -98,7 +98,7 @@ final class NotifyIT {
     }
 
     @Test
-    void testCommandReportsEachTarget() throws Exception {
+    void notifyTestCommandReportsEachTarget() throws Exception {
         Files.writeString(
                 site.folder().resolve("web1.yaml"), sink.settings() + "    - slack: " + sink.url("/broken/s3cret"));
 

@@ -133,7 +133,7 @@ final class NotifyVerticleIT {
 
     @ParameterizedTest
     @CsvSource({"spare, removed", "broken, recovered"})
-    void deliveryFaultCountsAsRemovedOnlyIfItsTargetWas(String keptTarget, String resolution) throws Exception {
+    void deliveryFaultIsResolvedAsRemovedOnlyIfItsTargetWasRemoved(String keptTarget, String resolution) throws Exception {
         start(
                 "targets: [{ webhook: 'SINK/hook' }, { webhook: 'SINK/broken' }, { webhook: 'SINK/spare' }]",
                 failing("feed", 1).withSince(START));
@@ -164,7 +164,7 @@ final class NotifyVerticleIT {
     }
 
     @Test
-    void failedDeliveryIsAProblemOfTheNode() throws Exception {
+    void failedDeliveryIsReportedAsANodeProblem() throws Exception {
         start("targets: [{ webhook: 'SINK/broken' }]", failing("feed", 1));
 
         advanceUntil("the node has a problem", 1, () -> !deliveryProblems().isEmpty());

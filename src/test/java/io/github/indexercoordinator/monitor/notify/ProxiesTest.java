@@ -27,7 +27,7 @@ final class ProxiesTest {
         2.1                  | 192.0.2.1         | true
         fd00::/8             | [fd00::1]         | false
         """)
-    void noProxyAndLoopbackConnectDirectly(String noProxy, String host, boolean proxied) {
+    void noProxyAndLoopbackHostsBypassTheProxy(String noProxy, String host, boolean proxied) {
         Proxies proxies = new Proxies(Map.of("HTTPS_PROXY", "proxy.example.com:3128", "no_proxy", noProxy));
 
         assertThat(proxies.select(true, host, 443).isPresent()).isEqualTo(proxied);

@@ -57,7 +57,7 @@ final class RealServicesIT {
     }
 
     @Test
-    void failureArrivesAlthoughARelayIsDownAndARecipientIsUnknown() throws Exception {
+    void alertArrivesAlthoughARelayIsDownAndARecipientIsUnknown() throws Exception {
         Files.setPosixFilePermissions(site.folder(), PosixFilePermissions.fromString("rwxr-xr-x"));
         SelfSigned identity = SelfSigned.of(Tinyproxy.HOST, site.folder());
         List<JsonObject> pages = new CopyOnWriteArrayList<>();

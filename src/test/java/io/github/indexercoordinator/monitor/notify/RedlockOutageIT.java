@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class RedlockOutageIT {
     @Test
-    void lossOfTheMajorityIsNotified(@TempDir Path folder) throws Exception {
+    void lossOfTheRedlockMajorityIsNotified(@TempDir Path folder) throws Exception {
         Vertx vertx = Vertx.vertx();
         try (NotificationSink sink = new NotificationSink();
                 RedisProcess first = new RedisProcess().start();

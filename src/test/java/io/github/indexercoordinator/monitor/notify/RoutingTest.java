@@ -29,7 +29,7 @@ final class RoutingTest {
 
     @ParameterizedTest
     @CsvSource({"feed, 3", "backup, 1", "flaky, 5", "unknown, 3"})
-    void everyFailureFromTheThresholdOnIsSent(String job, int threshold) throws Exception {
+    void failuresAtOrAboveTheThresholdAreSent(String job, int threshold) throws Exception {
         Routing routing = routing(Filter.ALL);
 
         for (int failures = 1; failures < 10; failures++) {
@@ -40,7 +40,7 @@ final class RoutingTest {
     }
 
     @Test
-    void thresholdDoesNotApplyToOtherProblems() throws Exception {
+    void failureThresholdDoesNotApplyToOtherProblems() throws Exception {
         assertThat(routing(Filter.ALL)).accepts(warning("flaky"), critical("redis"));
     }
 

@@ -98,7 +98,7 @@ final class SenderChangeTest extends NotifierFixture {
     }
 
     @Test
-    void onlyNodeKeepsTryingAfterItHasOfferedItsRole() {
+    void singleNodeKeepsRetryingAfterOfferingTheSenderRole() {
         nodes.subList(1, 3).clear();
         refusal = Optional.of(Duration.ZERO);
         pass(30, failing("feed", 1));
@@ -110,7 +110,7 @@ final class SenderChangeTest extends NotifierFixture {
     }
 
     @Test
-    void senderContinuesTheIncidentsOfAStoreThatReturns() {
+    void senderAdoptsStoredIncidentsWhenAStoreRecovers() {
         wanted = problem -> problem.is(ProblemKind.FAILING);
         pass(10, Problem.warning(ProblemKind.STORE_DOWN, "mysql", "MySQL is down.", ""));
         IncidentStore otherSide = new IncidentStore(records, "abc");

@@ -89,7 +89,7 @@ final class ShortOutageTest extends OutageFixture {
 
     /** Each side detects only that one store is unreachable, and that the other side's heartbeats have stopped. */
     @Test
-    void splitThatNoNodeSeesFromBothSidesIsSentToo() throws Exception {
+    void splitIsSentEvenIfNoNodeReachesBothStores() throws Exception {
         start(Setup.BOTH);
         for (int i = 0; i < nodes.size(); i++) {
             nodes.get(i).lose(i < 2 ? "mysql" : "redis");
@@ -104,7 +104,7 @@ final class ShortOutageTest extends OutageFixture {
 
     /** A sender of a release before 1.2 would not report the runs that were missed during the outage. */
     @Test
-    void followerOfAnEarlierReleasesSenderReportsItsOwnOutageAtOnce() throws Exception {
+    void followerReportsItsShortOutageIfTheSenderRunsAnEarlierRelease() throws Exception {
         use(Setup.REDIS);
         SharedRecords records = new SharedRecords(List.copyOf(stores.values()), 1);
         for (String target : List.of("mail", "hook")) {
@@ -147,7 +147,7 @@ final class ShortOutageTest extends OutageFixture {
     }
 
     @Test
-    void storeThatKeepsFlappingStaysOpenInTheEnd() throws Exception {
+    void outageOfAFlappingStoreEventuallyStaysOpen() throws Exception {
         start(Setup.REDIS);
         for (int i = 0; i < 20; i++) {
             outage("redis", 10);

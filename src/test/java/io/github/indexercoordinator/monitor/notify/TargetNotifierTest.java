@@ -69,7 +69,7 @@ final class TargetNotifierTest extends NotifierFixture {
     }
 
     @Test
-    void operatorsGetTheRecoveryIfTheReplacementProblemWasNeverSent() {
+    void recoveryIsSentIfTheReplacementProblemWasNeverSent() {
         nodes.clear();
         nodes.add(node("web1", /* readByPeople= */ true));
         wanted = problem -> problem.is(ProblemKind.HUNG);
@@ -101,7 +101,7 @@ final class TargetNotifierTest extends NotifierFixture {
     @ParameterizedTest
     @CsvSource({"60", "0"})
     @Tag("gate")
-    void jobThatPrintsInEverySecondRunIsDampedLikeAFlappingJob(int secondsShown) {
+    void unexpectedOutputInEverySecondRunIsDampedAsFlapping(int secondsShown) {
         for (int run = 0; run < 25; run++) {
             Problem output = Problem.warning(ProblemKind.UNEXPECTED_OUTPUT, "feed", "feed printed output.", "")
                     .withSince(now);
@@ -140,7 +140,7 @@ final class TargetNotifierTest extends NotifierFixture {
     }
 
     @Test
-    void jobThatIsFirstSeenAboveItsThresholdIsSentAndRepeatedAfterFurtherFailures() throws Exception {
+    void failureFirstSeenAboveTheThresholdGetsAnAlertAndAReminder() throws Exception {
         requireThreeFailures();
         remind = Duration.ofMinutes(1);
         pass(10, failing("feed", 4));
@@ -217,7 +217,7 @@ final class TargetNotifierTest extends NotifierFixture {
     }
 
     @Test
-    void incidentOfANewerNodesKindSurvivesTheSender() {
+    void incidentOfAnUnknownKindSurvivesASenderChange() {
         JsonObject json = JsonObject.of("kind", "disk-full", "subject", "web9", "summary", "The disk is full");
         Problem newer = Problem.fromJson(json).orElseThrow();
         pass(10, newer);
@@ -229,7 +229,7 @@ final class TargetNotifierTest extends NotifierFixture {
     }
 
     @Test
-    void incidentDuringATargetOutageSurvivesTheSender() {
+    void incidentDuringATargetOutageSurvivesASenderChange() {
         refusal = Optional.of(Duration.ZERO);
         pass(10, failing("feed", 1));
         pass(60);
@@ -285,7 +285,7 @@ final class TargetNotifierTest extends NotifierFixture {
     }
 
     @Test
-    void outageOfTheTargetIsOneProblemThatEndsWithIt() {
+    void targetOutageIsOneProblemUntilADeliverySucceeds() {
         refusal = Optional.of(Duration.ZERO);
         pass(30, failing("feed", 1));
         assertThat(nodes.get(0).problems()).singleElement().matches(Problem::quiet);
@@ -341,7 +341,7 @@ final class TargetNotifierTest extends NotifierFixture {
 
     @Test
     @Tag("gate")
-    void riseInSeverityIsSentAtOnceButNotAtEachSwing() {
+    void riseInSeverityIsSentAtOnceButNotRepeatedWhileItFlaps() {
         Problem warning = Problem.warning(ProblemKind.FAILING, "feed", "feed fails on web2.", "Read the log.");
         pass(60, warning);
         pass(2, failing("feed", 1));
@@ -382,7 +382,7 @@ final class TargetNotifierTest extends NotifierFixture {
     }
 
     @Test
-    void silenceAppliesBeforeAReportShowsIt() {
+    void storedSilenceAppliesBeforeTheHealthReportIncludesIt() {
         pass(10);
         storeSilence("feed");
         pass(9, failing("feed", 1), failing("mail", 1));
@@ -394,7 +394,7 @@ final class TargetNotifierTest extends NotifierFixture {
     }
 
     @Test
-    void briefFailureAndEventAreNotSentDuringASilenceThatNoReportShows() {
+    void silenceMissingFromTheReportMutesBriefFailuresAndEvents() {
         pass(10);
         storeSilence("feed");
         storeSilence("mail");
@@ -437,7 +437,7 @@ final class TargetNotifierTest extends NotifierFixture {
     }
 
     @Test
-    void furtherDeliveryFaultOfANodeIsSentToo() {
+    void secondDeliveryFaultOfANodeSendsAnotherMessage() {
         List<Problem> mail = DeliveryFaults.NONE
                 .delivered("web1", Optional.of("the server rejected left"), now)
                 .problems("mail", now);

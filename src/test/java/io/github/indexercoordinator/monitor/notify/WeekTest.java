@@ -77,7 +77,7 @@ final class WeekTest {
     }
 
     @Test
-    void eachFaultIsAnnouncedOnce() throws Exception {
+    void eachFaultOfAWeekIsOpenedAndResolvedOnce() throws Exception {
         faults.put(minute(0, 11, 5), () -> erpCrontabExists = false);
         faults.put(minute(1, 7, 5), () -> erpCrontabExists = true);
         faults.put(minute(2, 1, 0), () -> backupExitCode = 1);

@@ -23,7 +23,7 @@ final class DataLossTest {
     }
 
     @Test
-    void runningDeploymentIsNotReportedAsDead() throws Exception {
+    void runningDeploymentIsNotReportedAsDeadAfterADataLoss() throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, JOBS);
         ObservedFleet.ExecProcess deployment = shop.exec("--all");
         fleet.advanceSeconds(30);
@@ -37,7 +37,7 @@ final class DataLossTest {
     }
 
     @Test
-    void failedDeploymentStaysReportedUntilTheNextOneSucceeds() throws Exception {
+    void failedDeploymentStaysReportedAfterADataLossUntilASuccess() throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, JOBS);
         shop.exec("--all").exit(1);
         fleet.advanceSeconds(30);
@@ -67,7 +67,7 @@ final class DataLossTest {
     }
 
     @Test
-    void missedRunOfAJobWithoutRunsStaysListed() throws Exception {
+    void missedRunOfAJobThatNeverRanSurvivesADataLoss() throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, JOBS);
         shop.pause("a", Duration.ofMinutes(10));
         fleet.trigger("web1", "a", "t1");
@@ -82,7 +82,7 @@ final class DataLossTest {
     }
 
     @Test
-    void triggerDuringADeploymentIsNotCoveredByARunWhoseResultWasLost() throws Exception {
+    void triggerDuringADeploymentIsQueuedAfterARunsResultWasLost() throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, JOBS);
         fleet.trigger("web1", "a", "t1");
         fleet.trigger("web2", "a", "t1");

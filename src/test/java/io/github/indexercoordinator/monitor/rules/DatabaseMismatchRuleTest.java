@@ -30,14 +30,14 @@ final class DatabaseMismatchRuleTest {
     }
 
     @Test
-    void mismatchAfterAMoveInEnvPhpGivesTheAdviceForTheMove() throws Exception {
+    void mismatchAfterADatabaseMoveGetsTheRemedyForTheMove() throws Exception {
         assertThat(problemsAfterMoveOnWeb3(Map.of("web1", "old", "web2", "new", "web3", "old")))
                 .extracting(Problem::remedy)
                 .containsExactly("Stop all", "Stop all");
     }
 
     @Test
-    void nodeThatReportsAMoveIsNotTakenForASecondShop() throws Exception {
+    void nodeThatReportsADatabaseMoveGetsNoMismatchProblem() throws Exception {
         assertThat(problemsAfterMoveOnWeb3(Map.of("web1", "new", "web2", "new", "web3", "old")))
                 .extracting(Problem::summary)
                 .containsExactly("env.php has changed");
@@ -54,7 +54,7 @@ final class DatabaseMismatchRuleTest {
     }
 
     @Test
-    void movedStoreRecoversIfItIsUp(@TempDir Path folder) throws Exception {
+    void movedStoreProblemIsResolvedAsRecoveredIfTheStoreIsUp(@TempDir Path folder) throws Exception {
         VirtualFleet fleet = new VirtualFleet(folder);
         ObservedFleet shop = new ObservedFleet(fleet, "jobs: { a: {} }");
         Problem moved =

@@ -58,14 +58,14 @@ final class DrainingNodeTest {
 
     @ParameterizedTest
     @CsvSource({"ready, 6", "unready, 1", "draining, 1", "'', 1"})
-    void olderOrUnreadyNodeIsNoSuccessor(String state, int hoursAgo) throws Exception {
+    void olderOrUnreadyNodeDoesNotCountAsASuccessor(String state, int hoursAgo) throws Exception {
         otherNode("other: {}", report(state, hoursAgo));
 
         assertThat(fleet.problems()).isEqualTo("overdue price");
     }
 
     @Test
-    void differentLockingIsReportedForTheDrainingNode() throws Exception {
+    void lockSettingMismatchIsReportedForTheDrainingNode() throws Exception {
         otherNode("price: { group: catalog }", report("ready", 1));
 
         assertThat(fleet.problems()).isEqualTo("config-mismatch web1");

@@ -22,7 +22,7 @@ final class ExpectationRulesTest {
         expectSchedule: "0 13-17 * * 1-5", command: []              | PT20H | overdue price
         expectSchedule: "0 13-17 * * 1-5", scheduleZone: Asia/Tokyo | PT19H | overdue price
         """)
-    void officeHoursJobIsOverdueOnlyAfterOneOfItsTimes(String settings, Duration lastStart, String problems)
+    void officeHoursJobIsOverdueOnlyAfterAMissedSlot(String settings, Duration lastStart, String problems)
             throws Exception {
         SnapshotBuilder fleet = new SnapshotBuilder(settings);
         fleet.ran("web1", "cli", "succeeded", lastStart);
@@ -40,7 +40,7 @@ final class ExpectationRulesTest {
     }
 
     @Test
-    void nodeThatStaysStoppedCountsWhileAnotherRestarts() throws Exception {
+    void longStoppedNodeCausesTooFewNodesWhileAnotherNodeRestarts() throws Exception {
         SnapshotBuilder fleet = new SnapshotBuilder("minNodes: 4", "");
         fleet.stopped.put("web3", SnapshotBuilder.NOW.minusSeconds(5));
         fleet.stopped.put("web4", SnapshotBuilder.NOW.minusSeconds(60));
@@ -56,7 +56,7 @@ final class ExpectationRulesTest {
     }
 
     @Test
-    void scheduleMismatchSaysThatTheJobCanRunTwice() throws Exception {
+    void scheduleMismatchWarnsThatTheJobCanRunTwice() throws Exception {
         SnapshotBuilder fleet = new SnapshotBuilder("schedule: '0 3 * * *'");
         Configuration stale = Fleet.configuration("web3", "indexers: { price: { schedule: '0 4 * * *' } }");
         fleet.node("web3", Duration.ZERO, stale, new JsonObject());
@@ -81,7 +81,7 @@ final class ExpectationRulesTest {
     }
 
     @Test
-    void aJobThatOneNodeHasRenamedCanRunTwice() throws Exception {
+    void jobRenamedOnOneNodeCausesAWarningThatItCanRunTwice() throws Exception {
         SnapshotBuilder fleet = new SnapshotBuilder("command: [bin/prices]");
         Configuration renamed = Fleet.configuration("web3", "indexers: { prices: { command: [bin/prices] } }");
         fleet.node("web3", Duration.ZERO, renamed, new JsonObject());

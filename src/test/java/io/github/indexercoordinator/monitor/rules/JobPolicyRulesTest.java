@@ -42,7 +42,7 @@ final class JobPolicyRulesTest {
     }
 
     @Test
-    void aResultThatMayBeInAnUnreachableStoreIsCalledUnknown() throws Exception {
+    void resultThatMayBeInAnUnreachableStoreIsReportedAsUnknown() throws Exception {
         LockObservation locks =
                 new LockObservation(false, false, false, 1_000_000, 1_000_000, Duration.ZERO, List.of("redis"));
         Decision.Terms terms = new Decision.Terms("web1", false, Duration.ZERO, /* atMostOnce= */ true);
@@ -62,7 +62,7 @@ final class JobPolicyRulesTest {
 
     @ParameterizedTest
     @CsvSource({"1, ''", "2, ping-failed price", "3, ping-failed price"})
-    void pingIsAProblemFromItsSecondFailure(int times, String expected) throws Exception {
+    void pingBecomesAProblemAtItsSecondFailure(int times, String expected) throws Exception {
         LedgerField<JsonObject> stored = new LedgerField<>("ping", json -> json, json -> json);
         SnapshotBuilder fleet = new SnapshotBuilder("ping: 'https://monitor.test/price'");
         fleet.ledgerChange = ledger -> ledger.with(stored, 1, JsonObject.of("times", times, "since", 1));
@@ -145,7 +145,7 @@ final class JobPolicyRulesTest {
     }
 
     @Test
-    void oldNodesWithOneNameAreReported() throws Exception {
+    void oldNodesWithTheSameNameAreReportedAsDuplicates() throws Exception {
         List<Membership.Sighting> twins = Stream.of("host1", "host2")
                 .map(host -> new Member("web1", "0.1.0", host, "", "", SnapshotBuilder.NOW, Optional.empty()))
                 .map(node -> new Membership.Sighting(node, true))

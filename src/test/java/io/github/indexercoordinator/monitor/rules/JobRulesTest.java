@@ -40,7 +40,7 @@ final class JobRulesTest {
             schedule: "50 * * * *"  | PT70M    | true
             timeout: 1h             | P100D    | false
             """)
-    void overdueFollowsTheCadence(String settings, Duration lastStart, boolean overdue) throws Exception {
+    void overdueThresholdDependsOnTheIntervalOrSchedule(String settings, Duration lastStart, boolean overdue) throws Exception {
         SnapshotBuilder fleet = new SnapshotBuilder(settings);
         fleet.ran("web1", "cli", "succeeded", lastStart);
         assertThat(fleet.problems()).isEqualTo(overdue ? "overdue price" : "");
@@ -53,7 +53,7 @@ final class JobRulesTest {
     }
 
     @Test
-    void pauseCountsOnlyIfItStartedBeforeTheJobWasOverdue() throws Exception {
+    void pausePreventsOverdueOnlyIfItStartedBeforeTheJobWasOverdue() throws Exception {
         SnapshotBuilder fleet = overdue();
         long until = NOW.plusSeconds(60).toEpochMilli() * 1000;
         fleet.pause =
@@ -66,7 +66,7 @@ final class JobRulesTest {
     }
 
     @Test
-    void newCadenceCountsFromItsIntroduction() throws Exception {
+    void newExpectedIntervalCountsFromWhenItWasConfigured() throws Exception {
         SnapshotBuilder changed = overdue();
         changed.expectation = Optional.of(new Expectation("PT1M", NOW.minusSeconds(90), true));
         assertThat(changed.problems()).isEmpty();
@@ -220,7 +220,7 @@ final class JobRulesTest {
             bin/feed 2>&1        | failed    | exit code 1 | indexer-coordinator logs
             python3 feed.py      | timed-out | ''          | It printed nothing
             """)
-    void remedySaysWhyOutputIsMissing(String command, String outcome, String error, String remedy) throws Exception {
+    void remedyExplainsWhyOutputIsMissing(String command, String outcome, String error, String remedy) throws Exception {
         SnapshotBuilder fleet = new SnapshotBuilder("command: '" + command + "'");
         fleet.error = error;
         fleet.ran("web1", "cli", outcome, Duration.ofMinutes(1));
@@ -234,7 +234,7 @@ final class JobRulesTest {
 
     @ParameterizedTest
     @CsvSource({"bin/feed > feed.xml, failed", "python3 feed.py, timed-out"})
-    void withheldOutputIsNotCalledMissing(String command, String outcome) throws Exception {
+    void withheldOutputIsNotReportedAsMissing(String command, String outcome) throws Exception {
         SnapshotBuilder fleet = new SnapshotBuilder("events: { outputTail: 0 }", "command: '" + command + "'");
         fleet.error = "";
         fleet.ran("web1", "cli", outcome, Duration.ofMinutes(1));
@@ -244,7 +244,7 @@ final class JobRulesTest {
 
     @ParameterizedTest
     @CsvSource({"95, ''", "125, overdue price"})
-    void intervalOfSecondsGetsAMinuteBeforeItIsOverdue(int secondsSinceRun, String problems) throws Exception {
+    void jobThatRunsEveryFewSecondsIsOverdueOnlyAfterAGracePeriod(int secondsSinceRun, String problems) throws Exception {
         SnapshotBuilder fleet = new SnapshotBuilder("schedule: '@every 5s'");
         fleet.ran("web1", "schedule", "succeeded", Duration.ofSeconds(secondsSinceRun));
 
@@ -263,7 +263,7 @@ final class JobRulesTest {
     }
 
     @Test
-    void grantThatNeverStartedIsNotARun() throws Exception {
+    void lockGrantWhoseRunNeverStartedLeavesTheJobOverdue() throws Exception {
         SnapshotBuilder fleet = overdue();
         fleet.grantRetracted(Duration.ofSeconds(20));
 
@@ -271,7 +271,7 @@ final class JobRulesTest {
     }
 
     @Test
-    void triggerDroppedInAnOutageOutlastsARunWhoseEndIsNotStored() throws Exception {
+    void droppedTriggerIsNotCoveredByAnEarlierRunWithoutAStoredEnd() throws Exception {
         SnapshotBuilder outage = new SnapshotBuilder("timeout: 1h");
         outage.running(Duration.ofMinutes(5), Duration.ofSeconds(50));
         JobStatus job = outage.build().jobs().get(0);

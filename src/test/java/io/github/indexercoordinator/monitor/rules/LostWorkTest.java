@@ -59,7 +59,7 @@ final class LostWorkTest {
     }
 
     @Test
-    void unexpectedOutputIsReportedAlthoughTheNextRunIsSilent() throws Exception {
+    void unexpectedOutputIsReportedAlthoughTheNextRunHasNoOutput() throws Exception {
         assertEventOutlastsProblem(
                 "unexpected-output",
                 ledger -> UnexpectedOutput.update(ledger, ledger.last(), Optional.of("3 rows skipped")),
@@ -146,7 +146,7 @@ final class LostWorkTest {
     }
 
     @Test
-    void olderSnapshotOfTheStoreResolvesNothing() throws Exception {
+    void restoredOlderLedgerDoesNotResolveAFailure() throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: {} }");
         fleet.trigger("web1", "a", "t1");
         fleet.exit(0, 0);
@@ -181,7 +181,7 @@ final class LostWorkTest {
     }
 
     @Test
-    void newestFiftyIdsOfOneRunAreRemembered() throws Exception {
+    void newestFiftyTriggerIdsOfOneRunAreRemembered() throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: {} }");
         for (int id = 0; id < 100; id++) {
             fleet.trigger("web1", "a", "t" + id);

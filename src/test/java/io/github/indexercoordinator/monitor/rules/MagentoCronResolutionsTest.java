@@ -57,7 +57,7 @@ final class MagentoCronResolutionsTest {
         monitorCron: true, ignoreCronJobs: ["*"]  | cron_jobs | 9 |           | REMOVED
         monitorCron: true                         | cron_jobs | 9 |           | RECOVERED
         """)
-    void cronProblemIsRecoveredOnlyAfterASuccess(
+    void cronProblemResolutionDependsOnSettingsExpiryAndOtherProblems(
             String settings, String subject, long left, String open, Resolution expected) throws Exception {
         FleetSnapshot base = new SnapshotBuilder("").build();
         FleetSnapshot fleet = new FleetSnapshot(

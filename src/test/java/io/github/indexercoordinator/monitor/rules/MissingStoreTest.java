@@ -25,7 +25,7 @@ final class MissingStoreTest {
     private static final String HEAD_START = "leaves its runs to the nodes that reach both stores for up to 30 s";
 
     @Test
-    void storeDownSaysThatTheNodeLeavesItsRunsToOtherNodes() throws Exception {
+    void storeDownStatesThatTheNodeLeavesItsRunsToOtherNodes() throws Exception {
         for (String store : List.of("redis", "mysql")) {
             SnapshotBuilder fleet = new SnapshotBuilder("");
             lose(fleet, "web1", store, List.of("web2"));
@@ -40,7 +40,7 @@ final class MissingStoreTest {
     }
 
     @Test
-    void thereIsNoHeadStartWithoutAnotherNodeThatHasBothStores() throws Exception {
+    void storeDownMentionsNoHeadStartIfNoOtherNodeHasBothStores() throws Exception {
         SnapshotBuilder fleet = new SnapshotBuilder("");
         lose(fleet, "web1", "mysql", List.of("web1"));
         lose(fleet, "web2", "mysql", List.of());
@@ -69,7 +69,7 @@ final class MissingStoreTest {
     }
 
     @Test
-    void redlockAndRequiredMysqlGiveNoHeadStart() {
+    void storeDownMentionsNoHeadStartWithRedlockOrRequiredMysql() {
         StoreStatus requiredMysql = new StoreStatus("mysql", true, Optional.empty(), Optional.empty());
         List<List<StoreStatus>> setups = List.of(
                 List.of(store("redis", "redis"), requiredMysql),
@@ -83,7 +83,7 @@ final class MissingStoreTest {
     }
 
     @Test
-    void mysqlOutageIsTheOnlyProblemOfMagentosOverdueJobs() throws Exception {
+    void mysqlOutageReplacesTheOverdueProblemsOfMagentoJobs() throws Exception {
         SnapshotBuilder fleet = overdueIndexer("");
         assertThat(seenByCommand(fleet, "")).extracting(Problem::kind).containsExactly("overdue");
         lose(fleet, "web1", "mysql", List.of());

@@ -32,7 +32,7 @@ final class NodeRulesTest {
             indexers: { price: { group: catalog } }          | indexers.price.group   | CRITICAL
             indexers: { price: { ttl: 90s } }                | indexers.price.ttl     | CRITICAL
             """)
-    void mismatchNamesTheSettingAndIsCriticalOnlyForLocking(String yaml, String key, Problem.Severity severity)
+    void configMismatchNamesTheKeyAndIsCriticalOnlyForLockSettings(String yaml, String key, Problem.Severity severity)
             throws Exception {
         SnapshotBuilder fleet = new SnapshotBuilder("");
         fleet.node("web0", Duration.ZERO, Fleet.configuration("web0", yaml), new JsonObject());
@@ -97,7 +97,7 @@ final class NodeRulesTest {
     }
 
     @Test
-    void editedFileAsksForAReload() throws Exception {
+    void editedConfigurationFileGetsAdviceToReload() throws Exception {
         SnapshotBuilder fleet = new SnapshotBuilder("timeout: 1h");
         for (String node : List.of("web1", "web2")) {
             fleet.node(node, Duration.ZERO, Fleet.configuration(node, "indexers: { price: {} }"), new JsonObject());
@@ -160,7 +160,7 @@ final class NodeRulesTest {
     }
 
     @Test
-    void doctorSaysWhatTriggerNeedsToFallBackWithoutALocalNode() throws Exception {
+    void doctorNamesTheTriggerFallbackSettingsIfNoLocalNodeRuns() throws Exception {
         SnapshotBuilder fleet = new SnapshotBuilder("");
         fleet.node("web1", Duration.ofDays(2), fleet.configuration, new JsonObject());
         assertThat(NodeChecks.of(fleet.build(), "0.2.0"))
@@ -177,7 +177,7 @@ final class NodeRulesTest {
     }
 
     @Test
-    void doctorWarnsOfDistantVersions() throws Exception {
+    void doctorWarnsIfNodesAreTwoMinorVersionsBehind() throws Exception {
         FleetSnapshot fleet = new SnapshotBuilder("").build();
         assertThat(NodeChecks.of(fleet, "0.3.1")).extracting(Finding::grade).containsOnly(Finding.Grade.OK);
         assertThat(NodeChecks.of(fleet, "0.4.0")).extracting(Finding::grade).containsOnly(Finding.Grade.WARNING);

@@ -37,7 +37,7 @@ final class OverlapRuleTest {
     }
 
     @Test
-    void overlapExpiresAfterAnHourAndNeverRecovers() throws Exception {
+    void overlapExpiresAfterAnHourAndIsNotResolvedAsRecovered() throws Exception {
         Problem open = fleetWithOverlap(NOW, "web2").report().problems().get(0);
         HealthReport later =
                 fleetWithOverlap(NOW.minus(Duration.ofHours(1)), "web2").report();

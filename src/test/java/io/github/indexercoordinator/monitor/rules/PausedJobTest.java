@@ -25,7 +25,7 @@ final class PausedJobTest {
     }
 
     @Test
-    void droppedTriggerIsNotifiedFifteenMinutesAfterThePause() throws Exception {
+    void droppedTriggerIsNotifiedFifteenMinutesAfterThePauseEnds() throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: {} }");
         shop.pause("a", Duration.ofHours(1));
         assertThat(fleet.trigger("web1", "a", "t1")).isEqualTo("skipped paused");
@@ -56,7 +56,7 @@ final class PausedJobTest {
     }
 
     @Test
-    void runSoonAfterThePauseSendsNothing() throws Exception {
+    void runSoonAfterAPausePreventsTheMissedRunNotification() throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: { expectEvery: 10m } }");
         shop.pause("a", Duration.ofHours(1));
         fleet.trigger("web1", "a", "t1");
@@ -109,7 +109,7 @@ final class PausedJobTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 9})
-    void scriptThatPausesAndResumesLeavesAnOperatorsPauseAlone(int hours) throws Exception {
+    void scriptThatPausesAndResumesPreservesAnOperatorsPause(int hours) throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: {} }");
         shop.pause("a", Duration.ofHours(hours));
         Pause before = fleet.ledger("a").pause();

@@ -43,7 +43,7 @@ final class PrefixedLineTest {
     }
 
     @Test
-    void scheduleNeedsANodeUnlessTheJobIsDisabled() throws Exception {
+    void scheduledJobWithoutACommandNeedsANodeUnlessDisabled() throws Exception {
         String job = "command: [], schedule: '0 3 * * *'";
         assertThat(new SnapshotBuilder(job).problems()).isEqualTo("no-nodes price");
         assertThat(new SnapshotBuilder(job + ", enabled: false").problems()).isEmpty();
@@ -62,7 +62,7 @@ final class PrefixedLineTest {
     }
 
     @Test
-    void disabledJobMissesNoRun() throws Exception {
+    void disabledJobHasNoMissedRunProblem() throws Exception {
         SnapshotBuilder snapshot = new SnapshotBuilder("enabled: false");
         snapshot.node(
                 "web1",
@@ -74,7 +74,7 @@ final class PrefixedLineTest {
     }
 
     @Test
-    void expectedTimeDuringAnOutageIsAMissedRun() throws Exception {
+    void expectedSlotDuringAnOutageIsAMissedRun() throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, """
                 jobs:
                   a: { command: [], expectSchedule: ["0 3 1 6 *", "* * * * *"] }

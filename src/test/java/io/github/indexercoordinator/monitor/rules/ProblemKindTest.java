@@ -34,7 +34,7 @@ final class ProblemKindTest {
     }
 
     @Test
-    void kindInANewerNodesHeartbeatIsListedAndSilenced() throws Exception {
+    void unknownProblemKindOfANewerNodeIsListedAndCanBeSilenced() throws Exception {
         SnapshotBuilder fleet = new SnapshotBuilder("");
         JsonObject problem = JsonObject.of("kind", "disk-full", "subject", "web2", "summary", "The disk is full");
         JsonObject report = JsonObject.of("problems", JsonArray.of(problem), "unknownKinds", JsonArray.of("disk-slow"));

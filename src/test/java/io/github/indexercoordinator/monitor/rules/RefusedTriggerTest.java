@@ -31,7 +31,7 @@ final class RefusedTriggerTest {
     }
 
     @Test
-    void idThatAnotherNodeHasRunIsNeverListed() throws Exception {
+    void refusedTriggerThatAnotherNodeHasRunIsNotAMissedRun() throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, JOB);
         runOnOtherNode("slot");
         refuse("slot");
@@ -42,7 +42,7 @@ final class RefusedTriggerTest {
     }
 
     @Test
-    void idThatAnotherNodeHasQueuedIsNotMissed() throws Exception {
+    void refusedTriggerThatAnotherNodeHasQueuedIsNotAMissedRun() throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, JOB);
         shop.exec("--all");
         fleet.trigger("web2", "a", "slot");
@@ -105,7 +105,7 @@ final class RefusedTriggerTest {
     }
 
     @Test
-    void idWhoseEarlierUseHasExpiredIsMissed() throws Exception {
+    void refusedTriggerWhoseIdIsNoLongerRememberedIsAMissedRun() throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, "triggers: { remember: 10m }\n" + JOB);
         runOnOtherNode("nightly");
         fleet.advanceSeconds(700);
@@ -136,7 +136,7 @@ final class RefusedTriggerTest {
     }
 
     @Test
-    void cancelLeavesAJobOverdueThatWasNeverTriggered() throws Exception {
+    void cancelDoesNotDismissOverdueIfTheJobWasNeverTriggered() throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, NIGHTLY);
         fleet.advanceSeconds(1800);
 

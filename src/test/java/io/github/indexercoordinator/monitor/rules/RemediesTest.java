@@ -27,7 +27,7 @@ final class RemediesTest {
     }
 
     @Test
-    void stoppingAHungRunKeepsTheQueuedRun() throws Exception {
+    void remedyForAHungRunKeepsTheQueuedRun() throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, "jobs: { a: { hungAfter: 1m, whenBusy: queue } }");
         fleet.trigger("web1", "a", "t1");
         assertThat(remedy(shop, "hung a")).contains("drop any queued run: indexer-coordinator cancel a");
@@ -43,7 +43,7 @@ final class RemediesTest {
     }
 
     @Test
-    void stoppingARunThatKeepsBeingInterruptedKeepsTheQueuedRun() throws Exception {
+    void remedyForARepeatedlyInterruptedRunKeepsTheQueuedRun() throws Exception {
         String jobs = "jobs: { a: { whenBusy: queue } }";
         ObservedFleet shop = new ObservedFleet(fleet, jobs);
         fleet.trigger("web1", "a", "t1");
@@ -69,7 +69,7 @@ final class RemediesTest {
     }
 
     @Test
-    void outageWarnsAgainstRestartingANode() throws Exception {
+    void remedyForAStoreOutageWarnsAgainstRestartingANode() throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, "jobs: { a: {} }");
         fleet.advanceSeconds(10);
         fleet.store().unreachable = true;
@@ -114,7 +114,7 @@ final class RemediesTest {
     }
 
     @Test
-    void interruptedJobIsNotTriggeredDuringItsRerun() throws Exception {
+    void remedyForAnInterruptedJobAdvisesWaitingDuringItsRerun() throws Exception {
         String jobs = "jobs: { a: { onInterrupt: fail, whenBusy: queue } }";
         ObservedFleet shop = new ObservedFleet(fleet, jobs);
         fleet.trigger("web1", "a", "t1");
@@ -139,7 +139,7 @@ final class RemediesTest {
     }
 
     @Test
-    void expectEveryMustReplaceAnExpectedSchedule() throws Exception {
+    void overdueRemedyAdvisesReplacingExpectScheduleWithExpectEvery() throws Exception {
         String jobs = "jobs: { a: { group: g, %s }, b: { group: g } }";
         ObservedFleet shop = new ObservedFleet(fleet, jobs.formatted("expectSchedule: '* * * * *'"));
         fleet.trigger("web1", "b", "t1");
@@ -163,18 +163,18 @@ final class RemediesTest {
     }
 
     @Test
-    void renamingANodeWaitsForItsRuns() {
+    void remedyForADuplicateNodeWarnsOfInterruptedRuns() {
         assertThat(DuplicateNodeRule.problem("web1", List.of("a", "b")).remedy())
                 .contains("interrupts", "stop.wait");
     }
 
     @Test
-    void namespaceIsNotChangedOneNodeAtATime() {
+    void remedyForARedisDatabaseMismatchStopsAllNodes() {
         assertThat(DatabaseMismatchRule.ofRedis(0, 1).remedy()).contains("stop all of its nodes");
     }
 
     @Test
-    void redirectionIsNotOfferedAsAnArgument() throws Exception {
+    void remedyForUnexpectedOutputAdvisesAShellLineForRedirection() throws Exception {
         SnapshotBuilder snapshot = new SnapshotBuilder("command: [echo, hi], warnOnOutput: true");
         snapshot.ran("web1", "cli", "succeeded", HOUR);
         snapshot.ledgerChange = ledger -> UnexpectedOutput.update(ledger, ledger.last(), Optional.of("hi"));

@@ -63,7 +63,7 @@ final class ResolutionsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void cancelledHungRunNamesTheOperator(int earlierExitCode) throws Exception {
+    void mailAboutACancelledHungRunNamesTheOperator(int earlierExitCode) throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: { hungAfter: 1m } }");
         fleet.trigger("web1", "a", "t1");
         fleet.exit(0, earlierExitCode);
@@ -80,7 +80,7 @@ final class ResolutionsTest {
     }
 
     @Test
-    void dismissedMissedRunIsCalledCancelled() throws Exception {
+    void dismissedMissedRunIsReportedAsCancelled() throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: {} }");
         shop.pause("a", Duration.ofMinutes(1));
         fleet.trigger("web1", "a", "t1");
@@ -103,7 +103,7 @@ final class ResolutionsTest {
     }
 
     @Test
-    void problemsOfARemovedJobOrNodeAreNotRecovered() throws Exception {
+    void problemsOfARemovedJobOrNodeAreResolvedAsRemoved() throws Exception {
         HealthReport report = new SnapshotBuilder("").report();
 
         assertThat(Stream.of(
@@ -123,7 +123,7 @@ final class ResolutionsTest {
     }
 
     @Test
-    void failureThatAStoreHasLostIsNotRecovered() throws Exception {
+    void failureThatAStoreHasLostIsResolvedAsExpired() throws Exception {
         SnapshotBuilder fleet = new SnapshotBuilder("");
         fleet.ran("web1", "cli", "succeeded", Duration.ofHours(1));
         Problem lost = Problem.critical(ProblemKind.FAILING, "price", "price failed", "")
@@ -147,7 +147,7 @@ final class ResolutionsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"failing", "interrupted", "missed-run", "killed-children", "restored-run"})
-    void problemStaysOpenWhileAStoreThatMayHaveItIsDown(String kind) throws Exception {
+    void problemStaysOpenWhileAStoreThatMayHoldItsStateIsDown(String kind) throws Exception {
         SnapshotBuilder fleet = new SnapshotBuilder("");
         fleet.unreadStores.put("mysql", "connection refused");
         Problem open = stored(kind, "price");
@@ -158,7 +158,7 @@ final class ResolutionsTest {
     }
 
     @Test
-    void aSecondOutageResolvesNoMissedRun() throws Exception {
+    void missedRunIsNotResolvedWhileARequiredStoreIsDown() throws Exception {
         SnapshotBuilder fleet = new SnapshotBuilder("");
         Problem.Key missed = stored("missed-run", "price").key();
         assertThat(fleet.report().isResolved(missed)).isTrue();
@@ -186,7 +186,7 @@ final class ResolutionsTest {
     }
 
     @Test
-    void deliveryFaultThatAllNodesHaveForgottenIsNotRecovered() throws Exception {
+    void deliveryFaultIsResolvedAsExpiredIfAllNodesHaveRestarted() throws Exception {
         SnapshotBuilder fleet = new SnapshotBuilder("");
         Problem fault = stored("notify-failed", "web1");
         JsonObject restarted = JsonObject.of("startedAt", SnapshotBuilder.NOW.toString());

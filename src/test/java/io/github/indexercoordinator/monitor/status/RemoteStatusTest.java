@@ -48,7 +48,7 @@ final class RemoteStatusTest {
     }
 
     @Test
-    void aNodeWithoutTheStatusRouteIsDescribedFromItsLocks() throws Exception {
+    void statusFallsBackToTheLockListIfTheNodeHasNoStatusRoute() throws Exception {
         StatusReport report = report(MissingOutput.gone("no such route")).result();
 
         assertThat(String.join("\n", new StatusText(report, Map.of(), /* coloured= */ false).lines()))
@@ -58,7 +58,7 @@ final class RemoteStatusTest {
     }
 
     @Test
-    void kindOfANewerNodeIsShown() throws Exception {
+    void unknownProblemKindOfANewerNodeIsShown() throws Exception {
         JsonObject status = new JsonObject("""
                 {"source": "stores", "node": "new1", "indexers": [], "problems": [
                   {"kind": "disk-full", "severity": "critical", "subject": "new1", "summary": "The disk is full"}]}
@@ -73,7 +73,7 @@ final class RemoteStatusTest {
     }
 
     @Test
-    void anyOtherErrorOfTheStatusRouteIsReported() throws Exception {
+    void statusRouteErrorOtherThanNotFoundIsReported() throws Exception {
         assertThat(report(new IllegalStateException("stopping")).cause()).hasMessage("stopping");
     }
 }

@@ -37,7 +37,7 @@ final class StatusTextTest {
     }
 
     @Test
-    void stoppedRunSaysWhyItKeepsItsLock() {
+    void statusExplainsWhyAStoppedRunKeepsItsLock() {
         JsonObject job = JsonObject.of("indexer", "tidy", "state", "running", "maintenanceSession", 42);
 
         String text = String.join(" ", text(JsonObject.of("indexers", JsonArray.of(job))));
@@ -47,7 +47,7 @@ final class StatusTextTest {
     }
 
     @Test
-    void endedRunWhoseLockIsLeftToExpireIsStopping() {
+    void endedRunWhoseLockIsLeftToExpireIsShownAsStopping() {
         JsonObject run = JsonObject.of("node", "web1", "outcome", "timed-out", "endedAt", "2026-01-01T00:00:00Z");
         JsonObject job = JsonObject.of("indexer", "tidy", "state", "running", "held", true, "lastRun", run)
                 .mergeIn(JsonObject.of("ageMs", 0, "intoRunMs", 45_000, "remainingMs", 18_000));
@@ -58,7 +58,7 @@ final class StatusTextTest {
     }
 
     @Test
-    void aDeadNodeIsListedWithoutAProblem() {
+    void goneNodeIsListedEvenIfNoProblemIsOpen() {
         List<String> lines = text(JsonObject.of(
                 "at", "2026-11-20T12:00:00Z",
                 "nodes", JsonArray.of(JsonObject.of("node", "web1")),
@@ -68,7 +68,7 @@ final class StatusTextTest {
     }
 
     @Test
-    void problemsShowTheirSeverityAndSilencedOnesComeLast() {
+    void problemsAreSortedBySeverityWithSilencedProblemsLast() {
         JsonObject silenced = problem("critical", "muted")
                 .put("silencedUntil", "2026-11-20T13:00:00Z")
                 .put("silencedBy", "ann");
@@ -126,7 +126,7 @@ final class StatusTextTest {
     }
 
     @Test
-    void waitingDeploymentIsOneLine() {
+    void waitingDeploymentIsShownOnOneLine() {
         assertThat(text(JsonObject.of("deploymentWaitingOn", "web1")))
                 .contains("A deployment on web1 is waiting for running jobs. New runs are held back.");
     }

@@ -10,12 +10,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class ViewBacklogTest {
     @ParameterizedTest
     @EnumSource(names = {"VERSION_AHEAD", "FAR_BEHIND", "WORKING_ALONE"})
-    void remedyNamesTheReindexThatTakesTheLocks(Fault fault) {
+    void remedyForAViewFaultNamesTheCoordinatorsReindexCommand(Fault fault) {
         assertThat(fault.remedy("price")).endsWith("indexer-coordinator reindex price");
     }
 
     @Test
-    void resetIndexIsNotRebuiltTwice() {
+    void remedyAdvisesAReindexAfterAResetOnlyIfNoRebuildStarts() {
         assertThat(Fault.WORKING_ALONE.remedy("price"))
                 .containsSubsequence("indexer:reset price", "automatically", "If no rebuild", "reindex price");
     }

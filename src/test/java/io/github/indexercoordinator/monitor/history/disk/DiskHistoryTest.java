@@ -209,7 +209,7 @@ final class DiskHistoryTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"..", ".", "a/../../b", "price.frequent"})
-    void filesArePrivateAndStayInTheirDirectory(String job) throws IOException {
+    void runFilesArePrivateAndStayInTheRunsDirectoryForAnyJobName(String job) throws IOException {
         Node node = new Node();
         node.assertWhole(node.run(job, 5_000), 5_000);
 
@@ -225,7 +225,7 @@ final class DiskHistoryTest {
     }
 
     @Test
-    void oversizedOutputKeepsBothEndsAndSaysWhatIsMissing() {
+    void oversizedOutputKeepsBothEndsAndReportsTheOmittedBytes() {
         Node node = new Node(100_000, 1_000_000_000);
 
         OutputChunk output = node.full(node.run("price", 100_000));
@@ -244,7 +244,7 @@ final class DiskHistoryTest {
     }
 
     @Test
-    void outputOfExactlyTheLimitIsWhole() {
+    void outputOfExactlyTheSizeLimitIsStoredInFull() {
         Node node = new Node(lines(9_000).length(), 1_000_000_000);
         node.assertWhole(node.run("price", 9_000), 9_000);
     }
@@ -344,7 +344,7 @@ final class DiskHistoryTest {
     }
 
     @Test
-    void aDiskThatIsFullForAWhileLeavesAGapWithItsReason() {
+    void temporarilyFullDiskLeavesAnExplainedGapInTheOutput() {
         Node node = new Node();
         SampleRun run = node.begin("price", "succeeded", "http", 5_000);
         node.recorder.flush().join();
@@ -372,7 +372,7 @@ final class DiskHistoryTest {
     }
 
     @Test
-    void anUnwritableDiskIsTheReasonForMissingOutput() {
+    void missingOutputErrorNamesTheDiskWriteFailure() {
         freeSpace = (directory, bytes) -> {
             throw new IOException("Read-only file system");
         };
@@ -394,7 +394,7 @@ final class DiskHistoryTest {
 
     @Test
     @Tag("gate")
-    void runsInQuickSuccessionAreAllStoredAndTheLastOutlastsItsSegment() {
+    void rapidRunsAreAllStoredAndTheNewestOutlastsTheRetentionPeriod() {
         Node node = new Node();
         List<SampleRun> all = new ArrayList<>();
         for (int i = 0; i < 20; i++) {

@@ -79,7 +79,7 @@ final class CompletenessRuleIT {
     }
 
     @Test
-    void anOutageIsReportedOnceAndLaterPeriodsAreComplete() throws Exception {
+    void outageCausesOneHistoryGapAndLaterPeriodsAreComplete() throws Exception {
         LossReporter web1 = join("web1");
         EventId position = position(link);
         web1.observeDown();
@@ -118,7 +118,7 @@ final class CompletenessRuleIT {
     }
 
     @Test
-    void aRunningNodeNoticesAFlush() throws Exception {
+    void flushUnderARunningNodeCausesAHistoryGap() throws Exception {
         LossReporter web1 = join("web1");
         EventId position = position(link);
         server.command("FLUSHALL");
@@ -146,7 +146,7 @@ final class CompletenessRuleIT {
     }
 
     @Test
-    void anyStreamThatLostItsFirstEntryIsAGap() throws Exception {
+    void deletedEventOrSkipStreamCausesAHistoryGap() throws Exception {
         join("web1");
         for (String stream : List.of(NAMES.stream(), NAMES.skips())) {
             EventId position = position(link);
@@ -159,7 +159,7 @@ final class CompletenessRuleIT {
     }
 
     @Test
-    void aStreamThatFilledUpUnobservedMayHaveBeenTrimmed() throws Exception {
+    void streamThatFillsUpBetweenReadsCausesAHistoryGap() throws Exception {
         join("web1");
         EventId position = position(link);
         for (int i = 0; i < MAX_LENGTH; i++) {

@@ -137,7 +137,7 @@ class RedisHistoryIT {
     }
 
     @Test
-    void contentionSaysSinceWhenAnEmptiedServerIsComplete() throws Exception {
+    void contentionReportWarnsOfMissingEventsOnAnEmptiedServer() throws Exception {
         append(NAMES.stream(), "1000-0", "price", "lock-won");
         ContentionReading contention = new ContentionReading(List.of(), history, () -> Instant.ofEpochSecond(9));
 

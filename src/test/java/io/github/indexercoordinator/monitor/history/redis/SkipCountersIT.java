@@ -73,7 +73,7 @@ class SkipCountersIT {
     }
 
     @Test
-    void fullHourKeepsEachJobsTotalWithoutGrowing() throws Exception {
+    void hourAtItsCounterLimitKeepsOneTotalPerJob() throws Exception {
         count(NAMES, HOUR, "stock", "web", 1_000);
         for (int node = 0; node < 20; node++) {
             publishSkipOfPrice("web" + node);
@@ -92,7 +92,7 @@ class SkipCountersIT {
     }
 
     @Test
-    void hourThatAnOlderNodeHasFilledStillCountsByJob() throws Exception {
+    void skipIsCountedByJobInAnHourThatAnOlderNodeHasFilled() throws Exception {
         count(NAMES, HOUR, "stock", "web", 5_000);
         redis.command("HSET", NAMES.skipCounts(HOUR), "others", 7);
         publishSkipOfPrice("web1");
@@ -120,7 +120,7 @@ class SkipCountersIT {
     }
 
     @Test
-    void serversThatKeptDifferentDetailsAreNotAddedUp() throws Exception {
+    void skipCountsOfDifferentServersAreNotAddedUp() throws Exception {
         EventNames second = new EventNames("second:events", "second:history", new DatabaseTag(0));
         count(NAMES, HOUR, "price", "web", 3);
         count(NAMES, HOUR, "stock", "web", 1);
