@@ -68,7 +68,7 @@ final class ContainerFilesTest {
     }
 
     @Test
-    void cronJobIsNeverRetried() {
+    void kubernetesCronJobIsNotRetriedOrRunConcurrently() {
         assertThat(spec("CronJob").getString("concurrencyPolicy")).isEqualTo("Forbid");
         assertThat(workload("CronJob").getInteger("backoffLimit")).isZero();
         assertThat(pod("CronJob").getString("restartPolicy")).isEqualTo("Never");

@@ -37,7 +37,7 @@ final class DocumentationLinksTest {
     }
 
     @Test
-    void contentsLinkToEveryPage() throws IOException {
+    void tableOfContentsLinksToEveryPage() throws IOException {
         assertThat(MarkdownPage.manual())
                 .map(MarkdownPage::file)
                 .filteredOn(file -> !file.endsWith("README.md"))
@@ -47,7 +47,7 @@ final class DocumentationLinksTest {
     }
 
     @Test
-    void missingFilesAndAnchorsAreDetected(@TempDir Path folder) throws IOException {
+    void linkCheckDetectsMissingFilesAndAnchors(@TempDir Path folder) throws IOException {
         Path file = Files.writeString(folder.resolve("page.md"), """
                 # Add, or `remove`
                 [a](#add-or-remove) [b](page.md#comment) ![c](missing.png) [d](https://example.com)

@@ -72,7 +72,7 @@ final class GateSelectionTest {
     }
 
     @Test
-    void aPushSelectsAllOfItsCommits() throws Exception {
+    void pushSelectsTheTestsOfAllItsCommits() throws Exception {
         createRepository();
         writeClass("OldIT", SLOW);
         commitAt("01:00");

@@ -13,7 +13,7 @@ import org.w3c.dom.Document;
 final class PluginVersionsTest {
     @ParameterizedTest
     @ValueSource(strings = {"pom.xml", "src/packaging/pom.xml", "docs/examples/embedding/pom.xml"})
-    void updatesScriptSeesEveryPlugin(String file) throws Exception {
+    void updatesScriptCoversEveryPluginVersion(String file) throws Exception {
         Document pom = DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(new File(file));
         String withLiteralVersion = "//plugin[version[not(starts-with(., '${'))]]/artifactId";
 

@@ -167,7 +167,7 @@ final class ReleaseScriptTest {
     }
 
     @Test
-    void aMissingOrDamagedFilePublishesNothing() throws Exception {
+    void missingOrDamagedFilePreventsPublishing() throws Exception {
         build("1.2.3", "amd64");
         assertRefused(RELEASE + "publish v1.2.3", "arm64.deb is missing");
         assertThat(calls()).isEmpty();

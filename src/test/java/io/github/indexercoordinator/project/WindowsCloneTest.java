@@ -19,7 +19,7 @@ final class WindowsCloneTest {
     private static final int LONGEST_PATH = 180;
 
     @Test
-    void cloneKeepsEveryByte(@TempDir Path folder) throws Exception {
+    void cloneWithAutocrlfKeepsEveryByte(@TempDir Path folder) throws Exception {
         ScratchProject origin = new ScratchProject(Files.createDirectory(folder.resolve("origin")));
         assumeTrue(origin.shell("command -v git").exitCode() == 0, "needs git");
         List<String> copies =
