@@ -56,7 +56,7 @@ final class FileRequestIT {
     }
 
     @Test
-    void mysqlRequestForAMissingFileIsRefusedInTheSameWay() throws Exception {
+    void mysqlRequestForAMissingFileIsRefusedWithoutAReply() throws Exception {
         assertRefused(Form.COMMAND, request("missing"));
     }
 

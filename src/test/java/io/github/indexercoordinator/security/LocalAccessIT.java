@@ -46,7 +46,7 @@ final class LocalAccessIT {
 
     @ParameterizedTest
     @EnumSource(names = "COMMAND", mode = EnumSource.Mode.EXCLUDE)
-    void aLocalUserCanTriggerTheConfiguredCommandAndChangeNothingElse(Form form) throws Exception {
+    void localUserCanTriggerButNeedsTheTokenToPauseReleaseOrReadOutput(Form form) throws Exception {
         installation.start(form, SETTINGS);
 
         String withArguments = "{\"command\": [\"true\"], \"arguments\": [\"extra\"]}";
@@ -91,7 +91,7 @@ final class LocalAccessIT {
     }
 
     @Test
-    void theSocketAndItsStateAreClosedToOtherUsers() throws Exception {
+    void localSocketAndItsStateFilesAreNotWorldAccessible() throws Exception {
         installation.start(Form.NODE_WITH_SOCKET, SETTINGS);
         Path socket = installation.file("door");
         eventually("the socket exists", () -> Files.exists(socket));

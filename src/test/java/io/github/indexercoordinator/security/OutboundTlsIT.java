@@ -91,7 +91,7 @@ final class OutboundTlsIT {
 
     @ParameterizedTest
     @EnumSource
-    void onlyServersWithTheRightNameReceiveMessages(Form form) throws Exception {
+    void onlyServersWithAMatchingCertificateReceiveNotifications(Form form) throws Exception {
         try (SmtpServer relay = new SmtpServer(HOST, Mode.IMPLICIT, genuine);
                 SmtpServer wrongRelay = new SmtpServer(HOST, Mode.IMPLICIT, unrelated)) {
             CoordinatorProcess process = installation.start(
@@ -137,14 +137,14 @@ final class OutboundTlsIT {
     }
 
     @Test
-    void storesWithADifferentNameAreRefused() throws Exception {
+    void commandRefusesStoresWhoseCertificateNamesADifferentHost() throws Exception {
         assertRefused(redis("localhost"), "No name matching localhost");
         assertRefused(NO_REDIS + mysql("localhost"), "No name matching localhost");
     }
 
     @ParameterizedTest
     @EnumSource(names = "COMMAND", mode = EnumSource.Mode.EXCLUDE)
-    void aNodeRefusesStoresWithADifferentName(Form form) throws Exception {
+    void nodeRefusesStoresWhoseCertificateNamesADifferentHost(Form form) throws Exception {
         CoordinatorProcess node = installation.start(form, redis("localhost") + mysql("localhost") + JOB);
 
         for (String store : List.of("Redis", "MySQL")) {
@@ -204,7 +204,7 @@ final class OutboundTlsIT {
     }
 
     @Test
-    void aPemFileAsTrustStoreIsExplained() throws Exception {
+    void errorForAPemFileAsTrustStoreNamesSslCertFile() throws Exception {
         useTrustStore(genuine.certificate());
         assertRefused(redis(HOST), "SSL_CERT_FILE");
     }
