@@ -165,6 +165,7 @@ public final class EmbeddedNode {
      * and further triggers get {@code trigger-rejected}, so await the replies during a burst. Each source of triggers
      * has its own limits, and this method shares those of the event bus. A {@code queued} trigger does not count toward
      * them.
+     *
      * @param name the job's name
      * @return the {@code lock-won}, {@code queued}, {@code skipped} or {@code trigger-rejected} event, without waiting
      *     for the run; fails with an {@link IllegalStateException} after {@link #close}
@@ -228,6 +229,7 @@ public final class EmbeddedNode {
      * <p>If an event loop has terminated, for example after an {@code OutOfMemoryError}, this method and {@link #stop}
      * can fail with a {@code RejectedExecutionException}. In that case, exit the process instead of starting another
      * node in it.
+     *
      * @return completes when all jobs have exited and their locks are released. A handler that is still running {@code
      *     killGrace} after its interruption is not waited for, and its lock is left to expire.
      */

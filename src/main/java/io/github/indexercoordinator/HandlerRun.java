@@ -51,6 +51,7 @@ final class HandlerRun implements HandlerProcess, JobContext {
 
     /**
      * Creates a run without calling its handler.
+     *
      * @param callbacks runs a task on the calling thread, within the handler's Vert.x context
      */
     HandlerRun(GuardedCommand command, GuardTerm first, Consumer<String> output, BootClock clock, Executor callbacks) {

@@ -28,6 +28,7 @@ public interface JobContext {
 
     /**
      * The number of this attempt. It increases with each retry, and with each restart of an interrupted run.
+     *
      * @return 1 for the first attempt
      */
     int attempt();

@@ -12,6 +12,7 @@ public record CliEnvironment(BootClock clock, Map<String, String> environment, L
     public interface Launchers {
         /**
          * Creates the launcher. May block briefly while it checks the host's tools.
+         *
          * @throws CommandStartException if this host lacks a program that the guard needs
          */
         CommandLauncher create() throws CommandStartException;

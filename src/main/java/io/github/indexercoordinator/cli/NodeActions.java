@@ -31,6 +31,7 @@ record NodeActions(Subcommand command, Configuration configuration) {
 
     /**
      * Resumes the jobs.
+     *
      * @param results receives the node's response for each job
      */
     void resume(List<String> jobs, Optional<String> reason, Consumer<JsonFields> results) throws Exception {

@@ -34,6 +34,7 @@ public final class CommandLoop implements AutoCloseable {
 
     /**
      * Starts a minimal Vert.x instance with extra event loops.
+     *
      * @param connectionLoops the number of additional event loops for store connections
      */
     public CommandLoop(int connectionLoops) {

@@ -33,6 +33,7 @@ public final class EventFeed implements RedisSubscription.Listener {
 
     /**
      * Starts the subscription.
+     *
      * @param notes receives messages for the user about lost connections and ignored events
      */
     private EventFeed(

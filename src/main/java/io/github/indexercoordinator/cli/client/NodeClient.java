@@ -34,6 +34,7 @@ public final class NodeClient {
 
     /**
      * Creates a client for one node.
+     *
      * @param fleet the {@link Configuration#fleet()} that the node must belong to
      */
     public NodeClient(Vertx vertx, NodeTarget node, String fleet) {
@@ -107,6 +108,7 @@ public final class NodeClient {
 
     /**
      * A node's HTTP response.
+     *
      * @param challenge the node's authentication challenge, if it sent one
      */
     private record Answer(int status, Optional<String> challenge, Buffer content) {

@@ -54,6 +54,7 @@ public final class StoreSession implements AutoCloseable {
 
     /**
      * Runs a query once the stores are connected, and blocks until it completes.
+     *
      * @throws CommandFailure if no store responds, or if the query fails
      */
     public <T> T ask(Function<Servers, Future<T>> query) throws Exception {
@@ -63,6 +64,7 @@ public final class StoreSession implements AutoCloseable {
 
     /**
      * Like {@link #ask}, but runs the query even if no store responds. The query must handle that case itself.
+     *
      * @throws ConfigurationException if the Redis servers cannot work as configured
      */
     public <T> T askEvenIfDown(Function<Servers, Future<T>> query) throws Exception {

@@ -17,6 +17,7 @@ public final class TriggerRefusal extends Exception {
 
     /**
      * Creates the exception from a node's response.
+     *
      * @param error the problem details, with a {@code reason}
      */
     public TriggerRefusal(String message, JsonObject error) {

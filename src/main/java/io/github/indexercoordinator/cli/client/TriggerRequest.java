@@ -25,6 +25,7 @@ public record TriggerRequest(
     /**
      * The time of a {@code trigger --slot} call. During a store outage, the nodes keep the trigger. They later evaluate
      * it as if it had been processed at that time.
+     *
      * @param at when the call was made, by the boot clock
      * @param waitsForStore false if the launcher script waits instead, and this process only forwards the call
      */

@@ -29,6 +29,7 @@ public final class ExecConnections implements AutoCloseable {
 
     /**
      * Creates the object without connecting. The first try opens the connections.
+     *
      * @param firstConnectionWait how long the call waits for its first connection; zero if it does not wait
      * @param isGracePeriod whether that wait is the grace period of a slot, and not the value of {@code --wait}
      */

@@ -257,6 +257,7 @@ public final class ExecSession implements Exec.Workload {
 
     /**
      * Returns the exit code of a command that has ended, or of a wait that a signal has cancelled.
+     *
      * @throws CommandFailure if the lock stores were unavailable
      */
     public int exitCode(Result result) throws CommandFailure {

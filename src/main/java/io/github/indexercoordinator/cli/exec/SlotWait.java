@@ -52,6 +52,7 @@ public final class SlotWait {
 
     /**
      * How long a call waits, counted from the time at which it was made.
+     *
      * @param storeGrace replaces {@code timeout} until a lock store first responds; empty if {@code timeout} also
      *     limits that wait
      * @param gaveUpCode the exit code if a lock is still held when the wait ends
@@ -60,6 +61,7 @@ public final class SlotWait {
 
     /**
      * Creates the wait for one call.
+     *
      * @param hints receives the messages that {@code -q} suppresses
      */
     public SlotWait(
@@ -123,6 +125,7 @@ public final class SlotWait {
 
     /**
      * Returns the call for the next try.
+     *
      * @param nodeRefuses whether the local node refuses new locks because Redis has restarted. Redis may be down again
      *     by now.
      */

@@ -30,6 +30,7 @@ public final class ReindexProgress implements CommandOutput {
 
     /**
      * Creates the progress display for these indexes.
+     *
      * @param terminal standard output, if it is a terminal
      */
     public ReindexProgress(CommandOutput out, List<String> indexes, BootClock clock, Optional<PrintWriter> terminal) {

@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 
 /**
  * What one call of {@code reindex} rebuilds.
+ *
  * @param all the indexes, each before its dependents
  * @param jobs the jobs of these indexes, in the same order; not every index has a job
  * @param nodesPoll whether the nodes are known to trigger the jobs of invalid indexes themselves

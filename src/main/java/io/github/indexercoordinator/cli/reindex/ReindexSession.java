@@ -69,6 +69,7 @@ public final class ReindexSession {
 
     /**
      * Creates a session without invalidating anything.
+     *
      * @param triggers sends a trigger, and completes with the result for each of its jobs
      */
     public ReindexSession(

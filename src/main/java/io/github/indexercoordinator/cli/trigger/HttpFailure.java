@@ -45,6 +45,7 @@ record HttpFailure(String whyOverHttp, Throwable cause) {
 
     /**
      * Returns the result of the trigger after this failure.
+     *
      * @param answers the nodes' answers that were received through Redis
      */
     Verdict verdict(TriggerAnswers answers) {

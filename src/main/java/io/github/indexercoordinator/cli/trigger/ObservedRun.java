@@ -12,6 +12,7 @@ import java.util.Optional;
 
 /**
  * One observation of a run, from an event or from the ledger.
+ *
  * @param triggerId empty if the run has no trigger id
  * @param outcome {@link RunOutcome#NONE} while the run is in progress
  * @param error why the run failed, if the ledger has recorded that

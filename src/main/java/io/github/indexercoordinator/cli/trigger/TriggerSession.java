@@ -68,6 +68,7 @@ public final class TriggerSession {
     /**
      * Completes with the exit code. Fails with a {@link CommandFailure} if the result for any job is a {@linkplain
      * Verdict.Kind#REFUSAL refusal}.
+     *
      * @param callerToken the owner token of the run or {@code exec} that this command is part of
      */
     public Future<ExitCode> run(Optional<String> callerToken) {

@@ -43,6 +43,7 @@ record TriggerState(
         boolean lost) {
     /**
      * Derives the state from the job's ledger.
+     *
      * @param remember how long the nodes treat a trigger id as used
      */
     static TriggerState of(LockStatus status, String triggerId, Duration remember) {

@@ -94,6 +94,7 @@ final class TriggerWait {
 
     /**
      * Creates the wait. It starts with {@link #published} or {@link #askNode}.
+     *
      * @param listener receives the events that concern this trigger
      */
     TriggerWait(
@@ -334,6 +335,7 @@ final class TriggerWait {
 
     /**
      * Decides the result if the answers and the polled state are sufficient.
+     *
      * @param state empty if the ledger is unreachable
      */
     private void evaluate(Optional<TriggerState> state) {
