@@ -102,7 +102,7 @@ public final class ConfigurationLoader implements ConfigurationSource {
         Path workingDirectory = Path.of("").toAbsolutePath();
         ZoneId hostZone = HostZone.of(System.getenv());
         return new ConfigurationLoader(
-                System.getenv(), workingDirectory, besideProgram(), HostName::current, hostZone, installations);
+                System.getenv(), workingDirectory, filesNextToProgram(), HostName::current, hostZone, installations);
     }
 
     /**
@@ -200,7 +200,7 @@ public final class ConfigurationLoader implements ConfigurationSource {
         return warnings;
     }
 
-    private static List<Path> besideProgram() {
+    private static List<Path> filesNextToProgram() {
         List<Path> places = new ArrayList<>();
         Path folder = programFolder();
         if (folder != null) {

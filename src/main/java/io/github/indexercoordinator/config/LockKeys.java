@@ -9,7 +9,7 @@ import java.util.Optional;
  * @param prefix precedes the names of jobs and groups, such as {@code indexer_lock:}
  */
 public record LockKeys(String namespace, String prefix) {
-    private static final String CHOSEN = "app_lock:";
+    private static final String SOCKET_LOCK_PREFIX = "app_lock:";
 
     /**
      * {@return the full name of a named socket lock, which cannot collide with that of a job or group}
@@ -17,7 +17,7 @@ public record LockKeys(String namespace, String prefix) {
      * @param name the name that a program has chosen through the local socket
      */
     public static String chosen(String name) {
-        return CHOSEN + name;
+        return SOCKET_LOCK_PREFIX + name;
     }
 
     /**
@@ -26,7 +26,7 @@ public record LockKeys(String namespace, String prefix) {
      * @param lock the lock's name
      */
     public static boolean isChosen(String lock) {
-        return lock.startsWith(CHOSEN);
+        return lock.startsWith(SOCKET_LOCK_PREFIX);
     }
 
     /**
@@ -35,7 +35,7 @@ public record LockKeys(String namespace, String prefix) {
      * @param key a key in a store
      */
     public Optional<String> chosenOf(String key) {
-        return key.startsWith(namespace + CHOSEN) ? Optional.of(key.substring(namespace.length())) : Optional.empty();
+        return key.startsWith(namespace + SOCKET_LOCK_PREFIX) ? Optional.of(key.substring(namespace.length())) : Optional.empty();
     }
 
     /**

@@ -227,7 +227,7 @@ record ShopIndexes(ShopJobs jobs, ShopDatabase database, RebuildWaits waits) imp
             Map<String, Future<Boolean>> explained = new TreeMap<>();
             before.forEach((index, state) -> {
                 if (state.working()) {
-                    explained.put(index, jobs.explainsOrLeft(index, state));
+                    explained.put(index, jobs.isExplainedByCurrentOrPastRun(index, state));
                 }
             });
             // Reads the states again, because a run may have ended between the reads of its state and of its lock.

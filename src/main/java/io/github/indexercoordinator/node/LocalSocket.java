@@ -6,7 +6,7 @@ import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.event.EventPublisher;
 import io.github.indexercoordinator.indexer.RunPings;
 import io.github.indexercoordinator.monitor.status.NodeStatus;
-import io.github.indexercoordinator.node.socket.DoorVerticle;
+import io.github.indexercoordinator.node.socket.LocalSocketVerticle;
 import io.github.indexercoordinator.store.StoreConnections;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -50,15 +50,15 @@ final class LocalSocket {
             NodeStatus status,
             RunPings pings,
             EventPublisher execHistory,
-            DoorVerticle.MissedSlots missedSlots,
+            LocalSocketVerticle.MissedSlots missedSlots,
             Context nodeContext) {
         HostResources.StatusPage page = host.statusPage().equals(HostResources.StatusPage.NONE)
                 ? new SocketStatusText(status, live.redactor(), vertx)
                 : host.statusPage();
-        return vertx.deployVerticle(new DoorVerticle(
+        return vertx.deployVerticle(new LocalSocketVerticle(
                 live,
                 settings,
-                new DoorVerticle.Stores(
+                new LocalSocketVerticle.Stores(
                         stores().locks(), stores().health(), stores().sessions(), execHistory, missedSlots),
                 host.launcher(),
                 pings,

@@ -41,17 +41,17 @@ final class CommandLinesTest {
                 "release --help"
             })
     void helpGoesToStandardOutput(String arguments) {
-        CommandResult spoken = runWith(nothingConfigured(), arguments);
+        CommandResult result = runWith(nothingConfigured(), arguments);
         assertAll(
-                () -> assertEquals(ExitCode.DONE.value(), spoken.exitCode()),
-                () -> assertTrue(spoken.out().startsWith("Usage: indexer-coordinator"), spoken.out()),
-                () -> assertEquals("", spoken.err()));
+                () -> assertEquals(ExitCode.DONE.value(), result.exitCode()),
+                () -> assertTrue(result.out().startsWith("Usage: indexer-coordinator"), result.out()),
+                () -> assertEquals("", result.err()));
     }
 
     @Test
     void versionOptionPrintsTheBuildVersion() {
-        CommandResult spoken = runWith(nothingConfigured(), "--version");
-        assertTrue(spoken.out().matches("indexer-coordinator \\d+\\.\\d+\\.\\d+\\S*\\R"), spoken.out());
+        CommandResult result = runWith(nothingConfigured(), "--version");
+        assertTrue(result.out().matches("indexer-coordinator \\d+\\.\\d+\\.\\d+\\S*\\R"), result.out());
     }
 
     @ParameterizedTest
@@ -63,18 +63,18 @@ final class CommandLinesTest {
 
     @Test
     void eachConfigurationErrorIsPrintedOnItsOwnLine() {
-        CommandResult spoken = runWith(nothingConfigured(), "run");
+        CommandResult result = runWith(nothingConfigured(), "run");
         assertEquals(
                 List.of("first fault", "second\\u001bfault"),
-                spoken.err().lines().toList());
+                result.err().lines().toList());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"rnu", "run --confg=x", "run surplus"})
     void usageErrorExitsWith64AndAHint(String arguments) {
-        CommandResult spoken = runWith(nothingConfigured(), arguments);
-        assertEquals(ExitCode.USAGE.value(), spoken.exitCode());
-        assertEquals(2, spoken.err().lines().count(), spoken.err());
+        CommandResult result = runWith(nothingConfigured(), arguments);
+        assertEquals(ExitCode.USAGE.value(), result.exitCode());
+        assertEquals(2, result.err().lines().count(), result.err());
     }
 
     @ParameterizedTest
@@ -86,10 +86,10 @@ final class CommandLinesTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "-c some.yaml", "config"})
     void missingCommandPrintsTheHelp(String arguments) {
-        CommandResult spoken = runWith(nothingConfigured(), arguments);
+        CommandResult result = runWith(nothingConfigured(), arguments);
 
-        assertThat(spoken.exitCode()).isEqualTo(ExitCode.USAGE.value());
-        assertThat(spoken.err())
+        assertThat(result.exitCode()).isEqualTo(ExitCode.USAGE.value());
+        assertThat(result.err())
                 .isEqualTo(runWith(nothingConfigured(), (arguments + " --help").strip())
                         .out());
     }
@@ -143,10 +143,10 @@ final class CommandLinesTest {
         "start feed, trigger feed"
     })
     void runStartOrStopUsedByMistakeSuggestsTheRightCommand(String arguments, String suggestion) {
-        CommandResult spoken = runWith(nothingConfigured(), arguments);
+        CommandResult result = runWith(nothingConfigured(), arguments);
 
-        assertThat(spoken.exitCode()).isEqualTo(ExitCode.USAGE.value());
-        assertThat(spoken.err()).contains("indexer-coordinator " + suggestion);
+        assertThat(result.exitCode()).isEqualTo(ExitCode.USAGE.value());
+        assertThat(result.err()).contains("indexer-coordinator " + suggestion);
     }
 
     @Test
@@ -156,10 +156,10 @@ final class CommandLinesTest {
 
     @Test
     void unexpectedFailureIsOneLineWithAHint() {
-        CommandResult spoken = runWith(broken(), "run");
-        assertEquals(ExitCode.INTERNAL.value(), spoken.exitCode());
-        assertEquals(1, spoken.err().lines().count(), spoken.err());
-        assertTrue(spoken.err().contains("-v"), spoken.err());
+        CommandResult result = runWith(broken(), "run");
+        assertEquals(ExitCode.INTERNAL.value(), result.exitCode());
+        assertEquals(1, result.err().lines().count(), result.err());
+        assertTrue(result.err().contains("-v"), result.err());
     }
 
     @Test

@@ -44,27 +44,27 @@ final class CommandsWithoutRedisIT {
                     .formatted(site.node("web1").port());
             try (OperationsSite web1 = new OperationsSite(directory, jobs, shared + local)) {
                 remoteRun(web1, "--node=http://127.0.0.1:" + site.node("web2").port());
-                assertThat(web1.type("trigger stock --wait").out()).endsWith("stock: succeeded\n");
-                assertThat(web1.type("trigger -q pinned").err()).contains("no running node can start this job");
+                assertThat(web1.run("trigger stock --wait").out()).endsWith("stock: succeeded\n");
+                assertThat(web1.run("trigger -q pinned").err()).contains("no running node can start this job");
 
                 site.stopNodes();
-                assertThat(web1.type("runs price").out()).contains("web2", "failed: error in remote");
+                assertThat(web1.run("runs price").out()).contains("web2", "failed: error in remote");
             }
         }
     }
 
     private void remoteRun(OperationsSite web1, String onWeb2) throws Exception {
         Path go = Files.createFile(directory.resolve("go"));
-        assertThat(web1.type("trigger -q price --wait --id=local").err()).contains("error in local");
+        assertThat(web1.run("trigger -q price --wait --id=local").err()).contains("error in local");
         Files.delete(go);
         try (OperationsSite.RunningCommand watch = web1.begin("watch")) {
             eventually("the first poll", () -> watch.out().contains("incomplete"));
-            assertThat(web1.type("trigger price --id=remote " + onWeb2).exitCode())
+            assertThat(web1.run("trigger price --id=remote " + onWeb2).exitCode())
                     .isZero();
-            CommandResult runs = web1.type("runs price");
+            CommandResult runs = web1.run("runs price");
             assertThat(runs.out()).containsPattern("web2 .* running\n.*web1 .* failed: error in local");
             assertThat(runs.err()).contains("incomplete");
-            CommandResult logs = web1.type("logs price");
+            CommandResult logs = web1.run("logs price");
             assertThat(logs.out()).isEmpty();
             assertThat(logs.err()).contains("it is on web2");
             assertThat(logs.exitCode()).isEqualTo(ExitCode.UNAVAILABLE.value());
@@ -73,9 +73,9 @@ final class CommandsWithoutRedisIT {
             eventually("the end of the run", () -> watch.out().contains("web2: price failed"));
             assertThat(watch.out()).containsOnlyOnce("web2: price started").doesNotContain("web1: price");
         }
-        assertThat(web1.type("logs price " + onWeb2).out()).isEqualTo("error in remote\n");
+        assertThat(web1.run("logs price " + onWeb2).out()).isEqualTo("error in remote\n");
         for (String id : List.of("local", "remote")) {
-            CommandResult again = web1.type("trigger -q price --wait --id=" + id);
+            CommandResult again = web1.run("trigger -q price --wait --id=" + id);
             assertThat(again.exitCode()).as(again.err()).isEqualTo(1);
             assertThat(again.err()).contains("error in " + id);
         }

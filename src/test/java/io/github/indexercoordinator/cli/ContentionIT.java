@@ -61,25 +61,25 @@ final class ContentionIT extends OneRedis {
         String hour = Instant.now().toString().substring(0, "2026-11-30T16".length());
         site.probe.command("set", "indexer:history:skips:" + hour + "Z", "not a hash");
 
-        CommandResult spoken = site.type("contention");
+        CommandResult result = site.run("contention");
 
-        assertEquals(ExitCode.UNAVAILABLE.value(), spoken.exitCode(), spoken.err());
-        assertTrue(spoken.err().contains("cannot read the skip counters"), spoken.err());
+        assertEquals(ExitCode.UNAVAILABLE.value(), result.exitCode(), result.err());
+        assertTrue(result.err().contains("cannot read the skip counters"), result.err());
     }
 
     @Test
     void contentionFailsWithoutRedisAndWithoutANode() {
         site.redis.close();
-        CommandResult spoken = site.type("contention");
-        assertEquals(ExitCode.UNAVAILABLE.value(), spoken.exitCode(), spoken.err());
-        assertTrue(spoken.err().contains("Redis is unavailable"), spoken.err());
-        assertTrue(spoken.err().contains("no node at http://127.0.0.1:"), spoken.err());
+        CommandResult result = site.run("contention");
+        assertEquals(ExitCode.UNAVAILABLE.value(), result.exitCode(), result.err());
+        assertTrue(result.err().contains("Redis is unavailable"), result.err());
+        assertTrue(result.err().contains("no node at http://127.0.0.1:"), result.err());
     }
 
     @Test
     void unknownJobOrTooLongAPeriodIsAUsageError() {
-        assertEquals(ExitCode.USAGE.value(), site.type("contention nobody").exitCode());
-        assertEquals(ExitCode.USAGE.value(), site.type("contention --since 32d").exitCode());
+        assertEquals(ExitCode.USAGE.value(), site.run("contention nobody").exitCode());
+        assertEquals(ExitCode.USAGE.value(), site.run("contention --since 32d").exitCode());
     }
 
     private void appendRunAndSkip(Duration ago) throws Exception {
@@ -120,8 +120,8 @@ final class ContentionIT extends OneRedis {
     }
 
     private String done(String arguments) {
-        CommandResult spoken = site.type(arguments);
-        assertEquals(ExitCode.DONE.value(), spoken.exitCode(), spoken.err());
-        return spoken.out().replace("\r", "");
+        CommandResult result = site.run(arguments);
+        assertEquals(ExitCode.DONE.value(), result.exitCode(), result.err());
+        return result.out().replace("\r", "");
     }
 }

@@ -18,34 +18,34 @@ final class DoctorIT extends TwoStores {
 
     @Test
     void doctorPassesOnAHealthySetup() throws Exception {
-        CommandResult spoken = runWith(SHOP, "doctor");
-        assertEquals(0, spoken.exitCode(), spoken.out() + spoken.err());
-        assertTrue(spoken.out().contains("and grants leases"), spoken.out());
-        assertTrue(spoken.out().contains("No node is running"), spoken.out());
-        assertTrue(spoken.out().contains("/bin/sh is executable; used by price, stock, customer"), spoken.out());
-        assertTrue(spoken.out().contains("c.yaml is valid: node web1, "), spoken.out());
+        CommandResult result = runWith(SHOP, "doctor");
+        assertEquals(0, result.exitCode(), result.out() + result.err());
+        assertTrue(result.out().contains("and grants leases"), result.out());
+        assertTrue(result.out().contains("No node is running"), result.out());
+        assertTrue(result.out().contains("/bin/sh is executable; used by price, stock, customer"), result.out());
+        assertTrue(result.out().contains("c.yaml is valid: node web1, "), result.out());
     }
 
     @Test
     void doctorReportsAStoreThatIsDownAndStillChecksTheOther() throws Exception {
         site.redis.kill();
-        CommandResult spoken = site.type("doctor");
-        assertEquals(69, spoken.exitCode(), spoken.out());
-        assertTrue(spoken.out().matches("(?s).*\\nerror +redis .*"), spoken.out());
-        assertTrue(spoken.out().contains("and grants leases"), spoken.out());
+        CommandResult result = site.run("doctor");
+        assertEquals(69, result.exitCode(), result.out());
+        assertTrue(result.out().matches("(?s).*\\nerror +redis .*"), result.out());
+        assertTrue(result.out().contains("and grants leases"), result.out());
     }
 
     @Test
     void doctorJsonReportsAMissingProgramAsAProblem() throws Exception {
-        CommandResult spoken = runWith("defaults: { command: [bin/magento], directory: / }", "doctor --json");
-        assertEquals(78, spoken.exitCode(), spoken.out());
+        CommandResult result = runWith("defaults: { command: [bin/magento], directory: / }", "doctor --json");
+        assertEquals(78, result.exitCode(), result.out());
         assertTrue(
-                new JsonObject(spoken.out())
+                new JsonObject(result.out())
                         .getJsonArray("findings").stream()
                                 .map(JsonObject.class::cast)
                                 .anyMatch(finding -> finding.getString("grade").equals("problem")
                                         && finding.getString("subject").equals("command")),
-                spoken.out());
+                result.out());
     }
 
     @ParameterizedTest
@@ -54,7 +54,7 @@ final class DoctorIT extends TwoStores {
         try (OperationsSite shop = with("defaults: { command: [" + command + "], directory: / }")) {
             shop.probe.command("hset", "indexer:history:nodes", "web2", System.currentTimeMillis() - 200_000);
 
-            CommandResult doctor = shop.type("doctor --json");
+            CommandResult doctor = shop.run("doctor --json");
 
             assertThat(doctor.out()).contains("\"grade\":\"problem\",\"subject\":\"nodes\",\"what\":\"web2 is gone");
             assertThat(doctor.exitCode()).isEqualTo(exitCode);
@@ -63,9 +63,9 @@ final class DoctorIT extends TwoStores {
 
     @Test
     void doctorDoesNotPrintTheRedisPassword() throws Exception {
-        CommandResult spoken = runWith(SHOP + "\nredis: { uris: [redis://127.0.0.1:1], password: hunter2 }", "doctor");
-        assertEquals(69, spoken.exitCode(), spoken.out());
-        assertFalse((spoken.out() + spoken.err()).contains("hunter2"), spoken.out());
+        CommandResult result = runWith(SHOP + "\nredis: { uris: [redis://127.0.0.1:1], password: hunter2 }", "doctor");
+        assertEquals(69, result.exitCode(), result.out());
+        assertFalse((result.out() + result.err()).contains("hunter2"), result.out());
     }
 
     @Test
@@ -76,13 +76,13 @@ final class DoctorIT extends TwoStores {
                 RespConnection other = new RespConnection(site.redis.port())) {
             same.command("CLIENT", "SETNAME", node.formatted("web2", ""));
             other.command("CLIENT", "SETNAME", node.formatted("web3", "/0815cafe"));
-            CommandResult doctor = site.type("doctor");
+            CommandResult doctor = site.run("doctor");
             assertEquals(78, doctor.exitCode(), doctor.out());
             assertTrue(
                     doctor.out().matches("(?s).*warning +nodes +web2 \\([^)]*\\) is more than one minor.*"),
                     doctor.out());
-            for (CommandResult spoken : List.of(doctor, site.type("status"))) {
-                assertThat(spoken.out())
+            for (CommandResult result : List.of(doctor, site.run("status"))) {
+                assertThat(result.out())
                         .containsIgnoringWhitespaces(
                                 "web3 (127.0.0.1) uses the same namespace but a different MySQL database",
                                 "give each shop a namespace of its own");
@@ -92,7 +92,7 @@ final class DoctorIT extends TwoStores {
 
     private CommandResult runWith(String more, String command) throws Exception {
         try (OperationsSite shop = with(more)) {
-            return shop.type(command);
+            return shop.run(command);
         }
     }
 }

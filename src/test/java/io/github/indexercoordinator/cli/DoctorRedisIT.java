@@ -22,7 +22,7 @@ final class DoctorRedisIT extends OneRedis {
         site.redis.command(DocumentedRedisAcl.read());
         String settings = "redis: { uris: [%s], username: coordinator, password: pw }".formatted(site.redis.uri());
         try (OperationsSite restricted = new OperationsSite(directory, "price: {}", settings)) {
-            assertThat(restricted.type("doctor").out()).contains("is a primary").doesNotContain("whether Magento");
+            assertThat(restricted.run("doctor").out()).contains("is a primary").doesNotContain("whether Magento");
         }
     }
 
@@ -31,7 +31,7 @@ final class DoctorRedisIT extends OneRedis {
         String settings =
                 "redis: { uris: ['redis://127.0.0.1:%d/5'] }%nnamespace: 'shop:'".formatted(site.redis.port());
         try (OperationsSite shop = new OperationsSite(directory, "price: {}", settings)) {
-            assertThat(shop.type("doctor").out())
+            assertThat(shop.run("doctor").out())
                     .contains(
                             "Redis database 5, lock key shop:indexer_lock:JOB",
                             "trigger channel shop:indexer:trigger, event pattern shop:indexer:events:*");
@@ -59,23 +59,23 @@ final class DoctorRedisIT extends OneRedis {
         site.probe.command("bgsave");
         Eventually.eventually(
                 "not saved", () -> site.probe.command("info", "persistence").contains("rdb_last_bgsave_status:err"));
-        CommandResult spoken = site.type("doctor");
-        assertEquals(69, spoken.exitCode(), spoken.out());
-        assertTrue(spoken.out().contains("-> free space on its disk"), spoken.out());
+        CommandResult result = site.run("doctor");
+        assertEquals(69, result.exitCode(), result.out());
+        assertTrue(result.out().contains("-> free space on its disk"), result.out());
     }
 
     @Test
     void doctorAdvisesCorrectingAnUnresolvableRedisHost() throws Exception {
         site.close();
         site = new OperationsSite(directory, "price: {}", "redis: { uris: [redis://nowhere.invalid] }");
-        String out = site.type("doctor").out();
+        String out = site.run("doctor").out();
         assertTrue(out.contains("-> correct the name in redis.uris"), out);
     }
 
     @Test
     void doctorWarnsOfEvictionAndMissingPersistence() throws Exception {
         site.probe.command("config", "set", "maxmemory-policy", "allkeys-lru");
-        String out = site.type("doctor").out();
+        String out = site.run("doctor").out();
         assertTrue(out.contains("-> set maxmemory-policy noeviction"), out);
         assertTrue(out.contains("-> set appendonly yes"), out);
     }
@@ -103,19 +103,19 @@ final class DoctorRedisIT extends OneRedis {
     void deniedConfigCommandGetsAdviceForOwnAndManagedServers() throws Exception {
         site.probe.command("acl", "setuser", "default", "-config");
 
-        assertThat(site.type("doctor").out()).contains("administrator", "managed service");
+        assertThat(site.run("doctor").out()).contains("administrator", "managed service");
     }
 
     private String doctor(String settings) throws Exception {
         try (OperationsSite other = new OperationsSite(directory, "price: {}", settings)) {
-            return other.type("doctor").out().replaceAll("\\s+", " ");
+            return other.run("doctor").out().replaceAll("\\s+", " ");
         }
     }
 
     @Test
     void doctorWarnsOfAMagento249CacheInTheLockDatabase() throws Exception {
         site.probe.command("sadd", "cache:id_tags:69d_global__config", "config");
-        String out = site.type("doctor").out();
+        String out = site.run("doctor").out();
         assertTrue(out.contains("this database also holds a Magento cache"), out);
     }
 
@@ -124,9 +124,9 @@ final class DoctorRedisIT extends OneRedis {
         site.probe.command("debug", "populate", 20_000);
         site.probe.command("sadd", "zc:tags", "config");
         site.probe.command("acl", "setuser", "default", "-exists");
-        assertThat(site.type("doctor").out()).contains("also holds a Magento cache");
+        assertThat(site.run("doctor").out()).contains("also holds a Magento cache");
         site.probe.command("acl", "setuser", "default", "-scan");
-        assertThat(site.type("doctor").out()).contains("could not check whether Magento");
+        assertThat(site.run("doctor").out()).contains("could not check whether Magento");
     }
 
     @ParameterizedTest
@@ -166,16 +166,16 @@ final class DoctorRedisIT extends OneRedis {
     @Test
     void doctorReportsARedisThatRejectsWritesAsDown() throws Exception {
         site.probe.command("config", "set", "min-replicas-to-write", "1");
-        CommandResult spoken = site.type("doctor");
-        assertThat(spoken.exitCode()).isEqualTo(69);
-        assertThat(spoken.out()).contains("NOREPLICAS");
+        CommandResult result = site.run("doctor");
+        assertThat(result.exitCode()).isEqualTo(69);
+        assertThat(result.out()).contains("NOREPLICAS");
     }
 
     private void problem(String what, String advice) {
-        CommandResult spoken = site.type("doctor");
-        assertEquals(78, spoken.exitCode(), spoken.out());
-        assertTrue(spoken.out().matches("(?s)(.*\n)?error +redis .*"), spoken.out());
-        assertTrue(spoken.out().contains(what), spoken.out());
-        assertTrue(spoken.out().contains(advice), spoken.out());
+        CommandResult result = site.run("doctor");
+        assertEquals(78, result.exitCode(), result.out());
+        assertTrue(result.out().matches("(?s)(.*\n)?error +redis .*"), result.out());
+        assertTrue(result.out().contains(what), result.out());
+        assertTrue(result.out().contains(advice), result.out());
     }
 }

@@ -30,12 +30,12 @@ final class DoctorRightsIT {
                 OperationsSite site =
                         new OperationsSite(directory, "price: {}", SETTINGS.formatted(RedisImage.uri(server)))) {
             assertEquals("OK", admin.command(DocumentedRedisAcl.read()));
-            CommandResult enough = site.type("doctor");
+            CommandResult enough = site.run("doctor");
             assertEquals(0, enough.exitCode(), enough.out());
             assertTrue(enough.out().contains("the user has all required permissions"), enough.out());
 
             assertEquals("OK", admin.command("ACL", "SETUSER", "coordinator", "-pttl"));
-            CommandResult missing = site.type("doctor");
+            CommandResult missing = site.run("doctor");
             assertEquals(78, missing.exitCode(), missing.out());
             assertTrue(missing.out().contains("the user may not PTTL indexer_lock:doctor"), missing.out());
         }

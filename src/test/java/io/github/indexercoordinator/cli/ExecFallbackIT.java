@@ -27,9 +27,9 @@ final class ExecFallbackIT extends TwoStores {
         assertEquals(inRedis("price"), inMysql("price"));
         assertEquals(inRedis("group.catalog"), inMysql("group.catalog"));
         command.exit(3);
-        CommandResult spoken = ended(exec);
-        assertEquals(3, spoken.exitCode());
-        assertEquals("", spoken.err());
+        CommandResult result = ended(exec);
+        assertEquals(3, result.exitCode());
+        assertEquals("", result.err());
         assertEquals("null", inRedis("price"));
         assertEquals("", inMysql("price"));
     }
@@ -37,9 +37,9 @@ final class ExecFallbackIT extends TwoStores {
     @Test
     void lockHeldInOnlyOneStoreBlocksExec() throws Exception {
         lockInMysql("price", WEB2);
-        CommandResult spoken = site.type("exec price -- work");
-        assertEquals(ExitCode.HELD.value(), spoken.exitCode());
-        assertTrue(spoken.err().startsWith("price is held by web2"), spoken.err());
+        CommandResult result = site.run("exec price -- work");
+        assertEquals(ExitCode.HELD.value(), result.exitCode());
+        assertTrue(result.err().startsWith("price is held by web2"), result.err());
         assertEquals("null", inRedis("price"));
         assertTrue(site.launcher.idle());
     }
@@ -64,12 +64,12 @@ final class ExecFallbackIT extends TwoStores {
         CompletableFuture<CommandResult> exec = site.typeInBackground("exec price -- work");
         Command command = site.launcher.next();
         assertTrue(inMysql("price").startsWith("web1:"));
-        assertEquals(ExitCode.HELD.value(), site.type("exec price -- work").exitCode(), "two at a time without Redis");
+        assertEquals(ExitCode.HELD.value(), site.run("exec price -- work").exitCode(), "two at a time without Redis");
         command.exit(0);
-        CommandResult spoken = ended(exec);
-        assertEquals(0, spoken.exitCode());
-        assertTrue(spoken.err().startsWith("redis is unavailable ("), spoken.err());
-        assertTrue(spoken.err().endsWith("); price, group.catalog: locked in mysql only\n"), spoken.err());
+        CommandResult result = ended(exec);
+        assertEquals(0, result.exitCode());
+        assertTrue(result.err().startsWith("redis is unavailable ("), result.err());
+        assertTrue(result.err().endsWith("); price, group.catalog: locked in mysql only\n"), result.err());
         assertEquals("", inMysql("price"));
     }
 
@@ -80,9 +80,9 @@ final class ExecFallbackIT extends TwoStores {
         Command command = site.launcher.next();
         assertTrue(inRedis("price").startsWith("web1:"));
         command.exit(0);
-        CommandResult spoken = ended(exec);
-        assertEquals(0, spoken.exitCode());
-        assertEquals("", spoken.err());
+        CommandResult result = ended(exec);
+        assertEquals(0, result.exitCode());
+        assertEquals("", result.err());
         assertEquals("null", inRedis("price"));
     }
 
@@ -121,18 +121,18 @@ final class ExecFallbackIT extends TwoStores {
         mariadb.freeze();
         answer(command.stopped());
         command.exit(143);
-        CommandResult spoken = ended(exec);
-        assertEquals(ExitCode.LOCK_LOST.value(), spoken.exitCode());
-        assertTrue(spoken.err().contains("the lease is lost (stores silent)"), spoken.err());
+        CommandResult result = ended(exec);
+        assertEquals(ExitCode.LOCK_LOST.value(), result.exitCode());
+        assertTrue(result.err().contains("the lease is lost (stores silent)"), result.err());
     }
 
     @Test
     void execFailsWhileARequiredStoreIsDown() throws Exception {
         String uri = site.redis.uri();
         site.redis.kill();
-        CommandResult spoken = execWith("redis: { uris: [%s], required: true }".formatted(uri));
-        assertEquals(ExitCode.UNAVAILABLE.value(), spoken.exitCode());
-        assertTrue(spoken.err().startsWith("a required lock store is unavailable: "), spoken.err());
+        CommandResult result = execWith("redis: { uris: [%s], required: true }".formatted(uri));
+        assertEquals(ExitCode.UNAVAILABLE.value(), result.exitCode());
+        assertTrue(result.err().startsWith("a required lock store is unavailable: "), result.err());
         assertTrue(site.launcher.idle());
         assertEquals("", inMysql("price"));
     }
@@ -143,19 +143,19 @@ final class ExecFallbackIT extends TwoStores {
         CommandResult held = execWith("redis: { topology: none }");
         assertEquals(ExitCode.HELD.value(), held.exitCode(), held.err());
         done("release price --force --now");
-        CommandResult spoken = execWith("redis: { topology: none }");
-        assertEquals(0, spoken.exitCode());
-        assertEquals("", spoken.err());
+        CommandResult result = execWith("redis: { topology: none }");
+        assertEquals(0, result.exitCode());
+        assertEquals("", result.err());
     }
 
     @Test
     void execRunsNothingWhileAllStoresAreDown() throws Exception {
         site.redis.kill();
         mariadb.freeze();
-        CommandResult spoken = site.type("exec price -- work");
-        assertEquals(ExitCode.UNAVAILABLE.value(), spoken.exitCode());
-        assertTrue(spoken.err().startsWith("no lock store responds: no connection to Redis"), spoken.err());
-        assertTrue(spoken.err().contains("; no session with MySQL"), spoken.err());
+        CommandResult result = site.run("exec price -- work");
+        assertEquals(ExitCode.UNAVAILABLE.value(), result.exitCode());
+        assertTrue(result.err().startsWith("no lock store responds: no connection to Redis"), result.err());
+        assertTrue(result.err().contains("; no session with MySQL"), result.err());
         assertTrue(site.launcher.idle());
     }
 
@@ -163,7 +163,7 @@ final class ExecFallbackIT extends TwoStores {
     private CommandResult execWith(String more) throws Exception {
         try (OperationsSite other = with(more)) {
             other.launcher.onStart(command -> command.exit(0));
-            return other.type("exec price -- work");
+            return other.run("exec price -- work");
         }
     }
 

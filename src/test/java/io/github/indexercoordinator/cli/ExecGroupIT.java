@@ -79,7 +79,7 @@ final class ExecGroupIT {
     })
     void oneHeldLockBlocksExecAndNoOtherLockIsKept(String arguments, String busy) throws Exception {
         site.probe.command("set", "indexer_lock:" + busy, "web2:1:0123456789abcdef", "px", 60_000);
-        CommandResult refused = site.type(arguments);
+        CommandResult refused = site.run(arguments);
         assertEquals(ExitCode.HELD.value(), refused.exitCode());
         assertTrue(refused.err().startsWith(busy + " is held by web2"), refused.err());
         assertEquals(busy, held());
@@ -100,7 +100,7 @@ final class ExecGroupIT {
     @Test
     void execTimesOutWaitingForAGroupLock() throws Exception {
         site.probe.command("set", "indexer_lock:group.catalog", "web2:1:0123456789abcdef", "px", 600_000);
-        CommandResult refused = site.type("exec --wait=200ms --group=catalog -- work");
+        CommandResult refused = site.run("exec --wait=200ms --group=catalog -- work");
         assertEquals(ExitCode.ELAPSED.value(), refused.exitCode());
         assertTrue(refused.err().startsWith("group.catalog is held by web2"), refused.err());
     }
@@ -109,7 +109,7 @@ final class ExecGroupIT {
     @ValueSource(
             strings = {"exec --group=catalogue -- work", "exec --group=price -- work", "exec price --group=x -- work"})
     void unknownGroupIsRejectedAndConfiguredGroupsAreListed(String arguments) throws Exception {
-        CommandResult refused = site.type(arguments);
+        CommandResult refused = site.run(arguments);
         assertEquals(ExitCode.USAGE.value(), refused.exitCode());
         assertTrue(refused.err().contains("configured groups: catalog, msi"), refused.err());
         assertEquals("0", site.probe.command("dbsize"));
@@ -117,13 +117,13 @@ final class ExecGroupIT {
 
     @Test
     void execWithoutAJobOrGroupIsAUsageError() {
-        CommandResult refused = site.type("exec -- work");
+        CommandResult refused = site.run("exec -- work");
         assertEquals(ExitCode.USAGE.value(), refused.exitCode());
         assertTrue(refused.err().contains("Nothing to lock"), refused.err());
     }
 
     private CompletableFuture<CommandResult> begin(String arguments) {
-        return CompletableFuture.supplyAsync(() -> site.type(arguments));
+        return CompletableFuture.supplyAsync(() -> site.run(arguments));
     }
 
     private static CommandResult ended(CompletableFuture<CommandResult> exec) throws Exception {

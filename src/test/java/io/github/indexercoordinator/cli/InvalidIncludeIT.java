@@ -29,13 +29,13 @@ final class InvalidIncludeIT {
         try (OperationsSite site = new OperationsSite(directory, "price: { after: [feed] }", INCLUDE)) {
             for (String command : List.of(
                     "cancel price", "logs price", "runs", "pause price", "resume price", "silence price --for=1h")) {
-                CommandResult spoken = site.type(command);
-                assertThat(spoken.exitCode()).as(command + ": " + spoken.err()).isZero();
-                assertThat(spoken.err()).as(command).containsPattern("warning: \\S*feed.yaml:");
+                CommandResult result = site.run(command);
+                assertThat(result.exitCode()).as(command + ": " + result.err()).isZero();
+                assertThat(result.err()).as(command).containsPattern("warning: \\S*feed.yaml:");
             }
             for (String command : List.of(
                     "exec --all -- true", "exec price -- true", "pause --all", "resume --all", "config check", "run")) {
-                assertThat(site.type(command).exitCode()).as(command).isEqualTo(ExitCode.CONFIGURATION.value());
+                assertThat(site.run(command).exitCode()).as(command).isEqualTo(ExitCode.CONFIGURATION.value());
             }
         }
     }
@@ -52,11 +52,11 @@ final class InvalidIncludeIT {
         Files.writeString(directory.resolve("large1.yaml"), "# padding\n".repeat(60_000));
         Files.copy(directory.resolve("large1.yaml"), directory.resolve("large2.yaml"));
         try (OperationsSite site = new OperationsSite(directory, "price: {}", "include: ['" + glob + "']")) {
-            CommandResult cancel = site.type("cancel price");
+            CommandResult cancel = site.run("cancel price");
 
             assertThat(cancel.exitCode()).as(cancel.err()).isZero();
             assertThat(cancel.err()).containsPattern("warning: .*" + fault);
-            assertThat(site.type("exec --all -- true").exitCode()).isEqualTo(ExitCode.CONFIGURATION.value());
+            assertThat(site.run("exec --all -- true").exitCode()).isEqualTo(ExitCode.CONFIGURATION.value());
         }
     }
 
@@ -64,7 +64,7 @@ final class InvalidIncludeIT {
     void mistakeInTheMainFileDisablesEvenCancel() throws Exception {
         Files.writeString(directory.resolve("feed.yaml"), "jobs: { feed: [");
         try (OperationsSite site = new OperationsSite(directory, "price: {}", INCLUDE + "\nmysql: { url: x }")) {
-            assertThat(site.type("cancel price").exitCode()).isEqualTo(ExitCode.CONFIGURATION.value());
+            assertThat(site.run("cancel price").exitCode()).isEqualTo(ExitCode.CONFIGURATION.value());
         }
     }
 }

@@ -30,12 +30,12 @@ final class OperateFallbackIT extends TwoStores {
     @Test
     void pauseAndResumeWorkWithAWarningWhileRedisIsDown() throws Exception {
         site.redis.kill();
-        CommandResult paused = site.type("pause customer");
+        CommandResult paused = site.run("pause customer");
         assertEquals(ExitCode.DONE.value(), paused.exitCode());
         assertEquals("customer: paused for 1 h\n", paused.out());
         assertTrue(paused.err().startsWith("redis is unavailable ("), paused.err());
         assertTrue(pausedInMysql());
-        CommandResult resumed = site.type("resume customer");
+        CommandResult resumed = site.run("resume customer");
         assertEquals("customer: resumed\n", resumed.out());
         assertTrue(resumed.err().startsWith("redis is unavailable ("), resumed.err());
         assertFalse(pausedInMysql());
@@ -50,21 +50,21 @@ final class OperateFallbackIT extends TwoStores {
         assertEquals(inRedis("customer"), inMysql("customer"));
         command.stopped().toCompletionStage().toCompletableFuture().join();
         command.exit(143);
-        CommandResult spoken = ended(exec);
-        assertEquals(ExitCode.LOCK_LOST.value(), spoken.exitCode());
-        assertTrue(spoken.err().contains("the lease is lost (revoked)"), spoken.err());
+        CommandResult result = ended(exec);
+        assertEquals(ExitCode.LOCK_LOST.value(), result.exitCode());
+        assertTrue(result.err().contains("the lease is lost (revoked)"), result.err());
     }
 
     @Test
     void releaseRevokesTheMysqlLockWhileRedisIsDown() throws Exception {
         lockInMysql("customer", WEB2);
         site.redis.kill();
-        CommandResult spoken = site.type("release customer --force");
-        assertEquals(ExitCode.DONE.value(), spoken.exitCode(), spoken.err());
-        assertTrue(spoken.out().contains("revoked: web2 stops the run"), spoken.out());
-        assertTrue(spoken.err().startsWith("redis is unavailable ("), spoken.err());
+        CommandResult result = site.run("release customer --force");
+        assertEquals(ExitCode.DONE.value(), result.exitCode(), result.err());
+        assertTrue(result.out().contains("revoked: web2 stops the run"), result.out());
+        assertTrue(result.err().startsWith("redis is unavailable ("), result.err());
         assertTrue(inMysql("customer").startsWith("revoked:"), inMysql("customer"));
-        assertTrue(site.type("release customer --force --now").out().endsWith("deleted: customer is free\n"));
+        assertTrue(site.run("release customer --force --now").out().endsWith("deleted: customer is free\n"));
         assertEquals("", inMysql("customer"));
     }
 
@@ -85,11 +85,11 @@ final class OperateFallbackIT extends TwoStores {
         String database = mysql.query("SELECT DATABASE()");
         assertEquals("1", mysql.query("SELECT GET_LOCK('" + database + "|indexer_lock:customer', 0)"));
         assertTrue(unwrapped(done("status")).contains("that program closes its MySQL connection"), done("status"));
-        CommandResult spoken = site.type("release customer --force");
-        assertEquals(ExitCode.HELD.value(), spoken.exitCode(), spoken.out());
+        CommandResult result = site.run("release customer --force");
+        assertEquals(ExitCode.HELD.value(), result.exitCode(), result.out());
         assertTrue(
-                spoken.err().contains("only the holder can release this lock: customer is held by '(GET_LOCK of"),
-                spoken.err());
+                result.err().contains("only the holder can release this lock: customer is held by '(GET_LOCK of"),
+                result.err());
     }
 
     @Test
@@ -99,10 +99,10 @@ final class OperateFallbackIT extends TwoStores {
                 CREATE TRIGGER refuse BEFORE UPDATE ON indexer_lock FOR EACH ROW
                 IF NEW.owner LIKE 'revoked:%' THEN SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = 'injected'; END IF""");
 
-        CommandResult spoken = site.type("release customer --force");
+        CommandResult result = site.run("release customer --force");
 
-        assertThat(spoken.err()).contains("may not be revoked", "injected").doesNotContain("only the holder");
-        assertThat(spoken.exitCode()).isEqualTo(ExitCode.UNAVAILABLE.value());
+        assertThat(result.err()).contains("may not be revoked", "injected").doesNotContain("only the holder");
+        assertThat(result.exitCode()).isEqualTo(ExitCode.UNAVAILABLE.value());
         assertThat(inMysql("customer")).isEqualTo(WEB2);
     }
 
@@ -133,11 +133,11 @@ final class OperateFallbackIT extends TwoStores {
     void releaseRejectsAnUnknownAmbiguousOrMissingTarget() {
         assertEquals(
                 ExitCode.USAGE.value(),
-                site.type("release --group nobody --force").exitCode());
+                site.run("release --group nobody --force").exitCode());
         assertEquals(
                 ExitCode.USAGE.value(),
-                site.type("release price --group catalog --force").exitCode());
-        assertEquals(ExitCode.USAGE.value(), site.type("release --force").exitCode());
+                site.run("release price --group catalog --force").exitCode());
+        assertEquals(ExitCode.USAGE.value(), site.run("release --force").exitCode());
     }
 
     @Test
@@ -188,11 +188,11 @@ final class OperateFallbackIT extends TwoStores {
     void statusWithoutAStoreOrNodeFailsWithOneLine() throws Exception {
         site.redis.kill();
         mariadb.freeze();
-        CommandResult spoken = site.type("status --node http://127.0.0.1:1");
-        assertEquals(ExitCode.UNAVAILABLE.value(), spoken.exitCode());
+        CommandResult result = site.run("status --node http://127.0.0.1:1");
+        assertEquals(ExitCode.UNAVAILABLE.value(), result.exitCode());
         assertTrue(
-                spoken.err().matches("no lock store responds: .*; no node at http://127.0.0.1:1: cannot connect .*\n"),
-                spoken.err());
+                result.err().matches("no lock store responds: .*; no node at http://127.0.0.1:1: cannot connect .*\n"),
+                result.err());
     }
 
     private JsonObject status() {

@@ -74,7 +74,7 @@ final class OperationsSite implements AutoCloseable {
     }
 
     /** Runs a command whose arguments are separated by spaces. */
-    CommandResult type(String arguments) {
+    CommandResult run(String arguments) {
         return CommandResult.by(commandLine(), arguments);
     }
 
@@ -90,7 +90,7 @@ final class OperationsSite implements AutoCloseable {
 
     /** Runs a command in the background, so that the test can act while the command waits. */
     CompletableFuture<CommandResult> typeInBackground(String arguments) {
-        return CompletableFuture.supplyAsync(() -> type(arguments));
+        return CompletableFuture.supplyAsync(() -> run(arguments));
     }
 
     /** A command that runs on its own thread. Closing it interrupts the thread. */

@@ -31,9 +31,9 @@ final class OptionsTest {
                 "exec -q --conflict-exit-code 3 price stock -- true"
             })
     void execParsesOnlyTheArgumentsBeforeTheDoubleDash(String arguments) throws Exception {
-        CommandResult spoken = run(arguments);
-        assertEquals(ExitCode.CONFIGURATION.value(), spoken.exitCode());
-        assertTrue(spoken.err().contains("redis.topology is none"), spoken.err());
+        CommandResult result = run(arguments);
+        assertEquals(ExitCode.CONFIGURATION.value(), result.exitCode());
+        assertTrue(result.err().contains("redis.topology is none"), result.err());
     }
 
     @ParameterizedTest
@@ -58,8 +58,8 @@ final class OptionsTest {
             })
     @Tag("gate")
     void invalidArgumentsAreUsageErrors(String arguments) throws Exception {
-        CommandResult spoken = run(arguments);
-        assertEquals(ExitCode.USAGE.value(), spoken.exitCode(), spoken.err());
+        CommandResult result = run(arguments);
+        assertEquals(ExitCode.USAGE.value(), result.exitCode(), result.err());
     }
 
     @Test

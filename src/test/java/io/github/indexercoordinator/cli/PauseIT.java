@@ -90,7 +90,7 @@ final class PauseIT extends OneRedis {
     @Test
     void execRunsWhileTheJobIsPaused() throws Exception {
         assertEquals("price: paused for 1 h\n", done("pause price"));
-        CompletableFuture<CommandResult> exec = CompletableFuture.supplyAsync(() -> site.type("exec price -- true"));
+        CompletableFuture<CommandResult> exec = CompletableFuture.supplyAsync(() -> site.run("exec price -- true"));
         site.launcher.next().exit(0);
         assertEquals(ExitCode.DONE.value(), exec.get(20, TimeUnit.SECONDS).exitCode());
     }
@@ -99,21 +99,21 @@ final class PauseIT extends OneRedis {
     @ValueSource(
             strings = {"pause", "pause price --all", "pause price --for 8d", "pause price --for 0s", "pause nobody"})
     void invalidPauseArgumentsExitWith64(String arguments) throws Exception {
-        assertEquals(ExitCode.USAGE.value(), site.type(arguments).exitCode());
+        assertEquals(ExitCode.USAGE.value(), site.run(arguments).exitCode());
         assertEquals("0", site.probe.command("dbsize"));
     }
 
     @Test
     void pauseFailsWhileTheStoreIsDown() throws Exception {
         site.redis.kill();
-        CommandResult spoken = site.type("pause price");
-        assertEquals(ExitCode.UNAVAILABLE.value(), spoken.exitCode());
-        assertTrue(spoken.err().startsWith("no lock store responds: "), spoken.err());
+        CommandResult result = site.run("pause price");
+        assertEquals(ExitCode.UNAVAILABLE.value(), result.exitCode());
+        assertTrue(result.err().startsWith("no lock store responds: "), result.err());
     }
 
     private String done(String arguments) throws Exception {
-        CommandResult spoken = site.type(arguments);
-        assertEquals(ExitCode.DONE.value(), spoken.exitCode(), spoken.err());
-        return spoken.out().replace("\r", "");
+        CommandResult result = site.run(arguments);
+        assertEquals(ExitCode.DONE.value(), result.exitCode(), result.err());
+        return result.out().replace("\r", "");
     }
 }

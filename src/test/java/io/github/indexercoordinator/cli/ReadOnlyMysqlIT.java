@@ -22,16 +22,16 @@ final class ReadOnlyMysqlIT {
                         "price: {}",
                         "redis: { topology: none }\nmysql: { uri: '" + server.uri("shop") + "' }");
                 MysqlProbe admin = new MysqlProbe(site.vertx, server.uri("shop"))) {
-            assertThat(site.type("doctor").out()).contains("grants leases");
+            assertThat(site.run("doctor").out()).contains("grants leases");
             admin.query("SET GLOBAL " + variable + " = 1");
 
-            CommandResult doctor = site.type("doctor");
+            CommandResult doctor = site.run("doctor");
             assertThat(doctor.exitCode()).isEqualTo(78);
             assertThat(doctor.out())
                     .contains("has read_only set", "point mysql.uri at the primary")
                     .doesNotContain("grants leases");
             for (String command : new String[] {"exec price -- true", "pause price"}) {
-                CommandResult refused = site.type(command);
+                CommandResult refused = site.run(command);
                 assertThat(refused.exitCode()).as(command).isEqualTo(69);
                 assertThat(refused.err()).as(command).contains("has read_only set");
             }

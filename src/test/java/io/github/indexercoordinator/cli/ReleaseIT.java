@@ -76,14 +76,14 @@ final class ReleaseIT extends OneRedis {
     @Test
     @Tag("slow")
     void releaseStopsTheCommandOfExec() throws Exception {
-        CompletableFuture<CommandResult> exec = CompletableFuture.supplyAsync(() -> site.type("exec price -- true"));
+        CompletableFuture<CommandResult> exec = CompletableFuture.supplyAsync(() -> site.run("exec price -- true"));
         var command = site.launcher.next();
         done("release price --force");
         command.stopped().toCompletionStage().toCompletableFuture().get(30, TimeUnit.SECONDS);
         command.exit(143);
-        CommandResult spoken = exec.get(20, TimeUnit.SECONDS);
-        assertEquals(ExitCode.LOCK_LOST.value(), spoken.exitCode());
-        assertTrue(spoken.err().contains("the lease is lost (revoked)"), spoken.err());
+        CommandResult result = exec.get(20, TimeUnit.SECONDS);
+        assertEquals(ExitCode.LOCK_LOST.value(), result.exitCode());
+        assertTrue(result.err().contains("the lease is lost (revoked)"), result.err());
         assertEquals("null", site.probe.command("get", KEY), "the lock is free once the processes have exited");
     }
 
@@ -95,17 +95,17 @@ final class ReleaseIT extends OneRedis {
     @Test
     void releaseWithoutForceOnlyNamesTheHolder() throws Exception {
         site.probe.command("set", KEY, WEB2, "PX", 60_000);
-        CommandResult spoken = site.type("release price");
-        assertEquals(ExitCode.USAGE.value(), spoken.exitCode());
-        assertTrue(spoken.err().startsWith("price is held by web2; "), spoken.err());
-        assertTrue(spoken.err().contains("add --force"), spoken.err());
+        CommandResult result = site.run("release price");
+        assertEquals(ExitCode.USAGE.value(), result.exitCode());
+        assertTrue(result.err().startsWith("price is held by web2; "), result.err());
+        assertTrue(result.err().contains("add --force"), result.err());
         assertEquals(WEB2, site.probe.command("get", KEY));
     }
 
     @CanIgnoreReturnValue
     private String done(String arguments) throws Exception {
-        CommandResult spoken = site.type(arguments);
-        assertEquals(ExitCode.DONE.value(), spoken.exitCode(), spoken.err());
-        return spoken.out().replace("\r", "");
+        CommandResult result = site.run(arguments);
+        assertEquals(ExitCode.DONE.value(), result.exitCode(), result.err());
+        return result.out().replace("\r", "");
     }
 }

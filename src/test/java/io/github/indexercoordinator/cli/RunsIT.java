@@ -70,19 +70,19 @@ final class RunsIT extends OneRedis {
         assertTrue(text.contains("bbbb              lock-lost: taken\n"), text);
         assertThat(text).containsPattern("\n\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d  price ");
         assertThat(done("runs --json")).contains("\"outcome\":\"lock-lost\",\"detail\":\"revoked by deploy@web2\"");
-        assertThat(site.type("logs price --run=0123456789abcdef").err()).contains("price cancelled by deploy@web2");
+        assertThat(site.run("logs price --run=0123456789abcdef").err()).contains("price cancelled by deploy@web2");
     }
 
     @Test
     void partlyReadHistoryIsReportedAsIncomplete() throws Exception {
         hideUptime();
         run("aaaa", Instant.now().minus(Duration.ofDays(2)), "succeeded", "");
-        assertThat(site.type("runs price").err()).isEmpty();
+        assertThat(site.run("runs price").err()).isEmpty();
         site.probe.command(
                 "eval",
                 "for i = 1, 51001 do redis.call('xadd', 'indexer:history', '*', 'event', '{}') end return 1",
                 "0");
-        assertThat(site.type("runs price").err()).contains("may be missing");
+        assertThat(site.run("runs price").err()).contains("may be missing");
     }
 
     @Test
@@ -92,7 +92,7 @@ final class RunsIT extends OneRedis {
         site.probe.command("flushall");
 
         for (String command : List.of("runs", "runs --failed", "logs price", "logs price --full")) {
-            assertThat(site.type(command).err())
+            assertThat(site.run(command).err())
                     .as(command)
                     .contains("Events before 20", "may be missing; other nodes' disks");
         }
@@ -103,12 +103,12 @@ final class RunsIT extends OneRedis {
         output("aaaa", "the first\n");
         run("aaaa", Instant.now().minus(Duration.ofHours(1)), "failed", "");
 
-        CommandResult logs = site.type("logs price");
+        CommandResult logs = site.run("logs price");
 
         assertThat(logs.out()).isEqualTo("the first\n");
         assertThat(logs.err()).contains("may be a newer run", "other nodes' disks");
         hideUptime();
-        assertThat(site.type("logs price").err()).doesNotContain("newer");
+        assertThat(site.run("logs price").err()).doesNotContain("newer");
     }
 
     @Test
@@ -127,7 +127,7 @@ final class RunsIT extends OneRedis {
                 start.toEpochMilli() + 1);
         site.probe.setLedger("price", JsonObject.of("format", 2, "fence", 1, "run", "aaaa", "last", last));
 
-        CommandResult logs = site.type("logs price");
+        CommandResult logs = site.run("logs price");
 
         assertThat(logs.out()).isEqualTo("the first\n");
         assertThat(logs.err()).doesNotContain("newer");
@@ -135,7 +135,7 @@ final class RunsIT extends OneRedis {
 
     @Test
     void logsOfAnUnknownRunPointsToTheRetentionSettings() {
-        CommandResult logs = site.type("logs price --run=0h3kq9c1m2t7v5ab");
+        CommandResult logs = site.run("logs price --run=0h3kq9c1m2t7v5ab");
 
         assertThat(logs.exitCode()).isEqualTo(ExitCode.USAGE.value());
         assertThat(logs.err()).contains("output.keep", "output.maxSize");
@@ -179,8 +179,8 @@ final class RunsIT extends OneRedis {
         assertEquals("the second\nred\n", done("logs price"));
         assertEquals("the first\n", done("logs price --run aaaa"));
         assertEquals("", done("logs stock"));
-        assertEquals(ExitCode.USAGE.value(), site.type("logs price --run zzzz").exitCode());
-        assertEquals(ExitCode.USAGE.value(), site.type("logs nobody").exitCode());
+        assertEquals(ExitCode.USAGE.value(), site.run("logs price --run zzzz").exitCode());
+        assertEquals(ExitCode.USAGE.value(), site.run("logs nobody").exitCode());
     }
 
     @Test
@@ -201,7 +201,7 @@ final class RunsIT extends OneRedis {
                 event("lock-won", Instant.now()).put("runId", "aaaa").put("source", "exec"));
 
         for (String command : List.of("logs price", "logs price --run aaaa", "logs price --full --run aaaa")) {
-            CommandResult logs = site.type(command);
+            CommandResult logs = site.run(command);
             assertThat(logs.exitCode()).isEqualTo(ExitCode.UNAVAILABLE.value());
             assertThat(logs.err()).contains("cron's mail on web1", "--capture").doesNotContain("No run");
         }
@@ -211,22 +211,22 @@ final class RunsIT extends OneRedis {
     void logsOfAnOlderRunNamesTheExecThatFollowedIt() throws Exception {
         output("aaaa", "the first\n");
         run("aaaa", Instant.now().minusSeconds(60), "failed", "");
-        assertThat(site.type("logs price").err()).doesNotContain("exec");
+        assertThat(site.run("logs price").err()).doesNotContain("exec");
         append(
                 "indexer:history",
                 event("lock-won", Instant.now()).put("runId", "bbbb").put("source", "exec"));
 
-        CommandResult logs = site.type("logs price");
+        CommandResult logs = site.run("logs price");
 
         assertThat(logs.exitCode()).isZero();
         assertThat(logs.out()).isEqualTo("the first\n");
         assertThat(logs.err()).contains("bbbb", "exec", "not captured");
-        assertThat(site.type("logs price --run aaaa").err()).doesNotContain("exec");
+        assertThat(site.run("logs price --run aaaa").err()).doesNotContain("exec");
     }
 
     @Test
     void anEmptyRunIdIsAUsageError() throws Exception {
-        CommandResult logs = site.type("logs price --full --run=");
+        CommandResult logs = site.run("logs price --full --run=");
 
         assertThat(logs.exitCode()).isEqualTo(ExitCode.USAGE.value());
         assertThat(logs.err()).contains("--run needs a run's id");
@@ -238,17 +238,17 @@ final class RunsIT extends OneRedis {
         try (RedisProcess first = new RedisProcess().start();
                 RedisProcess third = new RedisProcess().start();
                 OperationsSite redlock = site.redlockBetween(first, third)) {
-            assertThat(redlock.type("runs").out()).contains("aaaa");
+            assertThat(redlock.run("runs").out()).contains("aaaa");
             first.kill();
-            assertThat(redlock.type("runs").out()).contains("aaaa");
+            assertThat(redlock.run("runs").out()).contains("aaaa");
         }
     }
 
     @Test
     void runsAndLogsFailWithoutRedisAndWithoutANode() {
         site.redis.close();
-        assertEquals(ExitCode.UNAVAILABLE.value(), site.type("logs price").exitCode());
-        CommandResult runs = site.type("runs");
+        assertEquals(ExitCode.UNAVAILABLE.value(), site.run("logs price").exitCode());
+        CommandResult runs = site.run("runs");
         assertEquals(ExitCode.UNAVAILABLE.value(), runs.exitCode());
         assertTrue(runs.err().contains("no node at http://127.0.0.1:"), runs.err());
     }
@@ -286,9 +286,9 @@ final class RunsIT extends OneRedis {
     }
 
     private String done(String arguments) {
-        CommandResult spoken = site.type(arguments);
-        assertEquals(ExitCode.DONE.value(), spoken.exitCode(), spoken.err());
-        return spoken.out().replace("\r", "");
+        CommandResult result = site.run(arguments);
+        assertEquals(ExitCode.DONE.value(), result.exitCode(), result.err());
+        return result.out().replace("\r", "");
     }
 
     @Test
@@ -304,7 +304,7 @@ final class RunsIT extends OneRedis {
         }
 
         for (String command : List.of("logs price", "logs price --full")) {
-            CommandResult logs = site.type(command);
+            CommandResult logs = site.run(command);
             assertThat(logs.exitCode()).isEqualTo(ExitCode.UNAVAILABLE.value());
             assertThat(logs.err()).contains("web1 is gone").doesNotContain("Still running", "earlier release");
         }

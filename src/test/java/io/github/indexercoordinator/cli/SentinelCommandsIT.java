@@ -53,14 +53,14 @@ final class SentinelCommandsIT {
     @Test
     void commandsReachThePrimaryThroughTheSentinels() throws Exception {
         try (OperationsSite site = new OperationsSite(folder, "price: {}", settings(RedisGroup.NAME))) {
-            assertEquals(0, site.type("pause price").exitCode());
+            assertEquals(0, site.run("pause price").exitCode());
             assertTrue(redis.first()
                     .command("HGET", "{indexer_lock:price}:ledger", "ledger")
                     .contains("pause"));
-            CommandResult status = site.type("status");
+            CommandResult status = site.run("status");
             assertEquals(0, status.exitCode(), status.err());
             assertTrue(status.out().contains("paused"), status.out());
-            CommandResult doctor = site.type("doctor");
+            CommandResult doctor = site.run("doctor");
             assertTrue(doctor.out().contains("a primary"), doctor.out());
             assertTrue(
                     doctor.out().contains("runs of price survive 44 s without Redis; a failover takes about 6 s"),
@@ -73,9 +73,9 @@ final class SentinelCommandsIT {
     @ValueSource(strings = {"status", "trigger price", "trigger price --wait", "exec price -- true", "doctor", "watch"})
     void unknownSentinelMasterIsAConfigurationError(String command) throws Exception {
         try (OperationsSite site = new OperationsSite(folder, "price: {}", settings("shopp"))) {
-            CommandResult spoken = site.type(command);
-            assertEquals(78, spoken.exitCode(), spoken.err());
-            assertTrue(spoken.err().contains("does not monitor a master with this name"), spoken.err());
+            CommandResult result = site.run(command);
+            assertEquals(78, result.exitCode(), result.err());
+            assertTrue(result.err().contains("does not monitor a master with this name"), result.err());
         }
     }
 
@@ -109,7 +109,7 @@ final class SentinelCommandsIT {
 
     private void refused(String settings, String why) throws Exception {
         try (OperationsSite site = new OperationsSite(folder, "price: {}", settings)) {
-            CommandResult doctor = site.type("doctor");
+            CommandResult doctor = site.run("doctor");
             assertEquals(78, doctor.exitCode(), doctor.err());
             assertTrue(doctor.err().contains(why), doctor.err());
         }

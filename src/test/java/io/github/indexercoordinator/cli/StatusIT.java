@@ -44,7 +44,7 @@ final class StatusIT extends OneRedis {
                 stock  idle   no run recorded
 
                 No running node was found. This status was read directly from the lock stores.
-                """, site.type("status").out());
+                """, site.run("status").out());
     }
 
     @Test
@@ -89,7 +89,7 @@ final class StatusIT extends OneRedis {
                         price is blocked by an external lock with no expiry, held by 'legacy-reindex.sh' [blocked]
                           -> If that program has exited: indexer-coordinator release price --force
                         """), text);
-        assertEquals(0, site.type("release price --force").exitCode());
+        assertEquals(0, site.run("release price --force").exitCode());
         assertTrue(done("status").startsWith("No problems.\n"), done("status"));
     }
 
@@ -139,7 +139,7 @@ final class StatusIT extends OneRedis {
         try (RedisProcess first = new RedisProcess().start();
                 RedisProcess third = new RedisProcess().start();
                 OperationsSite redlock = site.redlockBetween(first, third)) {
-            assertThat(redlock.type("status price").out()).contains("price failed", "\n  one\n  two\n");
+            assertThat(redlock.run("status price").out()).contains("price failed", "\n  one\n  two\n");
         }
     }
 
@@ -230,7 +230,7 @@ final class StatusIT extends OneRedis {
                 .startsWith("price missed a run")
                 .contains(" trigger price\n", "stock missed a run", " trigger stock\n");
 
-        assertEquals(0, site.type("pause price").exitCode());
+        assertEquals(0, site.run("pause price").exitCode());
         assertTrue(done("status").contains(" trigger stock\n"), done("status"));
         lock("stock", "shell:42");
         assertFalse(done("status").contains(" trigger "), done("status"));
@@ -256,7 +256,7 @@ final class StatusIT extends OneRedis {
 
     @Test
     void pauseIsShownWithItsUserAndReason() throws Exception {
-        assertEquals(0, site.type("pause price --for 2900m --reason deploy").exitCode());
+        assertEquals(0, site.run("pause price --for 2900m --reason deploy").exitCode());
         JsonObject price = status("price");
         assertEquals("paused", price.getString("state"));
         assertEquals("deploy", price.getJsonObject("paused").getString("reason"));
@@ -266,7 +266,7 @@ final class StatusIT extends OneRedis {
     @Test
     void pauseLongerThanADayIsReportedAsAProblem() throws Exception {
         connect("web3", site.configurationHash());
-        assertEquals(0, site.type("pause price --for 2d --reason import").exitCode());
+        assertEquals(0, site.run("pause price --for 2d --reason import").exitCode());
         assertTrue(done("status").startsWith("No problems.\n"), done("status"));
         site.probe.setLedger("price", site.probe.ledger("price").put("pausedSince", millis(Duration.ofHours(25))));
         String text = done("status");
@@ -329,7 +329,7 @@ final class StatusIT extends OneRedis {
         String text = done("status");
         assertTrue(text.startsWith("web2 is gone"), text);
         assertFalse(text.contains("web1 is gone") || text.contains("web3"), text);
-        assertTrue(site.type("doctor").out().contains("web2 is gone"), text);
+        assertTrue(site.run("doctor").out().contains("web2 is gone"), text);
     }
 
     @Test
@@ -352,7 +352,7 @@ final class StatusIT extends OneRedis {
     @Test
     void statusJsonShowsTheFencingTokenAndPausePerStore() throws Exception {
         storeStartedRun(Duration.ofSeconds(30));
-        assertThat(site.type("pause price --reason deploy").exitCode()).isZero();
+        assertThat(site.run("pause price --reason deploy").exitCode()).isZero();
         JsonObject redis = status("price").getJsonObject("stores").getJsonObject("redis");
         assertThat(redis.getLong("fence")).isEqualTo(42);
         assertThat(redis.getJsonObject("paused").getString("reason")).isEqualTo("deploy");
@@ -360,13 +360,13 @@ final class StatusIT extends OneRedis {
 
     @Test
     void statusCheckUsesNagiosExitCodes() throws Exception {
-        assertThat(site.type("status --check").exitCode()).isEqualTo(2);
+        assertThat(site.run("status --check").exitCode()).isEqualTo(2);
         connect("web1", site.configurationHash());
         assertThat(done("status --check")).isEqualTo("OK: no problems\n");
         site.probe.command("set", "indexer_lock:price", "script");
-        assertThat(site.type("status --check").exitCode()).isEqualTo(1);
-        assertThat(site.type("status --check stock").exitCode()).isZero();
-        assertThat(site.type("status --check typo").exitCode()).isEqualTo(3);
+        assertThat(site.run("status --check").exitCode()).isEqualTo(1);
+        assertThat(site.run("status --check stock").exitCode()).isZero();
+        assertThat(site.run("status --check typo").exitCode()).isEqualTo(3);
     }
 
     @Test
@@ -411,7 +411,7 @@ final class StatusIT extends OneRedis {
     void statusShowsADeploymentOnceAndEachJobWithItsOwnState() throws Exception {
         storeStartedRun(Duration.ofMinutes(5));
         ended("succeeded", Duration.ofMinutes(3));
-        assertThat(site.type("pause stock").exitCode()).isZero();
+        assertThat(site.run("pause stock").exitCode()).isZero();
         for (String name : List.of("price", "stock", Deployment.LOCK)) {
             lock(name, "web3:7:fedcba9876543210");
         }
@@ -463,7 +463,7 @@ final class StatusIT extends OneRedis {
 
     @Test
     void statusOfAnUnknownJobIsAUsageError() {
-        assertEquals(ExitCode.USAGE.value(), site.type("status nobody").exitCode());
+        assertEquals(ExitCode.USAGE.value(), site.run("status nobody").exitCode());
     }
 
     private void storeStartedRun(Duration ago) throws Exception {
@@ -531,9 +531,9 @@ final class StatusIT extends OneRedis {
 
     /** Runs a command that must succeed, and returns its output without line wrapping and severity labels. */
     private String done(String arguments) {
-        CommandResult spoken = site.type(arguments);
-        assertEquals(ExitCode.DONE.value(), spoken.exitCode(), spoken.err());
-        return unwrapped(spoken.out()).replaceAll("(?m)^(critical|warning) +", "");
+        CommandResult result = site.run(arguments);
+        assertEquals(ExitCode.DONE.value(), result.exitCode(), result.err());
+        return unwrapped(result.out()).replaceAll("(?m)^(critical|warning) +", "");
     }
 
     private static long millis(Duration ago) {

@@ -81,18 +81,18 @@ final class TriggerIT {
                 event("lock-won"),
                 event("released").put("outcome", "failed").put("exitCode", 2));
         node("web2", event("skipped").put("reason", "held").put("holder", "web1"));
-        CommandResult spoken = trigger("price --wait");
-        assertEquals(ExitCode.RUN_FAILED.value(), spoken.exitCode());
-        assertTrue(spoken.out().contains("web1: price failed, exit code 2"), spoken.out());
+        CommandResult result = trigger("price --wait");
+        assertEquals(ExitCode.RUN_FAILED.value(), result.exitCode());
+        assertTrue(result.out().contains("web1: price failed, exit code 2"), result.out());
     }
 
     @Test
     void triggerSkippedByAllNodesExitsAsHeld() throws Exception {
         node("web1", event("skipped").put("reason", "held").put("holder", "web9"));
         node("web2", event("skipped").put("reason", "held").put("holder", "web9"));
-        CommandResult spoken = trigger("price --wait");
-        assertEquals(ExitCode.HELD.value(), spoken.exitCode());
-        assertTrue(spoken.out().endsWith("price: skipped: held by web9\n"), spoken.out());
+        CommandResult result = trigger("price --wait");
+        assertEquals(ExitCode.HELD.value(), result.exitCode());
+        assertTrue(result.out().endsWith("price: skipped: held by web9\n"), result.out());
     }
 
     @Test
@@ -107,15 +107,15 @@ final class TriggerIT {
     @Test
     void triggerJsonPrintsOnlyTheEvents() throws Exception {
         node("web1", event("released").put("outcome", "succeeded"));
-        CommandResult spoken = trigger("price --wait --json --id a");
-        assertEquals(ExitCode.DONE.value(), spoken.exitCode());
+        CommandResult result = trigger("price --wait --json --id a");
+        assertEquals(ExitCode.DONE.value(), result.exitCode());
         assertEquals(
                 event("released")
                         .put("outcome", "succeeded")
                         .put("indexer", "price")
                         .put("node", "web1")
                         .put("triggerId", "a"),
-                new JsonObject(spoken.out()));
+                new JsonObject(result.out()));
     }
 
     @Test
@@ -129,18 +129,18 @@ final class TriggerIT {
     void unreportedDuplicateIsFoundByItsIdInTheLedger() throws Exception {
         node("web1");
         writeSucceededRun("r0");
-        CommandResult spoken = trigger("price --wait --id r0");
-        assertEquals(ExitCode.DONE.value(), spoken.exitCode());
-        assertThat(spoken.out()).endsWith("price: succeeded\n");
+        CommandResult result = trigger("price --wait --id r0");
+        assertEquals(ExitCode.DONE.value(), result.exitCode());
+        assertThat(result.out()).endsWith("price: succeeded\n");
     }
 
     @Test
     void refusalOfSeveralJobsIsOneErrorLineInEveryMode() throws Exception {
         node("web1", event("skipped").put("reason", "unavailable"));
         for (String options : List.of("", " -q", " --json", " --wait")) {
-            CommandResult spoken = trigger("price stock" + options);
-            assertThat(spoken.exitCode()).isEqualTo(69);
-            assertThat(spoken.err())
+            CommandResult result = trigger("price stock" + options);
+            assertThat(result.exitCode()).isEqualTo(69);
+            assertThat(result.err())
                     .hasLineCount(1)
                     .startsWith("price, stock: not started")
                     .contains("may still run", "same id");
@@ -168,10 +168,10 @@ final class TriggerIT {
         try (RedisProcess down = new RedisProcess().start();
                 RedisProcess third = new RedisProcess().start()) {
             down.kill();
-            CommandResult spoken = trigger(
+            CommandResult result = trigger(
                     "-q price",
                     "topology: redlock, uris: [%s, %s, %s]".formatted(down.uri(), redis.uri(), third.uri()));
-            assertThat(spoken.exitCode()).as(spoken.err()).isZero();
+            assertThat(result.exitCode()).as(result.err()).isZero();
         }
     }
 
@@ -183,9 +183,9 @@ final class TriggerIT {
 
     @Test
     void triggerFailsIfNoNodeReceivesIt() throws Exception {
-        CommandResult spoken = trigger("price");
-        assertEquals(ExitCode.UNAVAILABLE.value(), spoken.exitCode());
-        assertTrue(spoken.err().contains("no node is subscribed to indexer:trigger; no node at"), spoken.err());
+        CommandResult result = trigger("price");
+        assertEquals(ExitCode.UNAVAILABLE.value(), result.exitCode());
+        assertTrue(result.err().contains("no node is subscribed to indexer:trigger; no node at"), result.err());
     }
 
     @Test
@@ -194,9 +194,9 @@ final class TriggerIT {
         JsonObject run =
                 new JsonObject().put("triggerId", "h1").put("runId", "r").put("outcome", "failed");
         serve(new JsonObject(), new JsonObject().put("lastRun", run).put("done", true));
-        CommandResult spoken = trigger("price --wait --id h1");
-        assertEquals(ExitCode.RUN_FAILED.value(), spoken.exitCode(), spoken.err());
-        assertTrue(spoken.out().endsWith("price: failed\n"), spoken.out());
+        CommandResult result = trigger("price --wait --id h1");
+        assertEquals(ExitCode.RUN_FAILED.value(), result.exitCode(), result.err());
+        assertTrue(result.out().endsWith("price: failed\n"), result.out());
     }
 
     @Test
@@ -208,9 +208,9 @@ final class TriggerIT {
                 .put("triggerId", "h2")
                 .put("reason", "paused");
         serve(new JsonObject().put("decision", skipped), new JsonObject());
-        CommandResult spoken = trigger("price --wait --id h2");
-        assertEquals(ExitCode.HELD.value(), spoken.exitCode(), spoken.err());
-        assertTrue(spoken.out().contains("price: skipped: paused"), spoken.out());
+        CommandResult result = trigger("price --wait --id h2");
+        assertEquals(ExitCode.HELD.value(), result.exitCode(), result.err());
+        assertTrue(result.out().contains("price: skipped: paused"), result.out());
     }
 
     @Test
@@ -220,9 +220,9 @@ final class TriggerIT {
                 event("lock-won").put("redisDatabase", 5),
                 event("skipped").put("reason", "unavailable").put("redisDatabase", 6));
 
-        CommandResult spoken = trigger("price", "uris: [" + redis.uri() + "/6]");
+        CommandResult result = trigger("price", "uris: [" + redis.uri() + "/6]");
 
-        assertThat(spoken.exitCode()).as(spoken.out()).isEqualTo(ExitCode.UNAVAILABLE.value());
+        assertThat(result.exitCode()).as(result.out()).isEqualTo(ExitCode.UNAVAILABLE.value());
     }
 
     @Test
@@ -234,9 +234,9 @@ final class TriggerIT {
                         .end(new JsonObject().put("detail", "unknown here").encode())
                         .onFailure(Throwable::printStackTrace))
                 .listen(httpPort, "127.0.0.1"));
-        CommandResult spoken = trigger("price");
-        assertEquals(ExitCode.USAGE.value(), spoken.exitCode());
-        assertTrue(spoken.err().contains("unknown here"), spoken.err());
+        CommandResult result = trigger("price");
+        assertEquals(ExitCode.USAGE.value(), result.exitCode());
+        assertTrue(result.err().contains("unknown here"), result.err());
     }
 
     /**

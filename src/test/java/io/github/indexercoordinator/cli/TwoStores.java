@@ -96,9 +96,9 @@ abstract class TwoStores {
 
     @CanIgnoreReturnValue
     String done(String arguments) {
-        CommandResult spoken = site.type(arguments);
-        assertEquals(ExitCode.DONE.value(), spoken.exitCode(), spoken.err());
-        return spoken.out().replace("\r", "");
+        CommandResult result = site.run(arguments);
+        assertEquals(ExitCode.DONE.value(), result.exitCode(), result.err());
+        return result.out().replace("\r", "");
     }
 
     static CommandResult ended(CompletableFuture<CommandResult> exec) throws Exception {

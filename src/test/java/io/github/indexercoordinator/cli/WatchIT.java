@@ -53,7 +53,7 @@ final class WatchIT extends OneRedis {
     @Test
     void watchFailsWhileRedisIsDown() throws Exception {
         site.redis.kill();
-        assertEquals(ExitCode.UNAVAILABLE.value(), site.type("watch").exitCode());
+        assertEquals(ExitCode.UNAVAILABLE.value(), site.run("watch").exitCode());
     }
 
     /**

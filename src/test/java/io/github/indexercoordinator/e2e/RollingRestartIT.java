@@ -57,7 +57,7 @@ final class RollingRestartIT {
 
     /** The long run continues until it is stopped. All other runs end quickly. */
     private void work(Command command) {
-        command.stopped().onSuccess(told -> command.exit(143));
+        command.stopped().onSuccess(stopped -> command.exit(143));
         if (!"price".equals(command.command().environment().get("INDEXER_ID"))) {
             vertx.setTimer(WORK_MS, worked -> command.exit(0));
         }

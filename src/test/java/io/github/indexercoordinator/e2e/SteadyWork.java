@@ -62,7 +62,7 @@ final class SteadyWork implements Consumer<Command>, AutoCloseable {
             if (running.putIfAbsent(indexer, command) != null) {
                 overlaps.add(indexer);
             }
-            command.stopped().onSuccess(told -> end(indexer, command, 143));
+            command.stopped().onSuccess(stopped -> end(indexer, command, 143));
             AFTER_WORK.execute(() -> {
                 if (end(indexer, command, 0)) {
                     lastCompleted.merge(indexer, begun, Math::max);

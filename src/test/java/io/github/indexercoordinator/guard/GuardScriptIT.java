@@ -100,7 +100,7 @@ final class GuardScriptIT {
 
     @Test
     void execKeepsItsResultIfSigtermArrivesAfterTheCommandExits() throws Exception {
-        guard.serveExec();
+        guard.useExecMode();
         guard.beforeEachScan(TERM_TO_GUARD);
 
         run("exit 3");

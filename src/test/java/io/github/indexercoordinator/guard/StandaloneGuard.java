@@ -68,7 +68,7 @@ final class StandaloneGuard implements AutoCloseable {
      * Makes {@link #start} run the guard as the launcher does for {@code exec}. The command then shares the guard's
      * standard output, which {@link #protocolLines} returns.
      */
-    void serveExec() {
+    void useExecMode() {
         fifos = "open";
     }
 

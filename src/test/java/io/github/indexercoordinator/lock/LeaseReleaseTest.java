@@ -50,7 +50,7 @@ final class LeaseReleaseTest {
         return List.of(redis.owner(JOB), mysql.owner(JOB));
     }
 
-    private void setSilent(boolean silent) {
+    private void setUnreachable(boolean silent) {
         redis.unreachable = silent;
         mysql.unreachable = silent;
     }
@@ -138,7 +138,7 @@ final class LeaseReleaseTest {
     void releaseWithAllStoresDownGivesUpOneTtlAfterTheLease() {
         Grant grant = web1.granted();
         Lease lease = web1.lease(grant);
-        setSilent(true);
+        setUnreachable(true);
 
         Future<Boolean> released = web1.complete(lease, grant);
         time.advanceTo(start.plus(LEASE).plus(TTL).minusMillis(1));

@@ -236,7 +236,7 @@ final class BoundedRepairsIT extends ManualReindexFixture {
 
     @Test
     void sharedIndexRebuildThatOutlastsTheRepairCausesAnotherRepair() throws Exception {
-        Paused manual = twinOutlastsOurRebuild();
+        Paused manual = overlapWithSharedIndexRebuild();
         assertThat(rebuildsUntilQuiet()).containsExactly(RULE, PRICE, SEARCH);
 
         resume(manual);
@@ -257,7 +257,7 @@ final class BoundedRepairsIT extends ManualReindexFixture {
             scheduledRun();
         }
         shop.reindexDuringEachRebuild();
-        Paused manual = twinOutlastsTheDueRebuild();
+        Paused manual = overlapDueRebuildWithSharedIndexRebuild();
         assertThat(rebuildsUntilQuiet()).containsOnlyOnce(RULE);
         assertThat(unrepaired()).isEmpty();
 
@@ -269,7 +269,7 @@ final class BoundedRepairsIT extends ManualReindexFixture {
 
     @Test
     void endOfARepairIsNotMistakenForTheEndOfASharedIndexRebuild() throws Exception {
-        Paused manual = twinOutlastsOurRebuild();
+        Paused manual = overlapWithSharedIndexRebuild();
         scheduledRun();
         Paused repair = pauseAt("resume-" + RULE, this::startRebuild);
         shop.set("faulty-caller", "PendingRebuilds::hasBegun");
@@ -288,13 +288,13 @@ final class BoundedRepairsIT extends ManualReindexFixture {
      * Runs a coordinator rebuild that overlaps a manual rebuild of the same shared index. Returns the manual rebuild,
      * which is still running.
      */
-    private Paused twinOutlastsOurRebuild() throws Exception {
+    private Paused overlapWithSharedIndexRebuild() throws Exception {
         shop.set("shared-rules", "on");
         invalidate(RULE);
-        return twinOutlastsTheDueRebuild();
+        return overlapDueRebuildWithSharedIndexRebuild();
     }
 
-    private Paused twinOutlastsTheDueRebuild() throws Exception {
+    private Paused overlapDueRebuildWithSharedIndexRebuild() throws Exception {
         Paused ours = oursAt(RULE);
         Paused manual = manualAt(SHARED_RULE_INDEXER, SHARED_RULE_INDEXER);
         resume(ours);

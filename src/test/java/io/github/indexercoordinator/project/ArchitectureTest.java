@@ -58,7 +58,7 @@ final class ArchitectureTest {
             entry("node.HostShutdown", "detects that Vert.x has begun to close"),
             entry("node.NodeLiveness", "detects an event loop that has terminated"),
             entry("node.NodeVerticle", "stops the jobs in a close hook, before Vert.x closes"),
-            entry("node.socket.DoorVerticle", "reads the client's user from the socket's Netty channel"),
+            entry("node.socket.LocalSocketVerticle", "reads the client's user from the socket's Netty channel"),
             entry("store.link.InterceptingVertx", "proxies a store's NetClient for MysqlHandshake and ResolvedHost"),
             entry("store.link.Link", "gives each connection a context that stays open while Vert.x closes"),
             entry("store.link.LocalInfileGuard", "reads a private field of MySQLCodec to refuse file requests"),

@@ -161,7 +161,7 @@ final class Checker {
             } else if ((tenures.holds(first, server) && !tenures.missed(second, server))
                     || (tenures.holds(second, server)
                             && !tenures.missed(first, server)
-                            && !tenures.ranOut(first, server))) {
+                            && !tenures.leaseExpired(first, server))) {
                 common = true;
             }
         }
@@ -228,7 +228,7 @@ final class Checker {
     }
 
     private boolean isOrphan(Lock lock, Server server) {
-        return lock.owner().startsWith("n") && !isInUse(lock) && !tenures.clockSetUnder(lock.owner(), server);
+        return lock.owner().startsWith("n") && !isInUse(lock) && !tenures.clockSetSinceStored(lock.owner(), server);
     }
 
     /** A write that is retried or arrives late sets the lock again, so the TTL counts from the last such write. */
@@ -252,7 +252,7 @@ final class Checker {
         policies.end();
         triggers.stream()
                 .filter(sentTrigger -> sentTrigger.accepted && !sentTrigger.excused)
-                .forEach(this::mustBeDone);
+                .forEach(this::checkTriggerCovered);
         for (Node node : nodes) {
             for (String indexer : Schedule.INDEXERS) {
                 if (!node.dead && node.indexer(indexer).status().getInteger("waiting") > 0) {
@@ -273,7 +273,7 @@ final class Checker {
         servers.stream().filter(server -> server.publishesEvents).forEach(this::events);
     }
 
-    private void mustBeDone(SentTrigger sentTrigger) {
+    private void checkTriggerCovered(SentTrigger sentTrigger) {
         if (done(sentTrigger, 0)) {
             return;
         }

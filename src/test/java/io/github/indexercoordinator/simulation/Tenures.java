@@ -79,7 +79,7 @@ final class Tenures {
     }
 
     /** Whether the server's clock was set after it last stored this token's locks. */
-    boolean clockSetUnder(String token, Server server) {
+    boolean clockSetSinceStored(String token, Server server) {
         return server.jumpedAt >= Math.max(0, of(token, server).set);
     }
 
@@ -104,7 +104,7 @@ final class Tenures {
      * Whether the run had a lease in the server and that lease has expired. A frozen node's leases expire at different
      * times.
      */
-    boolean ranOut(Command run, Server server) {
+    boolean leaseExpired(Command run, Server server) {
         return of(run.token, server).renewed >= 0 && !holds(run, server);
     }
 

@@ -177,7 +177,7 @@ public record ShopJobs(Configuration configuration, Function<String, Future<Lock
     /**
      * Whether a run in progress accounts for this state of an indexer, or an interrupted run has left the state behind.
      */
-    public Future<Boolean> explainsOrLeft(String indexer, IndexerState state) {
+    public Future<Boolean> isExplainedByCurrentOrPastRun(String indexer, IndexerState state) {
         return explains(indexer, state)
                 .compose(running -> lastRuns(related(indexer))
                         .map(runs -> running

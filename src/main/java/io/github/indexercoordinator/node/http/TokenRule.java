@@ -37,7 +37,7 @@ final class TokenRule implements HttpRoutes {
 
     private static final String KNOWN = "token.known";
 
-    private static final Set<HttpMethod> INTERVENING = Set.of(HttpMethod.PUT, HttpMethod.DELETE);
+    private static final Set<HttpMethod> METHODS_NEEDING_TOKEN = Set.of(HttpMethod.PUT, HttpMethod.DELETE);
 
     private final String listensOn;
     private final boolean behindProxy;
@@ -56,16 +56,16 @@ final class TokenRule implements HttpRoutes {
 
     @Override
     public void mount(Router router) {
-        router.route("/api/*").handler(loopback(listensOn) ? this::checkIntervention : this::check);
+        router.route("/api/*").handler(loopback(listensOn) ? this::checkOnLoopback : this::check);
     }
 
-    private void checkIntervention(RoutingContext request) {
+    private void checkOnLoopback(RoutingContext request) {
         boolean known = knows(request.request());
         request.put(KNOWN, known);
         if (!known) {
             challenge(request); // A client that has the token can retry with a proof, and then also receives output.
         }
-        if (INTERVENING.contains(request.request().method())
+        if (METHODS_NEEDING_TOKEN.contains(request.request().method())
                 || request.normalizedPath().startsWith(CancelRoutes.PATH)
                 || isOutput(request.normalizedPath())) {
             check(request);

@@ -42,7 +42,7 @@ final class SocketClient {
 
     private final NetSocket socket;
     private final String user;
-    private final DoorVerticle server;
+    private final LocalSocketVerticle server;
     private final SocketLocks locks;
     private final OrphanedLocks orphans;
     private final Lifelines lifelines;
@@ -60,7 +60,7 @@ final class SocketClient {
     SocketClient(
             NetSocket socket,
             String user,
-            DoorVerticle server,
+            LocalSocketVerticle server,
             SocketLocks locks,
             OrphanedLocks orphans,
             Lifelines lifelines) {

@@ -1,5 +1,5 @@
 /**
- * The local socket, through which programs on this server hold locks. Start with {@link DoorVerticle}, which listens.
+ * The local socket, through which programs on this server hold locks. Start with {@link LocalSocketVerticle}, which listens.
  * {@code SocketClient} serves one client, and {@code ClientLock} keeps that client's locks.
  */
 @NullMarked

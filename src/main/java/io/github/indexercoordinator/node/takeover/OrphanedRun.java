@@ -36,7 +36,7 @@ final class OrphanedRun {
     static final String TURNED_OFF = "earlyTakeover is false";
 
     private static final Logger LOG = LoggerFactory.getLogger(OrphanedRun.class);
-    private static final Duration SILENT_WAIT = Duration.ofSeconds(3);
+    private static final Duration LOG_WAIT_AFTER = Duration.ofSeconds(3);
     private static final int EMPTY_SEARCHES = 3;
     /**
      * A session must be seen idle this many times, because it also appears idle between two statements that its client
@@ -91,7 +91,7 @@ final class OrphanedRun {
     /** Takes the next step. After a failure, call it again. */
     Future<?> advance(ProcessTable processes) {
         Duration waited = node.clock().now().minus(foundAt);
-        if (!waitLogged && !freed && waited.compareTo(SILENT_WAIT) > 0) {
+        if (!waitLogged && !freed && waited.compareTo(LOG_WAIT_AFTER) > 0) {
             waitLogged = true;
             log().log("the early takeover of a run is waiting for {}", waitsFor);
         }

@@ -78,10 +78,10 @@ class LineEncoderTest {
     }
 
     @Test
-    void errorLevelHasTheStackToo() {
+    void errorLevelIncludesTheStackTrace() {
         String line = line("json", event("m", Level.ERROR, new IOException("gone")));
         assertEquals(1, line.lines().count());
-        assertTrue(new JsonObject(line).getString("stack").contains("errorLevelHasTheStackToo"));
+        assertTrue(new JsonObject(line).getString("stack").contains("errorLevelIncludesTheStackTrace"));
     }
 
     @Test

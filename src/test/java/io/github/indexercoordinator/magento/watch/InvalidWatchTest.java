@@ -110,7 +110,7 @@ final class InvalidWatchTest {
         }
     }
 
-    private List<String> look() {
+    private List<String> poll() {
         triggered.clear();
         assertTrue(watch.poll().succeeded());
         return List.copyOf(triggered);
@@ -125,32 +125,32 @@ final class InvalidWatchTest {
                         .ended(RunOutcome.DEFERRED, "magento-locked", NOW.toEpochMilli())
                         .info());
         lockedInMagento.put("price", new HeldLocks.Lock("price", OptionalLong.empty()));
-        assertThat(look()).isEmpty();
+        assertThat(poll()).isEmpty();
 
         lockedInMagento.clear();
         marked("valid", "search");
-        assertThat(look()).singleElement().asString().startsWith("search");
+        assertThat(poll()).singleElement().asString().startsWith("search");
     }
 
     @Test
     void firstInvalidIndexerOfEachGroupIsTriggered() {
         marked("invalid", "price", "search", "grid");
         marked("valid", "rule");
-        assertEquals(List.of("price 2026-11-30T10:00Z", "grid 2026-11-30T10:00Z"), look());
+        assertEquals(List.of("price 2026-11-30T10:00Z", "grid 2026-11-30T10:00Z"), poll());
     }
 
     @Test
     void indexerOfALockedGroupIsNotTriggered() {
         marked("invalid", "price", "grid");
         held.add("group.g");
-        assertEquals(List.of("grid 2026-11-30T10:00Z"), look());
+        assertEquals(List.of("grid 2026-11-30T10:00Z"), poll());
     }
 
     @Test
     void pausedIndexerDoesNotBlockTheRebuildOfOtherIndexers() {
         marked("invalid", "rule", "price");
         paused.add("rule");
-        assertEquals(List.of("rule 2026-11-30T10:00Z", "price 2026-11-30T10:00Z"), look());
+        assertEquals(List.of("rule 2026-11-30T10:00Z", "price 2026-11-30T10:00Z"), poll());
     }
 
     @Test
@@ -159,7 +159,7 @@ final class InvalidWatchTest {
         long begun = Instant.parse("2026-11-30T09:00:00Z").toEpochMilli();
         RunInfo failed = RunInfo.exec("web1").withStart(begun);
         last.put("price", failed);
-        assertEquals(List.of("price 2026-11-30T10:00Z"), look());
+        assertEquals(List.of("price 2026-11-30T10:00Z"), poll());
     }
 
     private final class Shop implements IndexerStates {

@@ -66,7 +66,7 @@ final class WatchPacingTest {
     }
 
     /** Runs the simulation and returns the number of runs, including the ten scheduled runs. */
-    private static int play(long length, long clockSkew, boolean advances) {
+    private static int simulate(long length, long clockSkew, boolean advances) {
         WatchPacing pacing = new WatchPacing();
         long started = 1;
         int runs = 0;
@@ -89,7 +89,7 @@ final class WatchPacingTest {
     @ParameterizedTest
     @CsvSource({"500, 0", "1300, 0", "2900, 0", "7000, 0", "15000, 0", "1000, 30000", "2000, -30000"})
     void watchRunsTakeAboutAThirdOfTheTimeUnderConstantChanges(long length, long clockSkew) {
-        assertThat((double) play(length, clockSkew, true) * length / (END - START))
+        assertThat((double) simulate(length, clockSkew, true) * length / (END - START))
                 .isBetween(0.2, 0.37);
     }
 
@@ -159,7 +159,7 @@ final class WatchPacingTest {
 
     @Test
     void longRunsAreLeftToTheSchedule() {
-        assertThat(play(40_000, 0, true)).isEqualTo(10);
+        assertThat(simulate(40_000, 0, true)).isEqualTo(10);
     }
 
     @Test
@@ -184,7 +184,7 @@ final class WatchPacingTest {
 
     @Test
     void viewThatDoesNotAdvanceGetsOneExtraRun() {
-        assertThat(play(1000, 0, false)).isEqualTo(11);
+        assertThat(simulate(1000, 0, false)).isEqualTo(11);
     }
 
     @Test

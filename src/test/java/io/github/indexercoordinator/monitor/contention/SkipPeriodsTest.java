@@ -17,14 +17,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class SkipPeriodsTest {
-    private final HistoryBuilder sketch = new HistoryBuilder();
+    private final HistoryBuilder history = new HistoryBuilder();
     private Optional<Instant> runsSince = Optional.of(HistoryBuilder.START);
 
     @Test
     void lostRacesCreateNoSkipPeriod() {
-        sketch.receivedByTwoNodes(ofMinutes(1), "web1", "web2", ofMillis(40), "a");
-        sketch.receivedByTwoNodes(ofMinutes(2), "web1", "web2", ofSeconds(20), "b");
-        sketch.skipped(ofMinutes(3), "web2", "duplicate");
+        history.receivedByTwoNodes(ofMinutes(1), "web1", "web2", ofMillis(40), "a");
+        history.receivedByTwoNodes(ofMinutes(2), "web1", "web2", ofSeconds(20), "b");
+        history.skipped(ofMinutes(3), "web2", "duplicate");
 
         assertThat(periods()).isEmpty();
     }
@@ -32,7 +32,7 @@ final class SkipPeriodsTest {
     @Test
     void runSeparatesTwoPausesAndEachTriggerCountsOnce() {
         onBothNodes("skipped", "paused", 1, 2, 3);
-        sketch.won(ofMinutes(4), "web1");
+        history.won(ofMinutes(4), "web1");
         onBothNodes("skipped", "paused", 5, 6);
 
         assertThat(periods()).containsExactly("SKIPPED paused 00:05-00:06 x2", "SKIPPED paused 00:01-00:03 x3");
@@ -40,10 +40,10 @@ final class SkipPeriodsTest {
 
     @Test
     void triggersWithoutIdsCountOncePerBurst() {
-        sketch.skipped(ofSeconds(60), "web1", "paused");
-        sketch.skipped(ofSeconds(61), "web2", "paused");
-        sketch.skipped(ofSeconds(62), "web2", "paused");
-        sketch.skipped(ofMinutes(2), "web1", "paused");
+        history.skipped(ofSeconds(60), "web1", "paused");
+        history.skipped(ofSeconds(61), "web2", "paused");
+        history.skipped(ofSeconds(62), "web2", "paused");
+        history.skipped(ofMinutes(2), "web1", "paused");
 
         assertThat(periods()).containsExactly("SKIPPED paused 00:01-00:02 x3");
     }
@@ -52,7 +52,7 @@ final class SkipPeriodsTest {
     void pausesStaySeparateAfterTheRunBetweenThemWasTrimmed() {
         runsSince = Optional.of(HistoryBuilder.START.plus(ofHours(12)));
         onBothNodes("skipped", "paused", 1, 2, 3, 5, 6, 7);
-        sketch.held(ofSeconds(390), "web2", "web1", ofMillis(40));
+        history.held(ofSeconds(390), "web2", "web1", ofMillis(40));
 
         assertThat(periods())
                 .containsExactly(
@@ -66,19 +66,19 @@ final class SkipPeriodsTest {
     @ValueSource(strings = {"draining", "not-eligible", "unavailable", "disabled"})
     void nodeSpecificSkipCountsOnlyIfNoOtherNodeRanTheTrigger(String reason) {
         onBothNodes("skipped", reason, 1, 2);
-        sketch.storedSlotStarted(ofSeconds(61), "web3", "slot-1");
+        history.storedSlotStarted(ofSeconds(61), "web3", "slot-1");
 
         assertThat(periods()).containsExactly("SKIPPED " + reason + " 00:02-00:02 x1");
     }
 
     @Test
     void skipPeriodsDistinguishKindsOfLockHolder() {
-        sketch.held(ofMinutes(1), "web2", "web1", ofMinutes(1));
-        sketch.held(ofMinutes(2), "web2", JsonObject.of("holderOwner", "a script"));
-        sketch.held(ofMinutes(3), "web2", JsonObject.of("holderOwner", "revoked:web1:7:a"));
-        String dead = sketch.won(ofMinutes(4), "web1");
-        sketch.held(ofMinutes(5), "web2", heldBy(dead).put("intoRunMs", 60_000));
-        sketch.takenOver(ofMinutes(6), "web2", "web1", dead);
+        history.held(ofMinutes(1), "web2", "web1", ofMinutes(1));
+        history.held(ofMinutes(2), "web2", JsonObject.of("holderOwner", "a script"));
+        history.held(ofMinutes(3), "web2", JsonObject.of("holderOwner", "revoked:web1:7:a"));
+        String dead = history.won(ofMinutes(4), "web1");
+        history.held(ofMinutes(5), "web2", heldBy(dead).put("intoRunMs", 60_000));
+        history.takenOver(ofMinutes(6), "web2", "web1", dead);
 
         assertThat(periods())
                 .containsExactly(
@@ -90,8 +90,8 @@ final class SkipPeriodsTest {
 
     @Test
     void slotSkippedSecondsAfterAnotherRunStartedIsASkipPeriod() {
-        String run = sketch.won(ofSeconds(57), "web1");
-        sketch.held(
+        String run = history.won(ofSeconds(57), "web1");
+        history.held(
                 ofMinutes(1),
                 "web2",
                 heldBy(run).put("intoRunMs", 3000).put("source", "schedule").put("triggerId", "slot-1"));
@@ -102,10 +102,10 @@ final class SkipPeriodsTest {
     @Test
     void longWaitLastsUntilItsRunButBriefAndCancelledWaitsAreOmitted() {
         onBothNodes("queued", "group", 1, 2, 3, 10, 30);
-        sketch.storedSlotStarted(ofSeconds(62), "web1", "slot-1");
-        sketch.storedSlotStarted(ofMinutes(4), "web1", "slot-3");
-        sketch.won(ofMinutes(20), "web1");
-        sketch.storedSlotStarted(ofMinutes(40), "web1", "slot-30");
+        history.storedSlotStarted(ofSeconds(62), "web1", "slot-1");
+        history.storedSlotStarted(ofMinutes(4), "web1", "slot-3");
+        history.won(ofMinutes(20), "web1");
+        history.storedSlotStarted(ofMinutes(40), "web1", "slot-30");
 
         assertThat(periods()).containsExactly("QUEUED group 00:30-00:40 x1", "QUEUED group 00:02-00:04 x2");
     }
@@ -113,9 +113,9 @@ final class SkipPeriodsTest {
     @Test
     void waitForADeploymentsLockHasTheReasonDeployment() {
         String run = "0123456789abcdef";
-        sketch.addEvent("lock-won", ofMinutes(1), "ci", JsonObject.of("source", "exec", "scope", "all", "runId", run));
-        sketch.addEvent("queued", ofMinutes(2), "web1", heldBy(run).put("reason", "held"));
-        sketch.queuedRunStarted(ofMinutes(3), "web1");
+        history.addEvent("lock-won", ofMinutes(1), "ci", JsonObject.of("source", "exec", "scope", "all", "runId", run));
+        history.addEvent("queued", ofMinutes(2), "web1", heldBy(run).put("reason", "held"));
+        history.queuedRunStarted(ofMinutes(3), "web1");
 
         assertThat(periods()).containsExactly("QUEUED deployment 00:02-00:03 x1");
     }
@@ -142,10 +142,10 @@ final class SkipPeriodsTest {
 
     @Test
     void hourlyCountersSupplyPausesThatTheStreamHasLost() {
-        sketch.countedOnBothNodes(ofHours(1), "paused", 10);
-        sketch.countedOnBothNodes(ofHours(2), "paused", 5);
-        sketch.countedOnBothNodes(ofHours(3), "duplicate", 60);
-        sketch.countedOnBothNodes(ofHours(5), "paused", 6);
+        history.countedOnBothNodes(ofHours(1), "paused", 10);
+        history.countedOnBothNodes(ofHours(2), "paused", 5);
+        history.countedOnBothNodes(ofHours(3), "duplicate", 60);
+        history.countedOnBothNodes(ofHours(5), "paused", 6);
         onBothNodes("skipped", "paused", 330, 331);
 
         assertThat(periods())
@@ -158,7 +158,7 @@ final class SkipPeriodsTest {
 
     @Test
     void skipInBothCountersAndEventsIsCountedOnce() {
-        sketch.countedOnBothNodes(ofHours(0), "paused", 2);
+        history.countedOnBothNodes(ofHours(0), "paused", 2);
         onBothNodes("skipped", "paused", 1, 2);
 
         assertThat(periods()).containsExactly("SKIPPED paused 00:01-00:02 x2");
@@ -169,8 +169,8 @@ final class SkipPeriodsTest {
     void pauseStaysListedAmongManyNewerSkipPeriods() {
         onBothNodes("skipped", "paused", 1);
         for (int minute = 2; minute <= 20; minute += 2) {
-            sketch.won(ofMinutes(minute), "web1");
-            sketch.held(ofMinutes(minute + 1), "web2", "web1", ofMinutes(1));
+            history.won(ofMinutes(minute), "web1");
+            history.held(ofMinutes(minute + 1), "web2", "web1", ofMinutes(1));
         }
 
         assertThat(json().getJsonArray("skipPeriods").getJsonObject(3).getString("reason"))
@@ -185,18 +185,18 @@ final class SkipPeriodsTest {
     private void onBothNodes(String event, String reason, int... minutes) {
         for (int minute : minutes) {
             for (String node : List.of("web1", "web2")) {
-                sketch.addEvent(
+                history.addEvent(
                         event, ofMinutes(minute), node, JsonObject.of("reason", reason, "triggerId", "slot-" + minute));
             }
         }
     }
 
     private JsonObject json() {
-        return new TimelineJson(sketch.timeline(runsSince)).skipPeriods(3);
+        return new TimelineJson(history.timeline(runsSince)).skipPeriods(3);
     }
 
     private List<String> periods() {
-        SkipPeriods periods = new SkipPeriods(new Evidence(sketch.timeline(runsSince)));
+        SkipPeriods periods = new SkipPeriods(new Evidence(history.timeline(runsSince)));
         return periods.newestFirst().stream()
                 .map(period -> "%s %s %s-%s x%d"
                         .formatted(

@@ -16,16 +16,16 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class TimelineJsonTest {
-    private final HistoryBuilder sketch = new HistoryBuilder();
+    private final HistoryBuilder history = new HistoryBuilder();
 
     @Test
     void timelineCountsWonAndSkippedTriggersPerHostAndHour() {
-        String run = sketch.won(ofMinutes(90), "web1");
-        sketch.held(ofMinutes(90), "web2", "web1", ofMillis(4));
-        sketch.held(ofMinutes(91), "web2", "web1", ofMinutes(1));
-        sketch.ended(ofMinutes(92), run, ofMinutes(2));
+        String run = history.won(ofMinutes(90), "web1");
+        history.held(ofMinutes(90), "web2", "web1", ofMillis(4));
+        history.held(ofMinutes(91), "web2", "web1", ofMinutes(1));
+        history.ended(ofMinutes(92), run, ofMinutes(2));
 
-        JsonObject json = json(sketch.timeline());
+        JsonObject json = json(history.timeline());
         assertEquals(3, json.getLong("tries"));
         assertEquals(0.667, json.getDouble("share"));
         assertEquals(new JsonObject().put("held", 2L), json.getJsonObject("reasons"));
@@ -53,9 +53,9 @@ class TimelineJsonTest {
 
     @Test
     void queuedRunCountsAsWonAfterWaiting() {
-        sketch.waited(ofMinutes(1), "web1");
-        sketch.queuedRunStarted(ofMinutes(2), "web2");
-        JsonObject json = json(sketch.timeline());
+        history.waited(ofMinutes(1), "web1");
+        history.queuedRunStarted(ofMinutes(2), "web2");
+        JsonObject json = json(history.timeline());
         assertEquals(0, json.getLong("won"));
         assertEquals(1, json.getLong("queued"));
         assertEquals(1, json.getLong("wonAfterWaiting"));
@@ -64,11 +64,11 @@ class TimelineJsonTest {
 
     @Test
     void storedSlotCountsAsWonAfterWaitingOnlyIfItWasQueued() {
-        sketch.storedSlotStarted(ofMinutes(3), "web2", "00:02");
-        sketch.slotQueued(ofMinutes(2), "web1", "00:02");
-        sketch.storedSlotStarted(ofMinutes(1), "web2", "00:01");
+        history.storedSlotStarted(ofMinutes(3), "web2", "00:02");
+        history.slotQueued(ofMinutes(2), "web1", "00:02");
+        history.storedSlotStarted(ofMinutes(1), "web2", "00:01");
 
-        assertThat(json(sketch.timeline()).getMap())
+        assertThat(json(history.timeline()).getMap())
                 .containsEntry("won", 1L)
                 .containsEntry("queued", 1L)
                 .containsEntry("wonAfterWaiting", 1L)
@@ -80,24 +80,24 @@ class TimelineJsonTest {
     void eventsWithImpossibleTimesAreIgnored() {
         for (Instant never : List.of(Instant.MIN, Instant.MAX)) {
             Duration at = Duration.between(HistoryBuilder.START, never);
-            sketch.ended(at, sketch.won(at, "web1"), Duration.ofMillis(Long.MAX_VALUE));
-            sketch.skipped(at, "web1", "held");
+            history.ended(at, history.won(at, "web1"), Duration.ofMillis(Long.MAX_VALUE));
+            history.skipped(at, "web1", "held");
         }
-        assertEquals(0, json(sketch.timeline()).getLong("tries"));
+        assertEquals(0, json(history.timeline()).getLong("tries"));
     }
 
     @Test
     void takeoverCountsAsAWonLock() {
-        sketch.takenOver(ofMinutes(1), "web1", "web2");
-        assertEquals(1, json(sketch.timeline()).getLong("won"));
+        history.takenOver(ofMinutes(1), "web1", "web2");
+        assertEquals(1, json(history.timeline()).getLong("won"));
     }
 
     @Test
     void revokedLockIsNotReportedAsAForeignHolder() {
-        sketch.held(
+        history.held(
                 ofMinutes(61), "web1", HistoryBuilder.event().put("holderOwner", "revoked:web3:7:0123456789abcdef"));
-        sketch.countedHeld(Duration.ofHours(1), "web1", Optional.empty(), 1);
-        JobTimeline timeline = sketch.timeline();
+        history.countedHeld(Duration.ofHours(1), "web1", Optional.empty(), 1);
+        JobTimeline timeline = history.timeline();
         JsonObject json = json(timeline);
         assertEquals(1, json.getLong("skipped"));
         assertEquals("revoked", json.getJsonArray("waits").getJsonObject(0).getString("holder"));
@@ -105,7 +105,7 @@ class TimelineJsonTest {
 
     @Test
     void emptyTimelineHasNoTriesAndNoStatistics() {
-        JsonObject json = json(sketch.timeline());
+        JsonObject json = json(history.timeline());
         assertEquals(0, json.getLong("tries"));
         assertNull(json.getValue("share"));
         assertNull(json.getValue("intervalMs"));
@@ -115,11 +115,11 @@ class TimelineJsonTest {
 
     @Test
     void countersSupplySkipsThatTheHistoryHasDropped() {
-        sketch.held(ofMinutes(61), "web2", "web1", ofSeconds(1));
-        sketch.countedHeld(Duration.ZERO, "web2", Optional.of("web1"), 7);
-        sketch.countedHeld(Duration.ofHours(-1), "web2", Optional.of("web1"), 100);
-        sketch.countedHeld(Duration.ZERO, "web3", Optional.empty(), 2);
-        JobTimeline timeline = sketch.timeline();
+        history.held(ofMinutes(61), "web2", "web1", ofSeconds(1));
+        history.countedHeld(Duration.ZERO, "web2", Optional.of("web1"), 7);
+        history.countedHeld(Duration.ofHours(-1), "web2", Optional.of("web1"), 100);
+        history.countedHeld(Duration.ZERO, "web3", Optional.empty(), 2);
+        JobTimeline timeline = history.timeline();
 
         JsonArray waits = json(timeline).getJsonArray("waits");
         assertEquals(
@@ -137,10 +137,10 @@ class TimelineJsonTest {
     @Test
     void dashboardGetsTheLatestEventsAndHourlySkipCounts() {
         for (int i = 0; i < 50; i++) {
-            sketch.won(ofMinutes(600 - i), "web1");
+            history.won(ofMinutes(600 - i), "web1");
         }
-        sketch.held(ofMinutes(90), "web2", "web1", ofMillis(4));
-        JsonObject past = new TimelineJson(sketch.timeline()).past();
+        history.held(ofMinutes(90), "web2", "web1", ofMillis(4));
+        JsonObject past = new TimelineJson(history.timeline()).past();
         assertEquals(40, past.getJsonArray("events").size());
         assertEquals(
                 "run0000000000000", past.getJsonArray("events").getJsonObject(0).getString("runId"));

@@ -16,15 +16,15 @@ import org.junit.jupiter.api.Test;
 
 /** Tests which verdicts the contention report derives from a job's history. */
 class VerdictsTest {
-    private final HistoryBuilder sketch = new HistoryBuilder();
+    private final HistoryBuilder history = new HistoryBuilder();
 
     @Test
     void historyWithoutContentionGetsANormalVerdict() {
         assertEquals(
                 "No triggers were recorded in this period.", only(Kind.QUIET).text());
-        sketch.won(ofMinutes(5), "web1");
+        history.won(ofMinutes(5), "web1");
         assertEquals(Level.NORMAL, only(Kind.QUIET).level());
-        sketch.skipped(ofMinutes(9), "web1", "draining");
+        history.skipped(ofMinutes(9), "web1", "draining");
         assertEquals(Level.NORMAL, only(Kind.UNREMARKABLE).level());
     }
 
@@ -39,20 +39,20 @@ class VerdictsTest {
     @Test
     void failingJobGetsOnlyTheFailingVerdictUntilItSucceeds() {
         everyMinutes(5, 12, ofMinutes(1));
-        sketch.ended(ofMinutes(70), sketch.won(ofMinutes(69), "web1"), ofMinutes(1), "failed");
-        sketch.ended(ofMinutes(75), sketch.won(ofMinutes(74), "web2"), ofMinutes(1), "timed-out");
+        history.ended(ofMinutes(70), history.won(ofMinutes(69), "web1"), ofMinutes(1), "failed");
+        history.ended(ofMinutes(75), history.won(ofMinutes(74), "web2"), ofMinutes(1), "timed-out");
         Verdict verdict = only(Kind.FAILING);
-        assertEquals(List.of(verdict), sketch.verdicts());
+        assertEquals(List.of(verdict), history.verdicts());
         assertTrue(verdict.text().startsWith("Its last 2 runs failed"), verdict.text());
 
-        sketch.ended(ofMinutes(80), sketch.won(ofMinutes(79), "web2"), ofMinutes(1));
+        history.ended(ofMinutes(80), history.won(ofMinutes(79), "web2"), ofMinutes(1));
         only(Kind.SAME_MOMENT);
     }
 
     @Test
     void duplicateJustAfterAShortRunCountsAsSimultaneous() {
-        sketch.won(ofMinutes(5), "web1");
-        sketch.skipped(ofMinutes(5).plusSeconds(1), "web2", "duplicate");
+        history.won(ofMinutes(5), "web1");
+        history.skipped(ofMinutes(5).plusSeconds(1), "web2", "duplicate");
         only(Kind.SAME_MOMENT);
     }
 
@@ -75,9 +75,9 @@ class VerdictsTest {
 
     @Test
     void outlastsScheduleVerdictNeedsCompletedRuns() {
-        sketch.won(ofMinutes(0), "web1");
+        history.won(ofMinutes(0), "web1");
         for (int i = 1; i <= 8; i++) {
-            sketch.held(ofMinutes(5L * i), "web2", "web1", ofMinutes(5L * i));
+            history.held(ofMinutes(5L * i), "web2", "web1", ofMinutes(5L * i));
         }
         assertEquals(List.of(), of(Kind.OUTLASTS_SCHEDULE));
     }
@@ -85,9 +85,9 @@ class VerdictsTest {
     @Test
     void interruptedRunsDoNotCountTowardsTheRunDuration() {
         for (int i = 0; i < 10; i++) {
-            String run = sketch.won(ofMinutes(10L * i), "web1");
-            sketch.held(ofMinutes(10L * i + 5), "web1", "web1", ofMinutes(5));
-            sketch.ended(ofMinutes(10L * i + 8), run, ofMinutes(8), i % 2 == 0 ? "interrupted" : "lock-lost");
+            String run = history.won(ofMinutes(10L * i), "web1");
+            history.held(ofMinutes(10L * i + 5), "web1", "web1", ofMinutes(5));
+            history.ended(ofMinutes(10L * i + 8), run, ofMinutes(8), i % 2 == 0 ? "interrupted" : "lock-lost");
         }
         assertEquals(List.of(), of(Kind.OUTLASTS_SCHEDULE));
     }
@@ -96,10 +96,10 @@ class VerdictsTest {
     void runsShorterThanTheIntervalGetNoOutlastsScheduleVerdict() {
         for (int i = 0; i < 20; i++) {
             Duration at = ofSeconds(26L * i);
-            String run = sketch.won(at, "web1");
-            sketch.ended(at.plusSeconds(11), run, ofSeconds(11));
+            String run = history.won(at, "web1");
+            history.ended(at.plusSeconds(11), run, ofSeconds(11));
             if (i % 4 == 0) {
-                sketch.held(at.plusSeconds(8), "web2", "web1", ofSeconds(8));
+                history.held(at.plusSeconds(8), "web2", "web1", ofSeconds(8));
             }
         }
         assertEquals(List.of(), of(Kind.OUTLASTS_SCHEDULE));
@@ -109,8 +109,8 @@ class VerdictsTest {
     void skipDuringADeadNodesLeaseDoesNotCountAsALongRun() {
         skipEverySecondTrigger(3);
         int before = late();
-        String dead = sketch.won(ofMinutes(100), "web2");
-        sketch.held(
+        String dead = history.won(ofMinutes(100), "web2");
+        history.held(
                 ofMinutes(101),
                 "web1",
                 HistoryBuilder.event()
@@ -118,12 +118,12 @@ class VerdictsTest {
                         .put("holderOwner", "web2:7:" + dead)
                         .put("intoRunMs", 60_000));
         assertEquals(before + 1, late());
-        sketch.takenOver(ofMinutes(102), "web1", "web2", dead);
+        history.takenOver(ofMinutes(102), "web1", "web2", dead);
         assertEquals(before, late());
     }
 
     private int late() {
-        return new Evidence(sketch.timeline()).outlasted().size();
+        return new Evidence(history.timeline()).outlasted().size();
     }
 
     @Test
@@ -135,7 +135,7 @@ class VerdictsTest {
 
     @Test
     void revokedLockGetsANormalVerdictOfItsOwn() {
-        sketch.held(ofMinutes(1), "web1", HistoryBuilder.event().put("holderOwner", "revoked:web3:7:0123456789abcdef"));
+        history.held(ofMinutes(1), "web1", HistoryBuilder.event().put("holderOwner", "revoked:web3:7:0123456789abcdef"));
         Verdict verdict = only(Kind.REVOKED);
         assertEquals(Level.NORMAL, verdict.level());
         assertTrue(verdict.text().startsWith("1 skip because the lock was revoked"), verdict.text());
@@ -144,7 +144,7 @@ class VerdictsTest {
     @Test
     void singleSkipAmongManyRunsRecommendsNoChange() {
         everyMinutes(5, 40, ofMinutes(4));
-        sketch.held(ofMinutes(7), "web2", "web1", ofMinutes(2));
+        history.held(ofMinutes(7), "web2", "web1", ofMinutes(2));
         Verdict verdict = of(Kind.OUTLASTS_SCHEDULE).get(0);
         assertEquals(Level.NORMAL, verdict.level());
         assertEquals(Optional.empty(), verdict.interval());
@@ -152,8 +152,8 @@ class VerdictsTest {
 
     @Test
     void lateCopyOfARunsOwnTriggerCountsAsSimultaneous() {
-        String run = sketch.won(ofMinutes(1), "web1");
-        sketch.held(
+        String run = history.won(ofMinutes(1), "web1");
+        history.held(
                 ofMinutes(1).plusSeconds(9),
                 "web2",
                 HistoryBuilder.event()
@@ -171,8 +171,8 @@ class VerdictsTest {
     void nodeThatNeverWinsIsNamedWithItsTypicalDelay() {
         for (int i = 0; i < 20; i++) {
             Duration at = ofMinutes(5L * i);
-            sketch.won(at, i % 2 == 0 ? "web1" : "web2");
-            sketch.held(at.plusMillis(40), "web3", i % 2 == 0 ? "web1" : "web2", ofMillis(40));
+            history.won(at, i % 2 == 0 ? "web1" : "web2");
+            history.held(at.plusMillis(40), "web3", i % 2 == 0 ? "web1" : "web2", ofMillis(40));
         }
         Verdict verdict = of(Kind.NEVER_WINS).get(0);
         assertEquals(Optional.of("web3"), verdict.node());
@@ -183,17 +183,17 @@ class VerdictsTest {
     @Test
     void nodeThatIsAlwaysSecondsLateGetsAdviceToCheckItsClock() {
         for (int i = 0; i < 20; i++) {
-            sketch.won(ofMinutes(5L * i), "web1");
-            sketch.held(ofMinutes(5L * i).plusSeconds(3), "web2", "web1", ofSeconds(3));
+            history.won(ofMinutes(5L * i), "web1");
+            history.held(ofMinutes(5L * i).plusSeconds(3), "web2", "web1", ofSeconds(3));
         }
-        assertTrue(of(Kind.NEVER_WINS).get(0).text().contains("check its clock"), sketch.verdicts()::toString);
+        assertTrue(of(Kind.NEVER_WINS).get(0).text().contains("check its clock"), history.verdicts()::toString);
     }
 
     @Test
     void fewLostRacesCauseNoNeverWinsVerdict() {
         for (int i = 0; i < 6; i++) {
-            sketch.won(ofMinutes(5L * i), "web1");
-            sketch.held(ofMinutes(5L * i), "web2", "web1", ofMillis(3));
+            history.won(ofMinutes(5L * i), "web1");
+            history.held(ofMinutes(5L * i), "web2", "web1", ofMillis(3));
         }
         assertEquals(List.of(), of(Kind.NEVER_WINS));
     }
@@ -201,15 +201,15 @@ class VerdictsTest {
     @Test
     void nodeThatHasWonGetsNoNeverWinsVerdict() {
         everyMinutes(5, 40, ofMinutes(1));
-        sketch.won(ofMinutes(500), "web2");
+        history.won(ofMinutes(500), "web2");
         assertEquals(List.of(), of(Kind.NEVER_WINS));
     }
 
     @Test
     void takeoverVerdictNamesTheVanishedHolder() {
-        sketch.won(ofMinutes(1), "web2");
-        sketch.takenOver(ofMinutes(2), "web1", "web2");
-        sketch.takenOver(ofMinutes(62), "web3", "web2");
+        history.won(ofMinutes(1), "web2");
+        history.takenOver(ofMinutes(2), "web1", "web2");
+        history.takenOver(ofMinutes(62), "web3", "web2");
         Verdict verdict = only(Kind.HOLDER_VANISHED);
         assertEquals(Optional.of("web2"), verdict.node());
         assertTrue(
@@ -220,19 +220,19 @@ class VerdictsTest {
 
     @Test
     void givenUpRunIsReportedAsAVanishedHolder() {
-        sketch.skipped(ofMinutes(1), "web2", "given-up");
-        assertTrue(only(Kind.HOLDER_VANISHED).text().contains("given up"), sketch.verdicts()::toString);
+        history.skipped(ofMinutes(1), "web2", "given-up");
+        assertTrue(only(Kind.HOLDER_VANISHED).text().contains("given up"), history.verdicts()::toString);
     }
 
     @Test
     void handoffIsNotReportedAsAVanishedHolder() {
-        sketch.handedOff(ofMinutes(2), "web1", "web2");
+        history.handedOff(ofMinutes(2), "web1", "web2");
         assertEquals(List.of(), of(Kind.HOLDER_VANISHED));
     }
 
     @Test
     void onlyAnotherProgramsLockIsReportedAsAForeignHolder() {
-        sketch.held(ofMinutes(1), "web1", HistoryBuilder.event().put("holderOwner", "shell:42:9981"));
+        history.held(ofMinutes(1), "web1", HistoryBuilder.event().put("holderOwner", "shell:42:9981"));
         assertEquals(Level.LOOK, of(Kind.FOREIGN_HOLDER).get(0).level());
         HistoryBuilder ours = new HistoryBuilder();
         ours.held(ofMinutes(1), "web1", "web2", ofSeconds(1));
@@ -242,34 +242,34 @@ class VerdictsTest {
     @Test
     void duplicatesLongAfterTheRunStartAreReportedAsTooOften() {
         for (int i = 0; i < 4; i++) {
-            sketch.won(ofMinutes(i), "web1");
-            sketch.skipped(ofMinutes(i).plusSeconds(30), "web1", "duplicate");
+            history.won(ofMinutes(i), "web1");
+            history.skipped(ofMinutes(i).plusSeconds(30), "web1", "duplicate");
         }
         assertEquals(Level.CHANGE, only(Kind.TOO_OFTEN).level());
     }
 
     @Test
     void duplicateJustAfterTheRunStartIsNotReportedAsTooOften() {
-        sketch.won(ofMinutes(1), "web1");
-        sketch.skipped(ofMinutes(1).plusSeconds(2), "web2", "duplicate");
+        history.won(ofMinutes(1), "web1");
+        history.skipped(ofMinutes(1).plusSeconds(2), "web2", "duplicate");
         assertEquals(List.of(), of(Kind.TOO_OFTEN));
     }
 
     @Test
     void noStoreVerdictNamesTheNodeAndPrecedesTheNormalPauseVerdict() {
-        sketch.skipped(ofMinutes(1), "web3", "unavailable");
+        history.skipped(ofMinutes(1), "web3", "unavailable");
         assertEquals(Optional.of("web3"), of(Kind.NO_STORE).get(0).node());
         assertEquals(List.of(), of(Kind.PAUSED));
-        sketch.skipped(ofMinutes(2), "web1", "paused");
+        history.skipped(ofMinutes(2), "web1", "paused");
         assertEquals(Level.NORMAL, of(Kind.PAUSED).get(0).level());
-        assertEquals(Kind.NO_STORE, sketch.verdicts().get(0).kind(), "what asks for most comes first");
+        assertEquals(Kind.NO_STORE, history.verdicts().get(0).kind(), "what asks for most comes first");
     }
 
     @Test
     void outageOnSeveralNodesGetsOneVerdict() {
-        sketch.skipped(ofMinutes(1), "web3", "unavailable");
-        sketch.skipped(ofMinutes(1), "web1", "unavailable");
-        sketch.skipped(ofMinutes(31), "web3", "unavailable");
+        history.skipped(ofMinutes(1), "web3", "unavailable");
+        history.skipped(ofMinutes(1), "web1", "unavailable");
+        history.skipped(ofMinutes(31), "web3", "unavailable");
         assertEquals(1, of(Kind.NO_STORE).size());
         String text = of(Kind.NO_STORE).get(0).text();
         assertTrue(text.matches("Did not run between \\S+:01:00Z and \\S+:31:00Z: .* to web1, web3\\. .*"), text);
@@ -279,9 +279,9 @@ class VerdictsTest {
     private void everyMinutes(int minutes, int times, Duration work) {
         for (int i = 0; i < times; i++) {
             Duration at = ofMinutes((long) minutes * i);
-            String run = sketch.won(at, i % 2 == 0 ? "web1" : "web2");
-            sketch.held(at.plusMillis(3), i % 2 == 0 ? "web2" : "web1", i % 2 == 0 ? "web1" : "web2", ofMillis(3));
-            sketch.ended(at.plus(work), run, work);
+            String run = history.won(at, i % 2 == 0 ? "web1" : "web2");
+            history.held(at.plusMillis(3), i % 2 == 0 ? "web2" : "web1", i % 2 == 0 ? "web1" : "web2", ofMillis(3));
+            history.ended(at.plus(work), run, work);
         }
     }
 
@@ -289,21 +289,21 @@ class VerdictsTest {
     private void skipEverySecondTrigger(int times) {
         for (int i = 0; i < times; i++) {
             Duration at = ofMinutes(10L * i);
-            String run = sketch.won(at, "web1");
-            sketch.held(at.plusMinutes(5), "web1", "web1", ofMinutes(5));
-            sketch.ended(at.plusMinutes(8), run, ofMinutes(8));
+            String run = history.won(at, "web1");
+            history.held(at.plusMinutes(5), "web1", "web1", ofMinutes(5));
+            history.ended(at.plusMinutes(8), run, ofMinutes(8));
         }
     }
 
     @CanIgnoreReturnValue
     private Verdict only(Kind kind) {
         assertEquals(
-                List.of(kind), sketch.verdicts().stream().map(Verdict::kind).toList(), sketch.verdicts()::toString);
-        return sketch.verdicts().get(0);
+                List.of(kind), history.verdicts().stream().map(Verdict::kind).toList(), history.verdicts()::toString);
+        return history.verdicts().get(0);
     }
 
     private List<Verdict> of(Kind kind) {
-        return sketch.verdicts().stream()
+        return history.verdicts().stream()
                 .filter(verdict -> verdict.kind() == kind)
                 .toList();
     }

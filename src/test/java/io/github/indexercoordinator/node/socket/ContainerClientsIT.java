@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests socket clients that each run as process 1 of their own PID namespace. */
 @Tag("slow")
 @Timeout(180)
-final class ContainerClientsIT extends DoorSite {
+final class ContainerClientsIT extends LocalSocketSite {
     private static final String KEY = "app_lock:report";
     private static final String LOCK_SETTINGS = "lock: { ttl: 600s, heartbeat: 500ms, killGrace: 1s }";
     private static final String CONTAINER = "exec unshare --map-current-user --pid --kill-child ";
@@ -25,16 +25,16 @@ final class ContainerClientsIT extends DoorSite {
         assumeTrue(shell(CONTAINER + "true").waitFor() == 0, "needs PID namespaces");
         CoordinatorProcess node = node("web1", LOCK_SETTINGS);
         Process holder = client(language);
-        assertThat(say(holder, "")).isEqualTo("True");
+        assertThat(request(holder, "")).isEqualTo("True");
         String owner = probe.command("get", KEY);
 
         node.close();
         node = node("web1", LOCK_SETTINGS);
         awaitRenewal();
-        assertThat(say(client(language), ""))
+        assertThat(request(client(language), ""))
                 .as("a client with the same process id")
                 .isEqualTo("False");
-        assertThat(say(holder, "")).as("the holder after reconnecting").isEqualTo("True");
+        assertThat(request(holder, "")).as("the holder after reconnecting").isEqualTo("True");
 
         node.close();
         node("web1", LOCK_SETTINGS);

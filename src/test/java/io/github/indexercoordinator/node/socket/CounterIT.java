@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("slow")
 @Tag("quiet")
-final class CounterIT extends DoorSite {
+final class CounterIT extends LocalSocketSite {
     private static final int PROGRAMS = 50;
     private static final int NODES = 3;
     private static final int ROUNDS = 9;
@@ -103,7 +103,7 @@ final class CounterIT extends DoorSite {
         Path door = socket("web" + (1 + number % NODES));
         if (number % 3 == 0 && MagentoLocksIT.php()) {
             Process php = start("nice", "php", MagentoLocksIT.PROGRAM.toString(), door.toString());
-            tell(php, "count " + counter + " " + written);
+            sendLine(php, "count " + counter + " " + written);
             return php;
         }
         return number % 3 == 1

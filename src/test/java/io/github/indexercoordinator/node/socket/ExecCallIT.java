@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
  * guarantees as {@code exec} in a JVM.
  */
 @Tag("slow")
-final class ExecCallIT extends DoorSite {
+final class ExecCallIT extends LocalSocketSite {
     private static final String KEY = "indexer_lock:price";
     private static final String SHORT = "lock: { ttl: 8s, heartbeat: 1s, killGrace: 500ms }";
     private static final String LONG = "lock: { ttl: 600s, heartbeat: 1s, killGrace: 500ms }";

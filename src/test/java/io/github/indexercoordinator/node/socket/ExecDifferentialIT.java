@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("slow")
 @Timeout(600)
-final class ExecDifferentialIT extends DoorSite {
+final class ExecDifferentialIT extends LocalSocketSite {
     private static final long SEED = Long.getLong("differential.seed", 1);
     private static final int COMMANDS = Integer.getInteger("differential.commands", 2);
     private static final List<String> FRAGMENTS = List.of(

@@ -34,7 +34,7 @@ final class ExecSlotIT {
     void execSlotRunsOncePerSlotOnRedisAndFailsWhileRedisIsDown(boolean withNodes) throws Exception {
         try (RedisProcess redis = new RedisProcess().start();
                 SlotSite site = new SlotSite(folder, "redis: { uris: [%s] }".formatted(redis.uri()))) {
-            playCrontab(site, withNodes);
+            runCronScenarios(site, withNodes);
             redis.kill();
 
             Exit failed = Exit.of(site.exec("web1", "-q --slot --wait=0s late", "echo ran"));
@@ -52,13 +52,13 @@ final class ExecSlotIT {
                 SlotSite site = new SlotSite(
                         folder, "redis: { topology: none }\nmysql: { uri: \"%s\" }".formatted(mariadb.uri("slots")))) {
             new MysqlProbe(vertx, mariadb.uri("slots")).close(); // creates the database
-            playCrontab(site, withNodes);
+            runCronScenarios(site, withNodes);
         } finally {
             vertx.close().await(10, TimeUnit.SECONDS);
         }
     }
 
-    private void playCrontab(SlotSite site, boolean withNodes) throws Exception {
+    private void runCronScenarios(SlotSite site, boolean withNodes) throws Exception {
         if (withNodes) {
             site.startNode("web1");
             site.startNode("web2");

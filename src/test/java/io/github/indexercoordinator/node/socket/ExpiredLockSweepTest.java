@@ -21,7 +21,7 @@ final class ExpiredLockSweepTest {
                 .map(store -> new LockStores.Member(store, /* required= */ false, Duration.ofSeconds(1)))
                 .toList());
         var health = new StoreHealth(InstantSource.system(), StoreHealth.Listener.NONE);
-        var stores = new DoorVerticle.Stores(
+        var stores = new LocalSocketVerticle.Stores(
                 locks, health, Optional.empty(), (event, published) -> {}, (job, due, waited) -> {});
 
         health.listenerFor("mysql").down(new LinkFailure(LinkFailure.Kind.FAULT, "1045", "Access denied"));

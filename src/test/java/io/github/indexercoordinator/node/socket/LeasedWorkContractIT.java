@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("slow")
 @Timeout(180)
-final class LeasedWorkContractIT extends DoorSite {
+final class LeasedWorkContractIT extends LocalSocketSite {
     private static final String KEY = "indexer_lock:price";
     /** No heartbeat is due during a test. */
     private static final String RARE_HEARTBEATS = "lock: { ttl: 30m, heartbeat: 5m, killGrace: 1s }";

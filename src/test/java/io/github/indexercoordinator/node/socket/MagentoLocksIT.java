@@ -21,7 +21,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
  */
 @Tag("slow")
 @EnabledIf("io.github.indexercoordinator.node.socket.MagentoLocksIT#php")
-final class MagentoLocksIT extends DoorSite {
+final class MagentoLocksIT extends LocalSocketSite {
     static final Path PROGRAM = Path.of("src", "test", "php", "program.php").toAbsolutePath();
     private static final String LONG = "lock: { ttl: 600s, heartbeat: 1s, killGrace: 1s }";
 
@@ -49,18 +49,18 @@ final class MagentoLocksIT extends DoorSite {
         node("web1", LONG);
         Process program = php("web1");
         Process other = php("web1");
-        assertEquals("true", say(program, "lock CRON_a 0"));
-        assertEquals("false", say(other, "lock CRON_a 0"));
-        assertEquals("false", say(other, "unlock CRON_a"), "although its lock was refused");
-        assertEquals("true", say(program, "lock CRON_a 0"), "the same name twice");
-        assertEquals("true", say(program, "lock INDEXERprice -1"), "several at once");
-        assertEquals("true", say(program, "isLocked CRON_a"), "also by oneself");
-        assertEquals("true", say(other, "isLocked CRON_a"));
-        assertEquals("false", say(program, "unlock MVIEWprice"), "never locked");
-        assertEquals("true", say(program, "unlock CRON_a"));
-        assertEquals("false", say(program, "unlock CRON_a"));
-        eventually("it is free", () -> say(other, "isLocked CRON_a").equals("false"));
-        assertEquals("true", say(other, "isLocked INDEXERprice"));
+        assertEquals("true", request(program, "lock CRON_a 0"));
+        assertEquals("false", request(other, "lock CRON_a 0"));
+        assertEquals("false", request(other, "unlock CRON_a"), "although its lock was refused");
+        assertEquals("true", request(program, "lock CRON_a 0"), "the same name twice");
+        assertEquals("true", request(program, "lock INDEXERprice -1"), "several at once");
+        assertEquals("true", request(program, "isLocked CRON_a"), "also by oneself");
+        assertEquals("true", request(other, "isLocked CRON_a"));
+        assertEquals("false", request(program, "unlock MVIEWprice"), "never locked");
+        assertEquals("true", request(program, "unlock CRON_a"));
+        assertEquals("false", request(program, "unlock CRON_a"));
+        eventually("it is free", () -> request(other, "isLocked CRON_a").equals("false"));
+        assertEquals("true", request(other, "isLocked INDEXERprice"));
     }
 
     @Test
@@ -68,13 +68,13 @@ final class MagentoLocksIT extends DoorSite {
         node("web1", LONG);
         Process program = php("web1");
         for (String name : List.of("a", "b", "c")) {
-            assertEquals("true", say(program, "lock CRON_" + name + " 0"));
+            assertEquals("true", request(program, "lock CRON_" + name + " 0"));
         }
         for (int i = 0; i < 20; i++) {
-            tell(program, "unlock CRON_b");
-            tell(program, "unlock CRON_c");
-            tell(program, "lock CRON_c 0");
-            tell(program, "lock CRON_b 0");
+            sendLine(program, "unlock CRON_b");
+            sendLine(program, "unlock CRON_c");
+            sendLine(program, "lock CRON_c 0");
+            sendLine(program, "lock CRON_b 0");
             for (int answer = 0; answer < 4; answer++) {
                 assertEquals("true", program.inputReader().readLine());
             }
@@ -86,8 +86,8 @@ final class MagentoLocksIT extends DoorSite {
         node("web1", LONG);
         Process program = php("web1");
         Process other = php("web1");
-        assertEquals("true", say(program, "lock CRON_a 0"));
-        tell(other, "lock CRON_a -1");
+        assertEquals("true", request(program, "lock CRON_a 0"));
+        sendLine(other, "lock CRON_a -1");
         program.destroyForcibly();
         assertEquals("true", other.inputReader().readLine());
     }
@@ -96,51 +96,51 @@ final class MagentoLocksIT extends DoorSite {
     void forkedChildCannotReleaseItsParentsLock() throws Exception {
         node("web1", LONG);
         Process program = php("web1");
-        assertEquals("true", say(program, "lock CRON_a 0"));
-        assertEquals("true", say(program, "fork CRON_a"));
-        assertEquals("true", say(program, "holds CRON_a"));
+        assertEquals("true", request(program, "lock CRON_a 0"));
+        assertEquals("true", request(program, "fork CRON_a"));
+        assertEquals("true", request(program, "holds CRON_a"));
     }
 
     @Test
     void magentoLockSurvivesANodeRestart() throws Exception {
         CoordinatorProcess node = node("web1", LONG);
         Process program = php("web1");
-        assertEquals("true", say(program, "lock CRON_a 0"));
+        assertEquals("true", request(program, "lock CRON_a 0"));
         node.close();
         node("web1", LONG);
-        assertEquals("true", say(program, "holds CRON_a"));
-        assertEquals("true", say(program, "unlock CRON_a"));
+        assertEquals("true", request(program, "holds CRON_a"));
+        assertEquals("true", request(program, "unlock CRON_a"));
     }
 
     @Test
     void withoutANodeCronLocksAreRefusedExceptDuringSetup() throws Exception {
         Process program = php("web1");
-        assertEquals("false", say(program, "lock CRON_a 0"));
-        assertEquals("true", say(program, "isLocked CRON_a"), "for nobody can say");
-        assertEquals("true", say(program, "lock PLACE_ORDER_7 0"), "is the shop's own");
-        assertEquals("true", say(program, "setup"));
-        assertEquals("true", say(program, "lock CRON_a 0"), "nobody is there to exclude");
-        assertEquals("false", say(program, "isLocked CRON_a"));
+        assertEquals("false", request(program, "lock CRON_a 0"));
+        assertEquals("true", request(program, "isLocked CRON_a"), "for nobody can say");
+        assertEquals("true", request(program, "lock PLACE_ORDER_7 0"), "is the shop's own");
+        assertEquals("true", request(program, "setup"));
+        assertEquals("true", request(program, "lock CRON_a 0"), "nobody is there to exclude");
+        assertEquals("false", request(program, "isLocked CRON_a"));
     }
 
     @Test
     void lockUnlockedWhileTheNodeIsDownIsFreedAfterItsRestart() throws Exception {
         CoordinatorProcess node = node("web1", LONG);
         Process program = php("web1");
-        assertEquals("true", say(program, "lock CRON_a 0"));
+        assertEquals("true", request(program, "lock CRON_a 0"));
         node.close();
-        assertEquals("false", say(program, "unlock CRON_a"));
+        assertEquals("false", request(program, "unlock CRON_a"));
         node("web1", LONG);
-        eventually("it is free", () -> say(program, "isLocked CRON_a").equals("false"));
+        eventually("it is free", () -> request(program, "isLocked CRON_a").equals("false"));
     }
 
     @Test
     void isLockedReturnsTrueWhileNoStoreResponds() throws Exception {
         node("web1", LONG);
         Process program = php("web1");
-        assertEquals("true", say(program, "lock CRON_a 0"));
+        assertEquals("true", request(program, "lock CRON_a 0"));
         redis.kill();
-        assertEquals("true", say(php("web1"), "isLocked CRON_a"));
+        assertEquals("true", request(php("web1"), "isLocked CRON_a"));
     }
 
     @Test
@@ -148,13 +148,13 @@ final class MagentoLocksIT extends DoorSite {
         CoordinatorProcess node = node("web1", LONG);
         Process program = php("web1", "defaults");
         Process other = php("web1", "defaults");
-        assertEquals("true", say(program, "lock CRON_a 0"));
-        assertEquals("true", say(program, "lock CRON_a 0"));
+        assertEquals("true", request(program, "lock CRON_a 0"));
+        assertEquals("true", request(program, "lock CRON_a 0"));
         node.close();
-        assertEquals("false", say(other, "lock CRON_a 0"));
-        assertEquals("true", say(other, "lock CRON_b 0"));
-        assertEquals("true", say(program, "unlock CRON_a"));
-        assertEquals("true", say(other, "lock CRON_a 0"));
+        assertEquals("false", request(other, "lock CRON_a 0"));
+        assertEquals("true", request(other, "lock CRON_b 0"));
+        assertEquals("true", request(program, "unlock CRON_a"));
+        assertEquals("true", request(other, "lock CRON_a 0"));
     }
 
     @Test
@@ -162,11 +162,11 @@ final class MagentoLocksIT extends DoorSite {
         node("web1", LONG);
         Process with = php("web1", "defaults");
         Process without = php("web1");
-        assertThat(say(with, "lock CRON_a 0")).isEqualTo("true");
-        assertThat(say(without, "lockOwn CRON_a")).isEqualTo("false");
-        assertThat(say(without, "lockOwn CRON_b")).isEqualTo("true");
-        assertThat(say(with, "lock CRON_b 0")).isEqualTo("false");
-        assertThat(say(with, "isLocked CRON_b")).isEqualTo("true");
+        assertThat(request(with, "lock CRON_a 0")).isEqualTo("true");
+        assertThat(request(without, "lockOwn CRON_a")).isEqualTo("false");
+        assertThat(request(without, "lockOwn CRON_b")).isEqualTo("true");
+        assertThat(request(with, "lock CRON_b 0")).isEqualTo("false");
+        assertThat(request(with, "isLocked CRON_b")).isEqualTo("true");
     }
 
     @Test
@@ -175,12 +175,12 @@ final class MagentoLocksIT extends DoorSite {
         Process reindex = php("web1", "defaults");
         Process other = php("web1", "defaults");
         for (String step : List.of("lock INDEXERa -1", "unlockOwn INDEXERa", "fork INDEXERa", "isLocked INDEXERa")) {
-            assertThat(say(reindex, step)).as(step).isEqualTo("true");
+            assertThat(request(reindex, step)).as(step).isEqualTo("true");
         }
-        assertThat(say(other, "isLocked INDEXERa")).isEqualTo("true");
-        assertThat(say(other, "lock INDEXERa 0")).isEqualTo("false");
-        assertThat(say(reindex, "unlock INDEXERa")).isEqualTo("true");
-        assertThat(say(other, "isLocked INDEXERa")).isEqualTo("false");
+        assertThat(request(other, "isLocked INDEXERa")).isEqualTo("true");
+        assertThat(request(other, "lock INDEXERa 0")).isEqualTo("false");
+        assertThat(request(reindex, "unlock INDEXERa")).isEqualTo("true");
+        assertThat(request(other, "isLocked INDEXERa")).isEqualTo("false");
     }
 
     @Test
@@ -188,9 +188,9 @@ final class MagentoLocksIT extends DoorSite {
         node("web1", LONG);
         Process reindex = php("web1", "defaults");
         for (String step : List.of("lock INDEXERa -1", "unlockOwn INDEXERa", "lock INDEXERa -1")) {
-            assertThat(say(reindex, step)).as(step).isEqualTo("true");
+            assertThat(request(reindex, step)).as(step).isEqualTo("true");
         }
-        assertThat(say(php("web1"), "lockOwn INDEXERa")).isEqualTo("false");
+        assertThat(request(php("web1"), "lockOwn INDEXERa")).isEqualTo("false");
     }
 
     @Test
@@ -205,8 +205,8 @@ final class MagentoLocksIT extends DoorSite {
                 """;
         Process node = start("php", "-r", failingNode, socket("web1").toString());
         assertThat(node.inputReader().readLine()).isEqualTo("ready");
-        assertThat(say(php("web1", "defaults"), "lock INDEXERa -1")).isEqualTo("true");
-        assertThat(say(php("web1"), "lockOwn INDEXERa")).isEqualTo("false");
+        assertThat(request(php("web1", "defaults"), "lock INDEXERa -1")).isEqualTo("true");
+        assertThat(request(php("web1"), "lockOwn INDEXERa")).isEqualTo("false");
     }
 
     @Test
@@ -216,15 +216,15 @@ final class MagentoLocksIT extends DoorSite {
         List<Process> programs = List.of(php("web1"), php("web1"), php("web2"));
         for (int round = 0; round < 200; round++) {
             Process program = programs.get(round % programs.size());
-            assertThat(say(program, "lock CRON_a 0")).isEqualTo("true");
-            assertThat(say(program, "unlock CRON_a")).isEqualTo("true");
+            assertThat(request(program, "lock CRON_a 0")).isEqualTo("true");
+            assertThat(request(program, "unlock CRON_a")).isEqualTo("true");
         }
     }
 
     @Test
     void unlimitedWaitLogsAnUnreachableNodeAndLocksOnceTheNodeStarts() throws Exception {
         Process program = php("web1");
-        tell(program, "lock INDEXERa -1");
+        sendLine(program, "lock INDEXERa -1");
         Path log = Path.of(socket("web1") + ".log");
         eventually(
                 "the cause is logged",
@@ -240,10 +240,10 @@ final class MagentoLocksIT extends DoorSite {
         node("web2", "lock: { ttl: 3s, heartbeat: 500ms, killGrace: 100ms }");
         Process program = php("web1");
         Process other = php("web2");
-        assertEquals("true", say(program, "lock CRON_a 0"));
+        assertEquals("true", request(program, "lock CRON_a 0"));
         program.destroyForcibly();
         node.close();
-        eventually("it is free", () -> say(other, "lock CRON_a 5").equals("true"));
+        eventually("it is free", () -> request(other, "lock CRON_a 5").equals("true"));
         assertTrue(probe.command("get", "app_lock:CRON_a").startsWith("web2:"));
     }
 

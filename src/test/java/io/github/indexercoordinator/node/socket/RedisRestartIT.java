@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests real processes during the wait that follows a restart of Redis without its data. */
 @Tag("slow")
-final class RedisRestartIT extends DoorSite {
+final class RedisRestartIT extends LocalSocketSite {
     private static final String JAVA_HOME = System.getProperty("java.home");
 
     @Test

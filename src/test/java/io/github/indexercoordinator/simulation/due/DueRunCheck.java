@@ -240,7 +240,7 @@ final class DueRunCheck {
                 due.accepted || due.droppedByPause || due.cause == Cause.FAILURE || due.cause == Cause.DEPENDENT;
         if (stored ? facts.forgottenByAll(due.job, due.at) : facts.noNodeSurvivedDataLoss()) {
             facts.exception("due run forgotten by the store and by every node that knew of it", due);
-        } else if (due.cause == Cause.SLOT && !stored && isTakenForServed(due)) {
+        } else if (due.cause == Cause.SLOT && !stored && isTreatedAsServed(due)) {
             facts.exception("slot that no node could store, just after a run or the job's first configuration", due);
         } else if (due.cause == Cause.CALL && metLostRelease(due)) {
             facts.exception("call skipped because of a finished run whose release a store had lost", due);
@@ -280,7 +280,7 @@ final class DueRunCheck {
      * Whether the overdue rule treats the slot as served. The rule expects no slot until shortly after a run has
      * started or the schedule was first stored.
      */
-    private boolean isTakenForServed(Due slot) {
+    private boolean isTreatedAsServed(Due slot) {
         long recently = slot.at - CLOCK_TOLERANCE;
         return facts.stores.scheduleStoredAt(slot.job) >= recently
                 || facts.any(work -> work.countsFor(slot.job) && work.startedAt >= recently);

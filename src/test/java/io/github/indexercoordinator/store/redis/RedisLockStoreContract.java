@@ -85,7 +85,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
         store = created;
         probe = new RedisProbe(vertx, serverUri());
         eventually("connected", () -> created.read(NAMES).await() != null);
-        tell("flushall");
+        redisCommand("flushall");
     }
 
     @AfterEach
@@ -94,7 +94,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
     }
 
     @CanIgnoreReturnValue
-    private String tell(String command, Object... arguments) throws Exception {
+    private String redisCommand(String command, Object... arguments) throws Exception {
         return requireNonNull(probe).command(command, arguments);
     }
 
@@ -112,20 +112,20 @@ abstract class RedisLockStoreContract extends LockStoreContract {
 
     @Test
     void shellScriptLockAndTheStoreExcludeEachOther() throws Exception {
-        assertEquals("OK", tell("set", keys.lock("price"), "script-17", "NX", "PX", "60000"));
+        assertEquals("OK", redisCommand("set", keys.lock("price"), "script-17", "NX", "PX", "60000"));
         View refused = hold(NAMES, "", "{}", "a", TTL);
         assertFalse(refused.applied());
         assertEquals("script-17", refused.locks().get(0).owner());
-        tell("del", keys.lock("price"));
+        redisCommand("del", keys.lock("price"));
         assertTrue(hold(NAMES, "", "{}", "a", TTL).applied());
-        assertEquals("null", tell("set", keys.lock("price"), "script-17", "NX", "PX", "60000"));
-        assertEquals("a", tell("get", keys.lock("price")));
+        assertEquals("null", redisCommand("set", keys.lock("price"), "script-17", "NX", "PX", "60000"));
+        assertEquals("a", redisCommand("get", keys.lock("price")));
     }
 
     @Test
     void batchShowsPausesAndLocksThatScriptsHaveSet() throws Exception {
-        tell("set", keys.companion("price", "paused"), "deployment", "EX", "600");
-        tell("hset", keys.lock("stock"), "not", "a string");
+        redisCommand("set", keys.companion("price", "paused"), "deployment", "EX", "600");
+        redisCommand("hset", keys.lock("stock"), "not", "a string");
 
         List<View> views = readViews("feed", "price", "stock");
 
@@ -135,26 +135,26 @@ abstract class RedisLockStoreContract extends LockStoreContract {
                 .isEqualTo(readView("price").ledgerText());
         assertThat(views.get(2).locks()).containsExactly(new LockStore.Lock("(not a string)", Optional.empty()));
 
-        tell("del", keys.companion("price", "paused"));
+        redisCommand("del", keys.companion("price", "paused"));
         assertThat(readViews("feed", "price").get(1).ledgerText()).doesNotContain("deployment");
     }
 
     @Test
     void lockKeyWithoutATtlCountsAsHeld() throws Exception {
-        tell("set", keys.lock("price"), "for ever");
+        redisCommand("set", keys.lock("price"), "for ever");
         assertEquals(Optional.empty(), readView("price").locks().get(0).remainingTtl());
         assertFalse(hold(NAMES, "", "{}", "a", TTL).applied());
     }
 
     @Test
     void malformedOrHugeLockValueIsReadAsAHeldLock() throws Exception {
-        tell("lpush", keys.lock("price"), "x");
+        redisCommand("lpush", keys.lock("price"), "x");
         assertEquals("(not a string)", readView("price").locks().get(0).owner());
-        tell("set", keys.lock("stock"), "");
+        redisCommand("set", keys.lock("stock"), "");
         assertEquals("(empty)", readView("stock").locks().get(0).owner());
         // Pads the value to 20 MB. Lua would build it byte by byte, which can exceed the timeout on a busy host.
-        tell("set", keys.lock("big"), "x".repeat(2 * Limits.OWNER_CHARACTERS));
-        tell("setrange", keys.lock("big"), 20_000_000, "x");
+        redisCommand("set", keys.lock("big"), "x".repeat(2 * Limits.OWNER_CHARACTERS));
+        redisCommand("setrange", keys.lock("big"), 20_000_000, "x");
         assertEquals(
                 "x".repeat(Limits.OWNER_CHARACTERS),
                 readView("big").locks().get(0).owner());
@@ -162,8 +162,8 @@ abstract class RedisLockStoreContract extends LockStoreContract {
 
     @Test
     void unusableLedgerIsShownAsCorruptAndCanBeReplaced() throws Exception {
-        tell("set", keys.ledger("price"), "of another type");
-        tell(
+        redisCommand("set", keys.ledger("price"), "of another type");
+        redisCommand(
                 "eval",
                 "redis.call('HSET', KEYS[1], 'ledger', string.rep('x', ARGV[1]))",
                 "1",
@@ -181,7 +181,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
     void ledgerOfANamedSocketLockExpiresSoonerThanAJobsLedger() throws Exception {
         String report = LockKeys.chosen("report");
         hold(List.of(report), "", "{}", "a", Duration.ofSeconds(30));
-        assertEquals("a", tell("get", keys.lock(report)));
+        assertEquals("a", redisCommand("get", keys.lock(report)));
         assertTrue(secondsLeft(report) > 30);
         free(List.of(report), "{}", "{\"n\":1}", "a", "");
         assertTrue(secondsLeft(report) <= LockStore.SOCKET_LOCK_LEDGER_RETENTION.toSeconds());
@@ -190,7 +190,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
     }
 
     private int secondsLeft(String name) throws Exception {
-        return Integer.parseInt(tell("ttl", keys.ledger(name)));
+        return Integer.parseInt(redisCommand("ttl", keys.ledger(name)));
     }
 
     @Test
@@ -200,7 +200,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
         assertTrue(answer(store().write(write)).applied());
         assertTrue(answer(store().write(new Write(NAMES, "{}", "{}", "a", "a", TTL, Optional.of(won))))
                 .applied());
-        assertEquals("1", tell("xlen", keys.history()));
+        assertEquals("1", redisCommand("xlen", keys.history()));
     }
 
     /** When a run leaves its locks to expire, the write that carries its event has no owner token. */
@@ -213,7 +213,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
             assertThat(answer(store().write(write)).applied()).isTrue();
         }
 
-        assertThat(tell("xlen", keys.history())).isEqualTo("2");
+        assertThat(redisCommand("xlen", keys.history())).isEqualTo("2");
     }
 
     @Test
@@ -223,8 +223,8 @@ abstract class RedisLockStoreContract extends LockStoreContract {
         hold(List.of(report), "", "{}", "a", TTL);
         assertTrue(answer(store().write(new Write(List.of(report), "{}", "{}", "a", "a", TTL, Optional.of(won))))
                 .applied());
-        assertEquals("0", tell("xlen", keys.history()));
-        assertEquals("1", tell("xlen", keys.socketLockHistory()));
+        assertEquals("0", redisCommand("xlen", keys.history()));
+        assertEquals("1", redisCommand("xlen", keys.socketLockHistory()));
     }
 
     @Test
@@ -232,19 +232,19 @@ abstract class RedisLockStoreContract extends LockStoreContract {
         LockEvent over = new LockEvent("a", "price", "released", "{\"n\":2}", true);
         assertTrue(answer(store().write(new Write(NAMES, "", "{}", "a", "", TTL, Optional.of(over))))
                 .applied());
-        assertEquals("0", tell("xlen", keys.history()));
+        assertEquals("0", redisCommand("xlen", keys.history()));
         LockEvent won = new LockEvent("a", "price", "lock-won", "{\"n\":1}", false);
         assertTrue(answer(store().write(new Write(NAMES, "{}", "{}", "a", "a", TTL, Optional.of(won))))
                 .applied());
         assertTrue(answer(store().write(new Write(NAMES, "{}", "{}", "a", "", TTL, Optional.of(over))))
                 .applied());
-        assertEquals("2", tell("xlen", keys.history()));
+        assertEquals("2", redisCommand("xlen", keys.history()));
     }
 
     @Test
     void outOfMemoryServerRejectsTheWholeWrite() throws Exception {
         hold(NAMES, "", "{}", "a", TTL);
-        tell("config", "set", "maxmemory", "1");
+        redisCommand("config", "set", "maxmemory", "1");
         try {
             io.vertx.core.Future<View> refused =
                     store().write(new Write(NAMES, "{}", "{\"n\":1}", "a", "", Duration.ZERO, Optional.empty()));
@@ -252,7 +252,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
             assertTrue(refused.failed());
             assertEquals("a", readView("price").locks().get(0).owner());
         } finally {
-            tell("config", "set", "maxmemory", "0");
+            redisCommand("config", "set", "maxmemory", "0");
         }
     }
 
@@ -282,7 +282,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
 
     @Test
     void newPauseKeyRefusesAnAcquisition() throws Exception {
-        tell("set", keys.companion("price", "paused"), "deployment", "EX", "600");
+        redisCommand("set", keys.companion("price", "paused"), "deployment", "EX", "600");
 
         View reply = hold(NAMES, "", "{}", "a", TTL);
 
@@ -294,7 +294,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
     @Test
     void pauseEndsWhenItsKeyExpires() throws Exception {
         long expiryMillis = serverMicros() / 1000 + 600_000;
-        tell("set", keys.companion("price", "paused"), "deployment", "PXAT", expiryMillis);
+        redisCommand("set", keys.companion("price", "paused"), "deployment", "PXAT", expiryMillis);
 
         long untilMicros = new JsonObject(readView("price").ledgerText()).getLong("pausedUntil");
 
@@ -304,11 +304,11 @@ abstract class RedisLockStoreContract extends LockStoreContract {
     @Test
     void outOfMemoryServerAcceptsAReleaseThatKeepsTheLedger() throws Exception {
         hold(NAMES, "", "{}", "a", TTL);
-        tell("config", "set", "maxmemory", "1");
+        redisCommand("config", "set", "maxmemory", "1");
         try {
             assertThat(free(NAMES, "{}", "{}", "a", "").applied()).isTrue();
         } finally {
-            tell("config", "set", "maxmemory", "0");
+            redisCommand("config", "set", "maxmemory", "0");
         }
 
         assertThat(owners(readView("price", "group.catalog"))).containsOnly("");
@@ -318,11 +318,11 @@ abstract class RedisLockStoreContract extends LockStoreContract {
     void outOfMemoryServerPublishesAnEventThatItCannotStore() throws Exception {
         LockEvent released = new LockEvent("a", "price", "released", "{}", false);
         int published = requireNonNull(probe).calls("publish");
-        tell("config", "set", "maxmemory", "1");
+        redisCommand("config", "set", "maxmemory", "1");
         try {
             assertThatThrownBy(() -> publish(released)).isInstanceOf(LinkFailure.class);
         } finally {
-            tell("config", "set", "maxmemory", "0");
+            redisCommand("config", "set", "maxmemory", "0");
         }
 
         assertThat(requireNonNull(probe).calls("publish")).isEqualTo(published + 1);
@@ -331,7 +331,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
     @Test
     void newPauseKeyDoesNotRefuseTheHolderButIsShownToOthers() throws Exception {
         hold(NAMES, "", "{}", "a", TTL);
-        tell("set", keys.companion("price", "paused"), "deployment", "EX", "600");
+        redisCommand("set", keys.companion("price", "paused"), "deployment", "EX", "600");
 
         assertThat(hold(NAMES, "{}", "{}", "a", TTL).applied()).isTrue();
 
@@ -357,7 +357,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
     void ledgerWithInvalidUtf8CanBeReplaced() throws Exception {
         // Stray and missing continuation bytes, overlong forms, a surrogate, and code points above U+10FFFF.
         for (String hex : List.of("80", "c3", "c3c3", "c1bf", "e09fbf", "f08fbfbf", "eda080", "f4908080", "f5808080")) {
-            tell(
+            redisCommand(
                     "hset",
                     keys.ledger("price"),
                     "ledger",
@@ -373,15 +373,15 @@ abstract class RedisLockStoreContract extends LockStoreContract {
 
     @Test
     void listOfNamedSocketLocksDropsExpiredEntriesAndExpiresItself() throws Exception {
-        tell("zadd", keys.held(), "1", keys.lock("app_lock:expired"));
+        redisCommand("zadd", keys.held(), "1", keys.lock("app_lock:expired"));
         long before = serverMicros() / 1_000_000;
 
         hold(List.of("app_lock:report"), "", "{}", "a", TTL);
 
         assertThat(answer(store().namedSocketLocks())).containsExactly("app_lock:report");
-        long expiry = (long) Double.parseDouble(tell("zscore", keys.held(), keys.lock("app_lock:report")));
+        long expiry = (long) Double.parseDouble(redisCommand("zscore", keys.held(), keys.lock("app_lock:report")));
         assertThat(expiry - TTL.toSeconds()).isBetween(before, serverMicros() / 1_000_000);
-        assertThat(Long.parseLong(tell("ttl", keys.held()))).isPositive();
+        assertThat(Long.parseLong(redisCommand("ttl", keys.held()))).isPositive();
     }
 
     @Test
@@ -395,7 +395,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
             }
         });
         answer(subscriber.send(Request.cmd(Command.PSUBSCRIBE).arg("*")));
-        eventually("subscribed", () -> tell("pubsub", "numpat").equals("1"));
+        eventually("subscribed", () -> redisCommand("pubsub", "numpat").equals("1"));
 
         LockEvent refused = new LockEvent("a", "price", "lock-won", "{\"n\":1}", false);
         answer(store().write(new Write(NAMES, "stale", "{}", "a", "a", TTL, Optional.of(refused))));
@@ -419,7 +419,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
             }
         }
 
-        assertThat(tell("xlen", keys.history())).isEqualTo("4");
+        assertThat(redisCommand("xlen", keys.history())).isEqualTo("4");
     }
 
     @Test
@@ -428,7 +428,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
 
         publish(new LockEvent("a", "price", "released", "{}", true));
 
-        assertThat(tell("xlen", keys.history())).isEqualTo("1");
+        assertThat(redisCommand("xlen", keys.history())).isEqualTo("1");
     }
 
     @Test
@@ -439,8 +439,8 @@ abstract class RedisLockStoreContract extends LockStoreContract {
             publish(won);
         }
 
-        assertThat(tell("xlen", keys.history())).isEqualTo("20");
-        assertThat(tell("hget", keys.ledger("price"), "told")).hasSizeLessThanOrEqualTo(1500);
+        assertThat(redisCommand("xlen", keys.history())).isEqualTo("20");
+        assertThat(redisCommand("hget", keys.ledger("price"), "told")).hasSizeLessThanOrEqualTo(1500);
     }
 
     @Test
@@ -449,7 +449,7 @@ abstract class RedisLockStoreContract extends LockStoreContract {
 
         publish(new LockEvent("a", "price", "lock-won", "{}", false));
 
-        assertThat(Integer.parseInt(tell("xlen", keys.history())))
+        assertThat(Integer.parseInt(redisCommand("xlen", keys.history())))
                 .isBetween(keys.maxEntries(), keys.maxEntries() * 3 / 2);
     }
 
@@ -459,13 +459,13 @@ abstract class RedisLockStoreContract extends LockStoreContract {
 
         publish(new LockEvent("a", "price", "lock-won", "{}", false));
 
-        assertThat(Integer.parseInt(tell("xlen", keys.history()))).isLessThan(250);
+        assertThat(Integer.parseInt(redisCommand("xlen", keys.history()))).isLessThan(250);
     }
 
     private void fillHistory(int entries, Duration age) throws Exception {
         String fill = "for i = 1, tonumber(ARGV[1]) do"
                 + " redis.call('XADD', KEYS[1], string.format('%.0f-0', ARGV[2] + i), 'event', '{}') end";
-        tell("eval", fill, "1", keys.history(), entries, serverMicros() / 1000 - age.toMillis());
+        redisCommand("eval", fill, "1", keys.history(), entries, serverMicros() / 1000 - age.toMillis());
     }
 
     /** Publishes an event with a write that changes neither lock nor ledger. */

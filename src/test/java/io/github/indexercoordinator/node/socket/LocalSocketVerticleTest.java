@@ -49,7 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the protocol of the local socket, on a node that keeps its locks in memory. */
 @ExtendWith(VertxExtension.class)
-final class DoorVerticleTest {
+final class LocalSocketVerticleTest {
     @TempDir
     private Path folder;
 

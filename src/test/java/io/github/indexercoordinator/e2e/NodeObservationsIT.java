@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** When no lock store responds, {@code status} shows what a node has observed itself. */
 @Tag("gate")
-final class SeenByANodeIT {
+final class NodeObservationsIT {
     private final RedisProcess redis = new RedisProcess();
     private final Fleet fleet = new Fleet(redis);
 

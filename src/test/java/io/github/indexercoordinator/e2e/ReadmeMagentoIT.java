@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 // The README's file keeps the default timeout of one second, which a command exceeds on an overloaded host.
 @Tag("quiet")
-final class TenMinutesIT {
+final class ReadmeMagentoIT {
     private static final String PRICE = "catalog_product_price";
     private static final String NAMESPACE = "production:";
     private static final String[] SERVERS = {"web1", "web2", "web3"};

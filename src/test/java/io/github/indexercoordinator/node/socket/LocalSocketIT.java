@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * are killed.
  */
 @Tag("slow")
-final class DoorIT extends DoorSite {
+final class LocalSocketIT extends LocalSocketSite {
     private static final String KEY = "indexer_lock:price";
     private static final String LONG = "lock: { ttl: 600s, heartbeat: 1s, killGrace: 1s }";
     private static final String SHORT = "lock: { ttl: 4s, heartbeat: 500ms, killGrace: 100ms }";
@@ -42,9 +42,9 @@ final class DoorIT extends DoorSite {
     void aKilledProgramFreesItsLockAtOnce(String language) throws Exception {
         node("web1", LONG);
         Process program = program(language);
-        assertEquals("True", say(program, "lock"));
+        assertEquals("True", request(program, "lock"));
         assertTrue(probe.command("get", KEY).startsWith("web1:"));
-        assertEquals("True", say(program, "held"));
+        assertEquals("True", request(program, "held"));
         program.destroyForcibly();
         eventually("the lock is free", () -> probe.command("get", KEY).equals("null"));
         assertEquals("null", probe.command("get", "app_lock:report"));
@@ -57,13 +57,13 @@ final class DoorIT extends DoorSite {
     void socketLockSurvivesNodeRestarts(String language) throws Exception {
         CoordinatorProcess node = node("web1", LONG);
         Process program = program(language);
-        assertEquals("True", say(program, "lock"));
+        assertEquals("True", request(program, "lock"));
         String owner = probe.command("get", KEY);
         node.close();
-        assertEquals("True", say(program, "held"), "while no node responds");
+        assertEquals("True", request(program, "held"), "while no node responds");
 
         CoordinatorProcess second = node("web1", LONG);
-        assertEquals("True", say(program, "held"));
+        assertEquals("True", request(program, "held"));
         assertEquals(owner, probe.command("get", KEY));
         eventually("the crash is reported", () -> (second.out() + second.err()).contains("after a crash"));
         second.signal("TERM");
@@ -85,7 +85,7 @@ final class DoorIT extends DoorSite {
     void socketLockSurvivesANodeRestartDuringAStoreOutage() throws Exception {
         CoordinatorProcess node = node("web1", LONG);
         Process program = program("python");
-        assertEquals("True", say(program, "lock"));
+        assertEquals("True", request(program, "lock"));
         String owner = probe.command("get", KEY);
         node.close();
         redis.freeze();
@@ -94,7 +94,7 @@ final class DoorIT extends DoorSite {
             assertEquals("silent no lock store responds", other.request("lock 0 other"), "after two seconds");
         }
         redis.thaw();
-        eventually("it is renewed", () -> say(program, "held").equals("True"));
+        eventually("it is renewed", () -> request(program, "held").equals("True"));
         assertEquals(owner, probe.command("get", KEY));
     }
 
@@ -102,7 +102,7 @@ final class DoorIT extends DoorSite {
     void restartedNodeForgetsAHolderThatDiedWhileItWasDown() throws Exception {
         CoordinatorProcess node = node("web1", LONG);
         Process program = program("python");
-        assertEquals("True", say(program, "lock"));
+        assertEquals("True", request(program, "lock"));
         node.close();
         program.destroyForcibly().onExit().join();
         node("web1", SHORT);
@@ -116,7 +116,7 @@ final class DoorIT extends DoorSite {
     void lockOfAClientInAnotherContainerIsNotResumedAfterAReboot() throws Exception {
         CoordinatorProcess node = node("web1", SHORT);
         Process program = program("python");
-        assertEquals("True", say(program, "lock"));
+        assertEquals("True", request(program, "lock"));
         String run = OwnerToken.runId(probe.command("get", KEY));
         node.close();
         program.destroyForcibly().onExit().join();
@@ -144,13 +144,13 @@ final class DoorIT extends DoorSite {
         CoordinatorProcess node = node("web1", SHORT);
         node("web2", SHORT);
         Process program = program(language);
-        assertEquals("True", say(program, "lock"));
+        assertEquals("True", request(program, "lock"));
         node.signal("STOP");
         try (Program other = new Program(socket("web2"))) {
             assertTrue(String.valueOf(other.request("lock 20 price")).startsWith("ok "));
-            assertEquals("False", say(program, "held"));
+            assertEquals("False", request(program, "held"));
             node.signal("CONT");
-            assertEquals("False", say(program, "held"));
+            assertEquals("False", request(program, "held"));
             assertTrue(String.valueOf(other.request("held")).startsWith("ok "));
         }
     }

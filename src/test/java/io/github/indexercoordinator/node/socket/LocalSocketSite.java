@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Base class for tests with Redis, nodes that listen on local sockets, and client programs. All are real processes, and
  * are killed after each test.
  */
-abstract class DoorSite {
+abstract class LocalSocketSite {
     static final Path CLIENTS = Path.of("docs", "door").toAbsolutePath();
 
     private final List<CoordinatorProcess> started = new ArrayList<>();
@@ -39,7 +39,7 @@ abstract class DoorSite {
      *
      * @param options the server's command-line options
      */
-    DoorSite(String... options) {
+    LocalSocketSite(String... options) {
         redis = new RedisProcess(options);
         probe = new RedisProbe(vertx, redis.uri());
     }
@@ -126,12 +126,12 @@ abstract class DoorSite {
         return program;
     }
 
-    static String say(Process program, String word) throws IOException {
-        tell(program, word);
+    static String request(Process program, String word) throws IOException {
+        sendLine(program, word);
         return program.inputReader().readLine();
     }
 
-    static void tell(Process program, String word) throws IOException {
+    static void sendLine(Process program, String word) throws IOException {
         program.outputWriter().append(word).append('\n').flush();
     }
 }

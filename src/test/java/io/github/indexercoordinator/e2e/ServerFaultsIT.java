@@ -18,7 +18,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** Tests that faults of a single server, and mistakes of its operator, are reported. */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
-final class SickServerIT extends InstalledFleetSite {
+final class ServerFaultsIT extends InstalledFleetSite {
     @Test
     void aServerThatCannotStartAGuardLeavesTheSlotToTheOthers() throws Exception {
         fleet.define("feed", "");

@@ -60,8 +60,8 @@ import org.slf4j.LoggerFactory;
  * Listens on the local socket, and resumes the locks that clients held before the node restarted. Deploy it on its own
  * thread and with its own store connections, so that no client can delay a job's heartbeat.
  */
-public final class DoorVerticle extends VerticleBase {
-    private static final Logger LOG = LoggerFactory.getLogger(DoorVerticle.class);
+public final class LocalSocketVerticle extends VerticleBase {
+    private static final Logger LOG = LoggerFactory.getLogger(LocalSocketVerticle.class);
     private static final String SOURCE = "door";
     private static final Duration SWEEP_INTERVAL = Duration.ofMinutes(1);
     private static final Duration STOP_LIMIT = Duration.ofSeconds(1);
@@ -123,7 +123,7 @@ public final class DoorVerticle extends VerticleBase {
      * @param triggerContext processes triggers, on a different thread
      * @param statusPage returns the text of {@code status} for some jobs (all, if none is named), optionally in color
      */
-    public DoorVerticle(
+    public LocalSocketVerticle(
             LiveConfiguration configuration,
             DoorSettings settings,
             Stores stores,
