@@ -83,7 +83,7 @@ final class HandlerLauncher implements HandlerHost {
         String job = requireNonNull(command.environment().get(CommandEnvironment.JOB));
         try {
             return startHandler(job, command, first, output);
-        // For example, no thread could be created. The handler was not called, so the lock can be released.
+            // For example, no thread could be created. The handler was not called, so the lock can be released.
         } catch (Error beforeTheCall) {
             running.remove(job);
             throw CommandStartException.mishap("run " + command.runId() + " was not started: " + beforeTheCall);

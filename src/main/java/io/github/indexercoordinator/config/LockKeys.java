@@ -35,7 +35,9 @@ public record LockKeys(String namespace, String prefix) {
      * @param key a key in a store
      */
     public Optional<String> chosenOf(String key) {
-        return key.startsWith(namespace + SOCKET_LOCK_PREFIX) ? Optional.of(key.substring(namespace.length())) : Optional.empty();
+        return key.startsWith(namespace + SOCKET_LOCK_PREFIX)
+                ? Optional.of(key.substring(namespace.length()))
+                : Optional.empty();
     }
 
     /**

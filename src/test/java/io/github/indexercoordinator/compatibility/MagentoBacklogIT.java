@@ -100,7 +100,8 @@ final class MagentoBacklogIT {
         "V1_1, false, after-catalogsearch_fulltext",
         "V1_1, false, purge"
     })
-    void backlogOfAKilledPassIsFinishedAfterAnUpgradeOrRollback(Release release, boolean downgrade, String point) throws Exception {
+    void backlogOfAKilledPassIsFinishedAfterAnUpgradeOrRollback(Release release, boolean downgrade, String point)
+            throws Exception {
         shop.set("fault-" + point, "kill");
         runPasses(downgrade ? current() : released(release), 1, KILLED);
 

@@ -39,7 +39,8 @@ final class OlderVertxIT {
             vertx-core         | REDIS | outcome: succeeded
             vertx-redis-client | MYSQL | outcome: succeeded
             """)
-    void olderVertxModuleFailsTheStartOnlyIfAConfiguredStoreNeedsANewerOne(String module, Setup setup, String expected) throws Exception {
+    void olderVertxModuleFailsTheStartOnlyIfAConfiguredStoreNeedsANewerOne(String module, Setup setup, String expected)
+            throws Exception {
         String classPath =
                 CLASS_PATH.replaceFirst("[^:]*/" + module + "-5[^/:]*", "target/vertx-5.0/" + module + "-5.0.7.jar");
 

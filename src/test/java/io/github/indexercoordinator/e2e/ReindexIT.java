@@ -208,7 +208,8 @@ final class ReindexIT extends ReindexFixture {
      */
     @ParameterizedTest
     @CsvSource({GRID + "," + GRID + ",next", PRICE + "," + SEARCH + ","})
-    void cancelEndsReindexAlthoughAnotherTriggerStartedTheRebuild(String index, String job, String id) throws Exception {
+    void cancelEndsReindexAlthoughAnotherTriggerStartedTheRebuild(String index, String job, String id)
+            throws Exception {
         String held = "hold rebuild-" + index;
         shop.set("fault-rebuild-" + index, "hold");
         shop.setStatus(index, "invalid");

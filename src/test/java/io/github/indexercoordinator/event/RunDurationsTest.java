@@ -29,8 +29,8 @@ class RunDurationsTest {
             hungAfter: 0s              | 26         |
             hungAfter: auto            | 26         | PT15M
             """)
-    void hungAfterFollowsTheSettingsAndTheLongestSuccessfulRun(String settings, String seconds, @Nullable Duration limit)
-            throws Exception {
+    void hungAfterFollowsTheSettingsAndTheLongestSuccessfulRun(
+            String settings, String seconds, @Nullable Duration limit) throws Exception {
         List<JsonObject> runs = new ArrayList<>(List.of(run("failed", 9_000)));
         Stream.of(seconds.split(" ", -1))
                 .filter(text -> !text.isEmpty())

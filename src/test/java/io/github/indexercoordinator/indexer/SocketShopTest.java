@@ -93,7 +93,8 @@ final class SocketShopTest {
         "127.0.0.1, views, false",
         "localhost.example, views, false"
     })
-    void stoppedMagentoJobOnAUnixSocketKeepsItsLockUntilExpiry(String server, String job, boolean keepsLock) throws Exception {
+    void stoppedMagentoJobOnAUnixSocketKeepsItsLockUntilExpiry(String server, String job, boolean keepsLock)
+            throws Exception {
         host = server;
         start(job);
 

@@ -301,7 +301,8 @@ final class WaitingSlotTest {
     /** The run's lock outlasts the shorter outage, and expires in the longer one. */
     @ParameterizedTest
     @CsvSource({"-2, 10, 2", "-2, 90, 2", "5, 10, 1", "5, 90, 1"})
-    void waitingSlotIsSkippedOnlyIfTheLastRunEndedAfterTheSlotTime(int runEnd, int outageEnd, int runs) throws Exception {
+    void waitingSlotIsSkippedOnlyIfTheLastRunEndedAfterTheSlotTime(int runEnd, int outageEnd, int runs)
+            throws Exception {
         start(DAILY, "web1");
         fleet.trigger("web2", "a", "manual");
         storeFails();

@@ -173,7 +173,8 @@ final class CachedPagesIT extends PhpScriptFixture {
         "search-body, Unknown 429 error from OpenSearch, true",
         "search-forbids, ignore_unavailable, false"
     })
-    void onlySearchErrorsThatAlsoAffectTheStorefrontHoldPurges(String setting, String value, boolean held) throws Exception {
+    void onlySearchErrorsThatAlsoAffectTheStorefrontHoldPurges(String setting, String value, boolean held)
+            throws Exception {
         shop.set(setting, value);
         shop.change(GRID, 1);
 
@@ -184,7 +185,8 @@ final class CachedPagesIT extends PhpScriptFixture {
 
     @ParameterizedTest
     @CsvSource({"'', 14, false", "5, 4, false", "5, 6, true", "60, 16, true"})
-    void slowSearchResponseHoldsPurgesOnlyBeyondTheShopsTimeout(String timeout, String seconds, boolean held) throws Exception {
+    void slowSearchResponseHoldsPurgesOnlyBeyondTheShopsTimeout(String timeout, String seconds, boolean held)
+            throws Exception {
         shop.set("search-timeout", timeout);
         shop.set("search-seconds", seconds);
         shop.change(GRID, 1);

@@ -130,7 +130,8 @@ final class UnloggedChangesIT extends PhpScriptFixture {
             1   | ,"use_config_manage_stock": "0"                     | index inventory 501
             100 | ,"is_in_stock": "0", "product_type": "configurable" | index inventory 501
             """)
-    void importedColumnThatOneViewMissesIsReindexedInThatView(int product, String columns, String indexed) throws Exception {
+    void importedColumnThatOneViewMissesIsReindexedInThatView(int product, String columns, String indexed)
+            throws Exception {
         addStockAndPrices();
         storeImportRows(product, columns);
         endImport();

@@ -65,7 +65,9 @@ public final class PeerProcess {
         int number = Integer.parseInt(args[1]);
         peer.scheduler = peer.start(Kind.valueOf(args[0]), number, Integer.parseInt(args[2]));
         List<String> own = JOBS.subList(number * JOBS.size() / 2, (number + 1) * JOBS.size() / 2);
-        new BufferedReader(new InputStreamReader(System.in, UTF_8)).lines().forEach(command -> peer.handleCommand(command, own));
+        new BufferedReader(new InputStreamReader(System.in, UTF_8))
+                .lines()
+                .forEach(command -> peer.handleCommand(command, own));
         Runtime.getRuntime().halt(0);
     }
 

@@ -93,7 +93,8 @@ final class CrontabImportTest {
         flock -n /tmp/a -c 'dump > ${APP}/\\%F 2>&1'   ¦ dump        ¦ /var/www ¦ dump > ${APP}/%F 2>&1
         /usr/bin/Send-Report.sh >>log 2>/dev/null      ¦ send_report ¦ /var/www ¦ /usr/bin/Send-Report.sh >>log 2>/dev/null
         """)
-    void crontabLineBecomesAJobWithCronsDefaults(String command, String name, String directory, String line) throws Exception {
+    void crontabLineBecomesAJobWithCronsDefaults(String command, String name, String directory, String line)
+            throws Exception {
         String yaml = imported("APP=/opt\nMAILTO=\"\"\nCRON_TZ=Asia/Tokyo\n0 6 * * * " + command, DEBIAN);
 
         assertThat(yaml)

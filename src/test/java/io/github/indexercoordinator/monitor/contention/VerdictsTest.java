@@ -135,7 +135,8 @@ class VerdictsTest {
 
     @Test
     void revokedLockGetsANormalVerdictOfItsOwn() {
-        history.held(ofMinutes(1), "web1", HistoryBuilder.event().put("holderOwner", "revoked:web3:7:0123456789abcdef"));
+        history.held(
+                ofMinutes(1), "web1", HistoryBuilder.event().put("holderOwner", "revoked:web3:7:0123456789abcdef"));
         Verdict verdict = only(Kind.REVOKED);
         assertEquals(Level.NORMAL, verdict.level());
         assertTrue(verdict.text().startsWith("1 skip because the lock was revoked"), verdict.text());

@@ -133,7 +133,8 @@ final class NotifyVerticleIT {
 
     @ParameterizedTest
     @CsvSource({"spare, removed", "broken, recovered"})
-    void deliveryFaultIsResolvedAsRemovedOnlyIfItsTargetWasRemoved(String keptTarget, String resolution) throws Exception {
+    void deliveryFaultIsResolvedAsRemovedOnlyIfItsTargetWasRemoved(String keptTarget, String resolution)
+            throws Exception {
         start(
                 "targets: [{ webhook: 'SINK/hook' }, { webhook: 'SINK/broken' }, { webhook: 'SINK/spare' }]",
                 failing("feed", 1).withSince(START));

@@ -40,7 +40,8 @@ final class JobRulesTest {
             schedule: "50 * * * *"  | PT70M    | true
             timeout: 1h             | P100D    | false
             """)
-    void overdueThresholdDependsOnTheIntervalOrSchedule(String settings, Duration lastStart, boolean overdue) throws Exception {
+    void overdueThresholdDependsOnTheIntervalOrSchedule(String settings, Duration lastStart, boolean overdue)
+            throws Exception {
         SnapshotBuilder fleet = new SnapshotBuilder(settings);
         fleet.ran("web1", "cli", "succeeded", lastStart);
         assertThat(fleet.problems()).isEqualTo(overdue ? "overdue price" : "");
@@ -220,7 +221,8 @@ final class JobRulesTest {
             bin/feed 2>&1        | failed    | exit code 1 | indexer-coordinator logs
             python3 feed.py      | timed-out | ''          | It printed nothing
             """)
-    void remedyExplainsWhyOutputIsMissing(String command, String outcome, String error, String remedy) throws Exception {
+    void remedyExplainsWhyOutputIsMissing(String command, String outcome, String error, String remedy)
+            throws Exception {
         SnapshotBuilder fleet = new SnapshotBuilder("command: '" + command + "'");
         fleet.error = error;
         fleet.ran("web1", "cli", outcome, Duration.ofMinutes(1));
@@ -244,7 +246,8 @@ final class JobRulesTest {
 
     @ParameterizedTest
     @CsvSource({"95, ''", "125, overdue price"})
-    void jobThatRunsEveryFewSecondsIsOverdueOnlyAfterAGracePeriod(int secondsSinceRun, String problems) throws Exception {
+    void jobThatRunsEveryFewSecondsIsOverdueOnlyAfterAGracePeriod(int secondsSinceRun, String problems)
+            throws Exception {
         SnapshotBuilder fleet = new SnapshotBuilder("schedule: '@every 5s'");
         fleet.ran("web1", "schedule", "succeeded", Duration.ofSeconds(secondsSinceRun));
 

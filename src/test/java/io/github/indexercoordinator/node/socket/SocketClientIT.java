@@ -104,8 +104,8 @@ final class SocketClientIT {
             exec -q --wait=0s --slot a -- x | wait a: blocked                 | 75  | was not started
             exec --slot a -- x              | skipped a: paused               | 0   | a: paused
             """)
-    void execSlotSendsASlotRequestAndMapsEachReplyToAnExitCode(String arguments, String reply, int exitCode, String message)
-            throws Exception {
+    void execSlotSendsASlotRequestAndMapsEachReplyToAnExitCode(
+            String arguments, String reply, int exitCode, String message) throws Exception {
         Call call = call("door: { socket: %s }", arguments, reply);
 
         assertThat(call.request()).matches("slot 60 \\d+ [\\d.]+ a");

@@ -25,7 +25,8 @@ final class ClientRouteTest {
         "NAT that keeps the port,        10.0.0.7,  10.0.0.1:40000,  false",
         "proxy on the database's server, 10.0.0.7,  localhost:40000, false"
     })
-    void routeIsDirectOnlyIfTheServerListsTheClientsOwnAddress(String name, String local, String listed, boolean direct) {
+    void routeIsDirectOnlyIfTheServerListsTheClientsOwnAddress(
+            String name, String local, String listed, boolean direct) {
         ClientRoute route = new ClientRoute(listed, Optional.of(new InetSocketAddress(local, 40000)), 3306, 3306, "db");
 
         assertThat(route.isDirect(Set::of)).isEqualTo(direct);

@@ -35,7 +35,8 @@ final class ServerRunIT {
 
     @ParameterizedTest
     @CsvSource({"no, always, true", "yes, everysec, true", "yes, always, false"})
-    void redisRestartCountsAsDataLossUnlessTheAofIsSyncedAtEveryWrite(String log, String sync, boolean loss) throws Exception {
+    void redisRestartCountsAsDataLossUnlessTheAofIsSyncedAtEveryWrite(String log, String sync, boolean loss)
+            throws Exception {
         try (RedisProcess redis = start("--appendonly", log, "--appendfsync", sync)) {
             assertThat(seesLoss(run)).isFalse();
             redis.command("SAVE");
