@@ -33,8 +33,8 @@ public record PhpFiles(String php, BoundedProcess process, boolean root) {
             + " set_error_handler(static function ($level) { if ($level & error_reporting()) { exit(1); } });";
 
     /**
-     * Evaluates the file with PHP. Falls back to {@link #readLiterals} if PHP is missing or fails, or if this process runs as
-     * root.
+     * Evaluates the file with PHP. Falls back to {@link #readLiterals} if PHP is missing or fails, or if this process
+     * runs as root.
      */
     public PhpArray evaluateLeniently(Path file) throws IOException {
         return evaluate(file, IGNORE_WARNINGS + SCRIPT);

@@ -41,7 +41,8 @@ final class SlowClients implements HttpRoutes {
      *
      * @param finished whether its last request has fully arrived and still awaits a response
      * @param timer the id of the timer that fires when the request is overdue
-     * @param responseBytes the size of the last response in bytes, which counts as unread until the next request arrives
+     * @param responseBytes the size of the last response in bytes, which counts as unread until the next request
+     *     arrives
      */
     private record Client(BooleanSupplier finished, long timer, long responseBytes) {}
 
