@@ -55,7 +55,7 @@ public record MailUriOption(ServerUri server, String name) {
         return new Secret(server.encoded() + "?" + name + "=");
     }
 
-    /** The message that the mail target sends nothing because of this option, and how to fix that. */
+    /** Returns the error message, which explains that no mail is sent because of this option and how to fix the URI. */
     public String refusal() {
         return "no mail is sent, because uri has the option ?" + name + "= and options are not supported;"
                 + " remove them, and use the keys from, to and tls. In a password, write ? as %3F";

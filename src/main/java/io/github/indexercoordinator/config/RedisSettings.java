@@ -7,15 +7,16 @@ import java.util.List;
  * The settings of the Redis lock store.
  *
  * @param topology the kind of servers
- * @param uris of the form {@code redis[s]://host:port/db}; a login in a URI overrides {@code username} and
- *     {@code password}
+ * @param uris of the form {@code redis[s]://host:port/db}; a login in a URI overrides {@code username} and {@code
+ *     password}
  * @param username the ACL user; may be empty
  * @param password the user's password
  * @param tls the TLS settings
  * @param sentinel used only with {@link Topology#SENTINEL}
  * @param commandTimeout the timeout of one command
  * @param required whether a run needs a lease in this store to start
- * @param waitAfterStart whether to grant no locks for one TTL after Redis has restarted without its data
+ * @param waitAfterStart whether a Redis start before this process's first connection also counts as a restart, after
+ *     which no locks are granted for one TTL; {@link Topology#REDLOCK} always behaves this way
  */
 public record RedisSettings(
         Topology topology,

@@ -46,7 +46,7 @@ record ScheduleWarnings(Values values, ZoneId hostZone) {
 
     /**
      * Warns about schedules that default to UTC on a server in a different time zone. One warning covers all jobs,
-     * because one line corrects them all.
+     * because setting {@code scheduleZone} under {@code defaults} corrects them all.
      */
     private void checkZone(Collection<IndexerSettings> jobs) {
         List<String> paths = jobs.stream()
