@@ -21,7 +21,7 @@ public record RunResult(
         List<String> repaired,
         Optional<String> error,
         boolean deferred) {
-    /** An exit code above this value means that a signal killed the process. */
+    /** A process that is killed by signal n has this exit code plus n. */
     static final int SIGNAL_EXIT_BASE = 128;
 
     private static final int MAX_SIGNAL = 31;
@@ -96,8 +96,9 @@ public record RunResult(
     }
 
     /**
-     * Masks the secrets in the error. The detail is not masked: it is a fixed text that nodes compare, and masking
-     * would change it if a password were a word such as "magento".
+     * Masks the secrets in the error. The detail is not masked here, because nodes compare some details with fixed
+     * texts, and masking would change them if a password were a word such as "magento". A detail that may contain a
+     * secret must be masked before the result is created.
      */
     RunResult masked(UnaryOperator<String> mask) {
         return new RunResult(exitCode, succeeded, detail, repaired, error.map(mask), deferred);
