@@ -12,8 +12,8 @@ import java.util.Set;
 
 /**
  * Limits a ledger to its newest trigger ids. Each id is stored with the minimum fencing token of the run that it waits
- * for, and ids are ordered by that token. Several ids can have the same token, so their order of arrival is stored in a
- * field.
+ * for, and ids are ordered by that token. Several ids can have the same token, so the ledger field {@code idOrder}
+ * stores their order of arrival.
  */
 final class TriggerIds {
     static final int MAX = 50;
@@ -28,7 +28,12 @@ final class TriggerIds {
 
     private TriggerIds() {}
 
-    /** Adds ids at a time in µs. The map's iteration order is their order of arrival. */
+    /**
+     * Adds trigger ids to the ledger, and drops the oldest ids beyond {@link #MAX}.
+     *
+     * @param arrived the new ids with their fencing tokens, in order of arrival
+     * @param clock the current time in µs
+     */
     static Ledger add(Ledger ledger, Map<String, Long> arrived, long clock) {
         if (ledger.triggerIds().entrySet().containsAll(arrived.entrySet())) {
             return ledger;
@@ -54,7 +59,8 @@ final class TriggerIds {
         }
         Map<String, Long> kept = new HashMap<>(ids);
         Comparator<Map.Entry<String, Long>> age = oldestFirst(orderIn(fields));
-        while (kept.size() > MAX) { // Usually one id too many, which needs no sort.
+        // There is usually only one id too many, so finding the oldest is cheaper than sorting.
+        while (kept.size() > MAX) {
             kept.remove(Collections.min(kept.entrySet(), age).getKey());
         }
         return kept;
