@@ -26,7 +26,7 @@ final class FailureSearch {
     /** The end events of successful runs whose start event has not been read yet, by run id. */
     private final Map<String, EventEntry> successes = new HashMap<>();
 
-    /** The time since which all pages read are complete; empty if one of them has no such time. */
+    /** The latest {@code completeSince} of the pages read so far; empty if any of those pages has none. */
     private Optional<Instant> completeSince = Optional.of(Instant.MIN);
 
     FailureSearch(History history, History.Query query) {
@@ -34,7 +34,10 @@ final class FailureSearch {
         this.query = query;
     }
 
-    /** Reads pages until the query's limit is reached. The last page is not truncated, so it may exceed the limit. */
+    /**
+     * Reads pages until the query's limit is reached, the history ends, or {@link #MAX_PAGES} have been read. The last
+     * page is not truncated, so the result may exceed the limit.
+     */
     Future<History.Page> run() {
         return read(query, MAX_PAGES);
     }

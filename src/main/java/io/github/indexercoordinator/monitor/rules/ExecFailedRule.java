@@ -9,7 +9,10 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
-/** Reports that the last {@code exec --all} failed or died, so that the application may be half upgraded. */
+/**
+ * Reports that the last {@code exec --all} failed, died, or was cancelled or interrupted. The application may then be
+ * half upgraded.
+ */
 final class ExecFailedRule implements HealthRule {
     /** The subject of every problem of {@code exec --all}. */
     static final String SUBJECT = "deployment";
