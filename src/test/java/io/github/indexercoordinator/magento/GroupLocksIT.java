@@ -80,8 +80,8 @@ final class GroupLocksIT extends ManualReindexFixture {
         shop.set("fault-caller", "throw");
         invalidate(RULE);
 
-        // The failed comparison of rule prices has invalidated the price index, which makes Magento unlock that
-        // indexer.
+        // The failed comparison of rule prices has invalidated the price index. That status change makes Magento try to
+        // unlock the indexer.
         Paused ours = pauseAt("purge", this::startRebuild);
         assertThat(shop.database().state(PRICE)).isEqualTo("invalid");
         assertThat(locked()).containsExactly(RULE, SHARED_RULE_INDEXER, STOCK, PRICE, SEARCH);

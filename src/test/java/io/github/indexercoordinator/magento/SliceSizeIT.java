@@ -6,7 +6,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The size of slices in a model shop, where a slice takes a fixed time and a time per product. */
+/**
+ * Tests how the slice size adapts in a model shop, where a slice's duration is a fixed cost plus a cost per product.
+ */
 @Tag("gate")
 final class SliceSizeIT {
     private static final String MODEL = """
