@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests the login rate of a node's five MySQL sessions during a long outage. */
+/** Tests the login rate during a long outage, for a node with the maximum of five MySQL sessions. */
 final class LoginGateTest {
     private static final Duration MOMENT = Duration.ofSeconds(2);
 
