@@ -102,7 +102,7 @@ final class GroupLocksIT extends ManualReindexFixture {
     }
 
     @Test
-    void invalidationThatAManualRebuildOfASharedIndexErasesIsRestored() throws Exception {
+    void invalidationErasedByAManualRebuildOfASharedIndexIsRestored() throws Exception {
         shop.set("shared-rules", "on");
         Paused manual = manualAt(RULE, RULE, PRICE, SEARCH);
         invalidate(RULE);

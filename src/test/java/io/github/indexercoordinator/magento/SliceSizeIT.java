@@ -42,7 +42,7 @@ final class SliceSizeIT {
             fixed cost inside an indexer | 1  | 1  | 5  | 0.007 | 1715 | 2200
             the same, above 30 s         | 1  | 1  | 40 | 0.01  | 8200 | 10300
             """)
-    void sliceSizeChangesOnlyForSlowSlicesAndHighFixedCosts(
+    void sliceSizeAdaptsToSliceDurationAndFixedCost(
             String name, String first, String later, String hidden, String perProduct, int least, int most)
             throws Exception {
         assertThat(SliceCode.run(MODEL, first, later, hidden, perProduct))

@@ -149,7 +149,7 @@ final class RebuildOrderTest {
     }
 
     @Test
-    void dependentWhoseRunsFailBeforeTheyMarkItDoesNotKeepItsTurn() {
+    void sourceIsNotStarvedByADependentThatFailsWithoutAStatusChange() {
         mark("invalid", ATTRIBUTES, CATEGORIES);
         IndexerState untouched = Objects.requireNonNull(states.get(ATTRIBUTES));
         assertThat(rebuildForMinutes(2, "invalid")).containsExactly(CATEGORIES, ATTRIBUTES);
