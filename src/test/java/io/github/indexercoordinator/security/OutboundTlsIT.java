@@ -172,7 +172,7 @@ final class OutboundTlsIT {
 
     @ParameterizedTest
     @EnumSource(names = "COMMAND", mode = EnumSource.Mode.EXCLUDE)
-    void aCaAddedToTheBundleIsTrustedWithoutARestart(Form form) throws Exception {
+    void caAddedToTheBundleIsTrustedWithoutARestart(Form form) throws Exception {
         Files.writeString(installation.file("bundle.pem"), Files.readString(unrelated.certificate()));
         CoordinatorProcess node = installation.start(form, NO_REDIS + """
                 indexers: { feed: { command: ['false'] } }
@@ -187,7 +187,7 @@ final class OutboundTlsIT {
     }
 
     @Test
-    void anExplicitCaReplacesTheBundle() throws Exception {
+    void explicitCaReplacesTheBundle() throws Exception {
         installation
                 .environment()
                 .put("COORDINATOR_MYSQL_TLS_CA", unrelated.certificate().toString());
@@ -195,7 +195,7 @@ final class OutboundTlsIT {
     }
 
     @Test
-    void anExplicitTrustStoreReplacesTheBundle() throws Exception {
+    void explicitTrustStoreReplacesTheBundle() throws Exception {
         useTrustStore(unrelated.keyStore());
         assertRefused(redis(HOST), "certification path");
 
@@ -210,7 +210,7 @@ final class OutboundTlsIT {
     }
 
     @Test
-    void aCommandVerifiesANodeBehindATlsProxy() throws Exception {
+    void commandVerifiesANodeBehindATlsProxy() throws Exception {
         CoordinatorProcess refused =
                 installation.start(Form.COMMAND, NO_REDIS + JOB, "trigger", "feed", "--node", serve(unrelated));
         assertThat(refused.exitCode()).isNotZero();
