@@ -70,7 +70,8 @@ final class NamedIndexers {
     /**
      * Returns the names in their order, without duplicates.
      *
-     * @throws CommandFailure if a named job is not configured. A lock with an unknown name would exclude no run.
+     * @throws CommandFailure if a named job is not configured. Otherwise a mistyped name could make {@code exec} take a
+     *     lock that no job uses.
      */
     static List<String> check(List<String> named, Configuration configuration) throws CommandFailure {
         KnownJobs known = new KnownJobs(configuration.indexers().keySet());

@@ -321,8 +321,8 @@ public final class JobWorker {
     }
 
     /**
-     * Whether the lock is held by a job run that started before this worker was created. In a rolling restart, this
-     * node may then have to continue that run when its node stops.
+     * Whether the lock is held by a job run that started before this worker was created. In a rolling restart, the node
+     * that executes such a run may stop next and hand the run off to this node.
      */
     private boolean isHeldByEarlierRun(RaceOutcome.Refused refused) {
         LastRun last = refused.answer().ledger().last();

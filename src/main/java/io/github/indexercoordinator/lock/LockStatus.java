@@ -207,7 +207,10 @@ public record LockStatus(
                 .flatMap(want -> Cancellation.by(ledger, want));
     }
 
-    /** The operator who cancelled the job run with this fencing token, or its restart after an interruption. */
+    /**
+     * The operator who cancelled the job run with this fencing token, or who cancelled its restart after an
+     * interruption. Only the latest cancellation is stored, so the result is empty for earlier ones.
+     */
     public Optional<String> runCancelledBy(long fence) {
         return Cancellation.by(ledger, fence);
     }

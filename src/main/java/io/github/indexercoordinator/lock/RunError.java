@@ -4,7 +4,8 @@ package io.github.indexercoordinator.lock;
  * The cause of a job's latest failure.
  *
  * @param text one line for the operator, or empty; it may contain secrets that the configuration does not name
- * @param abandoned whether the run was interrupted and not repeated
+ * @param abandoned whether the run was interrupted, and {@code onInterrupt: fail} or {@code exec --slot} prevented its
+ *     repetition
  */
 public record RunError(String text, boolean abandoned) {
     public static final RunError NONE = of("");

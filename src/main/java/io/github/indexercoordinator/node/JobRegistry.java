@@ -109,7 +109,10 @@ final class JobRegistry {
                 .toList();
     }
 
-    /** Returns a job's lock as this node last saw it. Fails if the job has no worker on this node. */
+    /**
+     * Returns a job's lock status from this node's memory. It has a holder only if the job is running on this node.
+     * Fails if the job has no worker on this node.
+     */
     Future<LockStatus> lastKnownLock(String id) {
         DeployedJob job = jobs.get(id);
         return job == null

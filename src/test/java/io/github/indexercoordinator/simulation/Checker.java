@@ -123,7 +123,10 @@ final class Checker {
         }
     }
 
-    /** Called when a store records the run with this fencing token as abandoned. Its triggers then need no run. */
+    /**
+     * Called when a store records the run with this fencing token as abandoned. All triggers sent for the job so far
+     * then need no run.
+     */
     private void abandoned(String indexer, long fence) {
         if (abandonedRuns.add(indexer + fence)) {
             boolean started = commands.stream().anyMatch(run -> run.indexer.equals(indexer) && run.fence == fence);

@@ -35,9 +35,9 @@ record ChaosOptions(Duration time, int nodes, Stores stores, long seed) {
         }
 
         /**
-         * The lock TTL. It is longer for {@link #FALLBACK}, so that the lock of a finished run can outlast a store's
-         * restart. For {@link #FALLBACK} and {@link #MYSQL}, a lock must also outlast its node's restart, so that the
-         * node can take the run over early.
+         * The lock TTL. It is longer for {@link #FALLBACK} and {@link #MYSQL}, so that a lock outlasts its node's
+         * restart and the node can take the run over early. For {@link #FALLBACK}, the lock of a finished run must also
+         * be able to outlast a store's restart.
          */
         Duration ttl() {
             return Duration.ofSeconds(this == FALLBACK || this == MYSQL ? 8 : 4);

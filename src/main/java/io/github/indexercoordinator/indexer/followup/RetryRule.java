@@ -16,7 +16,7 @@ import java.util.Optional;
 final class RetryRule {
     private RetryRule() {}
 
-    /** A retry's trigger and the time until it is due. The time is zero if the retry is already due. */
+    /** A retry's trigger and the time until this node should send it. The time is zero if it should be sent now. */
     record Planned(Trigger trigger, Duration dueIn) {}
 
     static Optional<Planned> next(LockStatus job, String node) {

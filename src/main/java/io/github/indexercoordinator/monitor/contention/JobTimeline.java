@@ -45,11 +45,11 @@ public record JobTimeline(
     }
 
     /**
-     * How far back the history reaches. It trims run events and skip events separately.
+     * How far back the history reaches. Run events and skip events are trimmed separately, so each has its own limit.
      *
      * @param runsSince the time from which no run is missing; empty if there is no such time
-     * @param oldestSkip the time of the oldest skip event of any job that was read, or the end of the period if there
-     *     is none
+     * @param oldestSkip the time of the oldest skip event that was read, across all jobs; the timeline's {@code until}
+     *     if there is none
      */
     public record Extent(Optional<Instant> runsSince, Instant oldestSkip) {
         boolean hasRunsAt(Instant time) {

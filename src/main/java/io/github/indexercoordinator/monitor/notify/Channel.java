@@ -102,8 +102,10 @@ record Channel(
     }
 
     /**
-     * This channel with a distinct id, for a target that has the same address as {@code earlier} other targets, for
-     * example with a different filter.
+     * Returns this channel with an id that distinguishes it from other targets with the same address, such as targets
+     * that differ only in their filter. The first such target keeps its id.
+     *
+     * @param earlier the number of preceding targets with the same address
      */
     Channel repeated(int earlier) {
         return earlier == 0

@@ -271,7 +271,8 @@ final class Incident {
      * failed run.
      */
     void cleared(Resolution resolution, Optional<String> cancelledBy, Instant now) {
-        // The cause can become known a moment after the end, for example the failure of a run that hung.
+        // Each health report calls this again, and may correct the resolution. The first end time is kept. RECOVERED
+        // can change only to REPLACED, for example when a hung run is reported as failed a moment later.
         ending = Optional.of(new Ending(
                 ending.map(Ending::at).orElse(now),
                 ending.map(Ending::resolution)
@@ -337,7 +338,8 @@ final class Incident {
     }
 
     /**
-     * The first message to send, if any. A delayed message must not present a problem as open if it has since ended.
+     * The first message to send, if any. A delayed message must not present a problem as open if it has since ended,
+     * unless a different problem has replaced it.
      */
     private Optional<Notification.Status> firstMessage(Instant now) {
         if (muted) {
