@@ -168,7 +168,7 @@ public final class Exec {
 
     /** How the request ended. */
     public sealed interface Result {
-        /** The work has ended and the locks are released. */
+        /** The work has ended, and the locks are released or left to expire. */
         record Ended(int exitCode, boolean leaseLost) implements Result {}
 
         /** Another holder still had a lock when the wait ended. */

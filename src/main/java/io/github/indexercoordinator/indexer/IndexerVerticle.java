@@ -186,7 +186,7 @@ public final class IndexerVerticle extends VerticleBase {
         });
     }
 
-    /** Stops the job. Completes when it has no run on this node and its locks are released. */
+    /** Stops the job. Completes when it has no run on this node, and its locks are released or left to expire. */
     @Override
     public Future<?> stop() {
         return worker == null ? Future.succeededFuture() : withinStopWait(worker.stop());

@@ -193,8 +193,8 @@ public final class JobWorker {
     }
 
     /**
-     * Starts a race. If the race could start a run, it first waits for the job's turn: after a release, the jobs of a
-     * group that have not run for longer go first.
+     * Starts a race. If the race could start a run, it first waits for the job's turn: after a release, the group's
+     * least recently run job goes first.
      */
     private void raceInTurn() {
         boolean couldStartRun = !racing() && run == null && !draining();
@@ -652,7 +652,10 @@ public final class JobWorker {
         return run == null ? Future.succeededFuture() : drained.future();
     }
 
-    /** Starts no more runs, and refuses triggers. Completes when no run is in progress and all locks are released. */
+    /**
+     * Starts no more runs, and refuses triggers. Completes when no run is in progress, and the locks are released or
+     * left to expire.
+     */
     public Future<Void> stop() {
         phase = NodePhase.STOPPING;
         polls.stop();

@@ -36,7 +36,7 @@ final class MissingStoreRule {
      * The time for which this node has left the next run to other nodes.
      *
      * @param afterFence the fencing token of the job's last run; a newer run restarts the wait
-     * @param length for how long other nodes could have started the run
+     * @param length how long other nodes have had to start the run
      * @param checkedAt when the length was last updated, by the boot clock
      */
     private record Wait(long afterFence, Duration length, Duration checkedAt) {}

@@ -89,9 +89,9 @@ record PollPolicy(Duration ttl, Duration recoveryTime, boolean receivesEvents) {
 
     /**
      * Returns how long this job waits after a run of its group has ended. The job whose last completed run is oldest
-     * waits least, so that none starves.
+     * waits least, so that no job starves.
      *
-     * @param settled the fencing token of this job's last completed run, which is also about its start time in µs
+     * @param settled the fencing token of this job's last completed run, which approximates that run's start time in µs
      */
     static Duration turnAfter(Released released, long settled) {
         double theirRun = Math.max(1, released.held().toMillis() * 1000.0);

@@ -567,8 +567,9 @@ final class Run implements Lease.Listener {
     }
 
     /**
-     * Whether the plan may reset the state that a stopped command has left. False if the command crashed by itself: the
-     * reset is then left to the next run, because resetting now could repeat the crash at once. Called on any thread.
+     * Whether the plan may reset the state that a stopped command has left. False if the command crashed without being
+     * stopped: the reset is then left to the next run, because resetting now could repeat the crash at once. Called on
+     * any thread.
      */
     private Future<Boolean> mayCleanUp() {
         return host.onContext(Future.succeededFuture())

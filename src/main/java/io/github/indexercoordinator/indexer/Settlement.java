@@ -37,7 +37,7 @@ record Settlement(UnaryOperator<Ledger> change, Optional<Duration> retryIn, bool
         return new Settlement(ledger -> Dependents.recordSuccess(settle(ledger, run), run.fence(), dependents));
     }
 
-    /** The run's triggers are no longer pending, and neither a retry nor a dependent run follows. */
+    /** Settles the run's triggers, and plans neither a retry nor a dependent run. */
     static Settlement withoutFollowUp(LastRun run) {
         return new Settlement(ledger -> settle(ledger, run));
     }
@@ -56,7 +56,7 @@ record Settlement(UnaryOperator<Ledger> change, Optional<Duration> retryIn, bool
                 .orElseGet(() -> withoutFollowUp(run));
     }
 
-    /** The run stays pending, and any node may repeat it. */
+    /** Leaves an interrupted run pending, so that any node may repeat it. */
     static Settlement ofHandoff(LastRun run) {
         return new Settlement(
                 ledger -> AtMostOnce.withdraw(ledger, run.ownerToken()).ended(run, /* completed= */ false));
