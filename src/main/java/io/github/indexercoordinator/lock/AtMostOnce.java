@@ -35,8 +35,8 @@ public final class AtMostOnce {
     }
 
     /**
-     * Withdraws the mark, so that another node may start the run. Only the token's owner may call this, and only if it
-     * never started the command.
+     * Withdraws the mark, so that another node may start the run. Only the token's owner may call this, and only if the
+     * command never started, or has saved its progress and stopped for a deployment.
      */
     public static Ledger withdraw(Ledger ledger, String token) {
         return unsettledMark(ledger)

@@ -366,9 +366,9 @@ final class Attempt {
     }
 
     /**
-     * Ends a poll that must wait for holders to restore their locks. If the stores have lost which trigger ids have had
-     * their run, writes those ids back first. Otherwise, another node's late slot could repeat one of those runs when
-     * the wait ends.
+     * Ends a poll that must wait for holders to restore their locks. If the stores have lost the record of which
+     * trigger ids are settled, that record is written back first. Otherwise, another node's late slot could repeat a
+     * completed run when the wait ends.
      */
     private Future<Optional<RaceOutcome>> pollDuringRecovery(Answer answer, Reading reading, Duration wait) {
         RaceOutcome outcome = new RaceOutcome.Recovering(wait, Optional.empty());

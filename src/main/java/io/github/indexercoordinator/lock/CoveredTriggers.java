@@ -9,10 +9,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Remembers the waiting triggers for which an {@link Attempt} has found that the run in progress is enough
- * ({@link Kind#COVERED}), and that run's holder. After a conflict or a lost reply, a later attempt may find that the
- * run has ended. Without this record, the trigger id that the first attempt stored would make the trigger look like a
- * duplicate of itself. Not thread-safe.
+ * Remembers the waiting triggers that an {@link Attempt} has found {@linkplain Kind#COVERED covered} by the run in
+ * progress, and that run's holder. After a conflict or a lost reply, a later attempt may find that the run has ended.
+ * Without this record, the trigger id that the first attempt stored would make the trigger look like a duplicate of
+ * itself. Not thread-safe.
  */
 final class CoveredTriggers {
     /** Keyed by identity, because two triggers that arrive within one tick of the boot clock can be equal. */

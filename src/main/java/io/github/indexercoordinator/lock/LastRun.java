@@ -68,14 +68,16 @@ public record LastRun(long fence, String ownerToken, int tries, RunInfo info) {
         return new LastRun(fence, ownerToken, 0, info.ended(outcome, detail, atMillis, id()));
     }
 
-    /** A copy of this failed run, with the line of its output that best explains the failure. */
+    /**
+     * A copy of this failed run with the cause of its failure, such as a line of its output, a signal or an exit code.
+     */
     public LastRun withError(String error) {
         return new LastRun(fence, ownerToken, tries, info.withError(error));
     }
 
     /**
-     * A copy of this {@code exec}, marked as ended. It keeps {@code tries}, because an {@code exec} does not complete
-     * an interrupted job run.
+     * A copy of this run, marked as ended but with {@code tries} unchanged. Used for an {@code exec}, which does not
+     * complete an interrupted job run, and for a job run whose end counts as a crash.
      */
     public LastRun execEnded(RunOutcome outcome, long atMillis) {
         return new LastRun(fence, ownerToken, tries, info.ended(outcome, "", atMillis, id()));

@@ -141,7 +141,9 @@ public record Ledger(
                 && known.pause.number() == 0
                 && DroppedTrigger.outstanding(known).isEmpty()
                 && WaitingCalls.outstanding(known).isEmpty()) {
-            return false; // Without a run or a pause, an operator may have deleted the ledger on purpose.
+            // The job has never been run, triggered or paused, so no state is worth restoring. An operator may also
+            // have deleted the ledger on purpose.
+            return false;
         }
         return fence() < known.fence()
                 || (fence() == known.fence()

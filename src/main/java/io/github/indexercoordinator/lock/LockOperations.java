@@ -309,8 +309,9 @@ public record LockOperations(LockStores stores) {
     public record Revoke(List<String> names, String ownerToken, boolean immediately, String by, LockEvent event) {}
 
     /**
-     * Revokes a lock. Its run is not repeated, and its node stops it at the next heartbeat. The lock of an external
-     * program is deleted. A run that has completed, and whose lock is left to expire, keeps its result and its retry.
+     * Revokes a lock. The run is not repeated, and its node stops it no later than at the next heartbeat. The lock of
+     * an external program is deleted. A run that has completed, and whose lock is left to expire, keeps its result and
+     * its retry.
      */
     public Future<Revocation> revoke(Revoke request) {
         Map<LockStore, Future<Boolean>> all = new LinkedHashMap<>();

@@ -142,8 +142,8 @@ public record LockStatus(
         /** Nothing can start, because the job is paused or its lock was revoked. */
         PAUSED,
         /**
-         * No run is in progress or pending, and the job has a {@linkplain Retry#finalFailures final failure} since its
-         * last success.
+         * No run is in progress or queued, and the job has had a {@linkplain Retry#finalFailures final failure} since
+         * its last success. Takes precedence over {@link #WAITING} for a planned retry.
          */
         FAILING,
         IDLE,

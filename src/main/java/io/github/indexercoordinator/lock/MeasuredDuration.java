@@ -21,8 +21,8 @@ public final class MeasuredDuration {
     }
 
     /**
-     * The last run's duration. Empty until the run has released its lock, if it does not
-     * {@linkplain RunInfo#countsAsResult count as a result}, or if an older version ran it.
+     * The last run's duration. Empty while the run has not released its lock. Also empty for a run that does not
+     * {@linkplain RunInfo#countsAsResult count as a result}, or that an older version ran.
      */
     public static Optional<Duration> ofLastRun(Ledger ledger) {
         return ledger.get(FIELD).filter(took -> took.fence() == ledger.fence()).map(LedgerField.Tagged::value);

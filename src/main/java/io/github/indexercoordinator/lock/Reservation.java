@@ -91,7 +91,7 @@ public final class Reservation {
      * Takes or renews the reservation. Stops at the first store in which another waiter holds it, so that two waiters
      * cannot block each other. Never fails.
      *
-     * @return false if another waiter holds the reservation
+     * @return false if another waiter holds the reservation, or if repeated writes to a store have conflicted
      */
     public Future<Boolean> hold(Duration ttl) {
         Future<Boolean> held = lastRequest.transform(previous -> Future.succeededFuture(true));

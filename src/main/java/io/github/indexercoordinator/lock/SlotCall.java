@@ -70,7 +70,10 @@ public record SlotCall(
         return refusal(Kind.WAITS, ledger, ledger.withNewest(WRITE_TEST, locks.clockMicros(), JsonObject.of()));
     }
 
-    /** Whether an {@code exec --slot} has run this slot, or is waiting to run it. */
+    /**
+     * Whether a call of {@code exec --slot} has claimed this slot. The call may have run, may still be waiting, or may
+     * have been covered by another run.
+     */
     public static boolean hasTaken(Ledger ledger, String slotId) {
         return ledger.triggerIds().containsKey(key(slotId));
     }

@@ -42,8 +42,8 @@ public final class UnreachableRuns {
         private Duration announcedAt = Duration.ZERO;
 
         /**
-         * When the run's store became unreachable. Renewals are not published, so the run may have renewed its lease
-         * until then.
+         * When the run's store became unreachable. Other nodes receive no heartbeat events, so this node must assume
+         * that the run renewed its lease until then.
          */
         private @Nullable Duration unreachableSince;
 
