@@ -108,7 +108,8 @@ public final class ConfigurationLoader implements ConfigurationSource {
     /**
      * Loads the configuration for running a node.
      *
-     * @param file relative to the working directory; null to search the default locations
+     * @param file relative to the working directory; null to use {@code COORDINATOR_CONFIG}, or else the default
+     *     locations
      * @throws ConfigurationException if there is no file, or it is invalid; the exception lists every fault
      */
     @Override

@@ -47,7 +47,9 @@ public final class ConfigurationYaml {
             String path = prefix + name;
             if (path.equals(Schema.LOCK_EARLY_TAKEOVER.path())
                     && !configuration.settings().isGiven(Schema.LOCK_EARLY_TAKEOVER)) {
-                continue; // Omitting the key differs from both true and false. Each job shows its effective value.
+                // An unset lock.earlyTakeover means neither true nor false, so it is not printed. Each job shows its
+                // effective value.
+                continue;
             }
             EffectiveSettings.Setting setting =
                     configuration.settings().byPath().get(path);

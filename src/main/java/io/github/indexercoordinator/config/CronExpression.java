@@ -145,8 +145,8 @@ public final class CronExpression {
                 return interval;
             }
         } catch (InvalidValueException malformed) {
-            // The duration parser may suggest 0s to turn a limit off, which is wrong here, so the message below is used
-            // instead.
+            // The duration parser's error may suggest 0s to turn a limit off. That advice is wrong here, so the message
+            // below is used instead.
         }
         throw new InvalidValueException("@every needs a duration in whole seconds, from 5s to "
                 + Durations.show(Durations.LONGEST) + ", such as \"@every 10s\" or \"@every 90m\"");

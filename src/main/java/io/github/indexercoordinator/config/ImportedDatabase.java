@@ -8,7 +8,8 @@ import java.util.Set;
  *
  * @param root the Magento root directory; symlinks are not resolved
  * @param found the installation as it was when the configuration was loaded
- * @param paths the {@code mysql} keys that the configuration does not set, so that {@code env.php} determines them
+ * @param paths those of {@code mysql.uri}, {@code mysql.password} and {@code mysql.table} that {@code env.php}
+ *     determines, because the configuration does not override them
  */
 record ImportedDatabase(Installations reader, Path root, Installation found, Set<String> paths) {
     boolean supplies(Key<?> key) {

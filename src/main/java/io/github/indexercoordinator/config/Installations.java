@@ -16,7 +16,8 @@ public interface Installations {
     Installation read(Path root, boolean discover) throws InstallationException;
 
     /**
-     * Reads only the database settings, without starting Magento. A node calls this about once a minute. Blocks.
+     * Reads only the database settings, without starting Magento. A node calls this once a minute, after an edit of
+     * {@code env.php}, and on a reload. Blocks.
      *
      * @param root the directory that contains {@code bin/magento}
      * @return the settings that are known now

@@ -15,15 +15,15 @@ import java.util.Set;
 record JobDependencies(Values values, Map<String, IndexerSettings> jobs, IndexSources sources) {
     private static final int SHOWN_OF_CYCLE = 10;
 
-    // The bytes that a job's ledger (its stored state) needs for each job that it runs after (besides that job's name),
-    // for each recent trigger id, and for each job that runs after it.
+    // Sizes of the entries in a job's ledger (its stored state). A parent is a job in its {@code after}; a parent's
+    // name adds to this size. A dependent is a job that runs after it.
     private static final int PARENT_BYTES = 56;
     private static final int TRIGGER_ID_BYTES = 36;
     private static final int MAX_TRIGGER_IDS = 50;
     private static final int DEPENDENT_BYTES = 19;
 
-    // The bytes that a job that changes indexes stores for each index that other jobs run after, besides the index's
-    // name and those jobs.
+    // The size of one index's entry in the ledger of a job that changes indexes, without the index's name and its
+    // dependents. Only the indexes that some job names in {@code after} have an entry.
     private static final int INDEX_BYTES = 130;
 
     // The size of the rest of a ledger, which grows with failures and pauses.

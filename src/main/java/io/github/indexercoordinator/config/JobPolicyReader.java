@@ -11,7 +11,8 @@ record JobPolicyReader(Values values) {
         // A job named in defaults.after does not inherit that setting, because it would depend on itself.
         List<String> defaultAfter = values.inherited(Schema.AFTER);
         List<String> inheritedAfter = defaultAfter.contains(id) ? List.of() : defaultAfter;
-        // A job's own expectEvery replaces an inherited expectSchedule, and vice versa.
+        // A job's own expectEvery replaces an inherited expectSchedule. A non-empty expectSchedule replaces
+        // expectEvery.
         List<CronExpression> inheritedSlots =
                 values.has(Schema.EXPECT_EVERY.of(id)) ? List.of() : values.inherited(Schema.EXPECT_SCHEDULE);
         List<CronExpression> slots = values.of(id, Schema.EXPECT_SCHEDULE, inheritedSlots);

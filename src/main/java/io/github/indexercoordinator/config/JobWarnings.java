@@ -53,8 +53,8 @@ record JobWarnings(Values values, Substitution substitution, String node) {
     }
 
     /**
-     * Warns about settings that have no effect on a job without a command. Inherited settings cause no warning, because
-     * {@code defaults} are meant for the other jobs.
+     * Warns about settings that have no effect on a job without a command. Apart from {@code schedule} and {@code
+     * after}, inherited settings cause no warning, because {@code defaults} are meant for the other jobs.
      */
     private void checkWithoutCommand(IndexerSettings job, String path) {
         String id = job.id();

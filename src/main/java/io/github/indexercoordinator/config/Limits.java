@@ -76,7 +76,7 @@ public final class Limits {
      * metadata, it must fit the MySQL column that also holds ledgers.
      */
     public static final int RECORD_BYTES = 15_000;
-    /** The displayed length of a lock's owner. {@code lua/store.lua} repeats this value. */
+    /** The displayed length of a lock's owner. {@code lua/read-owner.lua} repeats this value. */
     public static final int OWNER_CHARACTERS = 200;
 
     /** The length of a line of a command's output. */

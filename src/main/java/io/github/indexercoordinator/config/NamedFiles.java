@@ -71,7 +71,7 @@ record NamedFiles(Values values, Path folder) {
             Secret secret = new Secret(path);
             String trimmed = secret.value().strip();
             if (inPlace.equals(Schema.HTTP_TOKEN)) {
-                secret = new Secret(trimmed); // A token cannot contain spaces.
+                secret = new Secret(trimmed); // A token cannot contain spaces, so surrounding ones are removed.
             } else if (!trimmed.equals(secret.value()) || trimmed.contains("\n")) {
                 values.warn(
                         inFile.path(),

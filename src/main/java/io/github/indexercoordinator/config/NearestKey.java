@@ -53,7 +53,7 @@ final class NearestKey {
                 .or(() -> nearest(name, names.stream()));
     }
 
-    /** The path of a key with this name in a different section. */
+    /** The path of the first key with this name in any section. */
     static Optional<String> elsewhere(String name) {
         return Schema.keys().stream()
                 .filter(key -> EditDistance.between(name, key.name()) == 0)

@@ -68,7 +68,7 @@ public final class Secret {
      * Reads the secret's file again, if it has one. Blocks.
      *
      * @return the current value
-     * @throws UncheckedIOException if the file is unreadable or empty
+     * @throws UncheckedIOException if the file cannot be read, is empty, is too long or is not valid UTF-8
      */
     public String readAgain() {
         if (file != null) {

@@ -26,8 +26,8 @@ record TakeoverDefault(Optional<Path> root) {
      * @param commands the commands of all jobs
      */
     static TakeoverDefault of(Optional<Path> root, Collection<List<String>> commands) {
-        // The words before update-views.php also start the scripts in indexers' runs. If they are more than PHP and its
-        // options, the work of those runs may not be local either.
+        // The words before update-views.php are also used to start the PHP scripts of indexers' runs. If they contain
+        // more than PHP and its options, those runs may do their work outside this server.
         boolean local = commands.stream()
                 .filter(command -> command.contains(IndexerSettings.UPDATE_VIEWS))
                 .allMatch(command -> isPlainPhp(command.subList(0, command.indexOf(IndexerSettings.UPDATE_VIEWS))));

@@ -83,13 +83,13 @@ final class Types {
         return ValueType.scalar(Types::bool, String::valueOf);
     }
 
-    /** A zone of the tz database, or UTC. */
+    /** A zone of the tz database, in any letter case, or a fixed offset such as {@code +02:00}. */
     static ValueType<ZoneId> zone() {
         return new ValueType<>(
                 ValueType.Form.SCALAR, given -> zone(single(given).text().strip()), ZoneId::getId);
     }
 
-    /** One of an enum's names, in lower case. */
+    /** One of an enum's names. It is read in any letter case, and shown in lower case. */
     static <E extends Enum<E>> ValueType<E> choice(Class<E> type) {
         Map<String, E> byName =
                 Arrays.stream(type.getEnumConstants()).collect(Collectors.toMap(Types::lowerCase, Function.identity()));

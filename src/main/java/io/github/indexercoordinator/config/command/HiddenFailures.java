@@ -109,8 +109,8 @@ final class HiddenFailures {
     }
 
     /**
-     * Records the shell options that these words turn on. Turning one off again is ignored, because that is a
-     * deliberate choice.
+     * Records the shell options that these words turn on. A later {@code set +e} is ignored, because a failure after it
+     * is hidden on purpose.
      */
     private void setOptions(List<String> words) {
         errexit |= words.stream().anyMatch(word -> word.matches("-[a-zA-Z]*e[a-zA-Z]*|errexit"));

@@ -37,7 +37,8 @@ record ListSpelling(List<Word> words, List<String> causes) {
 
     /**
      * Collects the words, and rejoins the items that YAML has split at a comma inside an argument. A comma without a
-     * following space counts as such after an option with a value, or if the list's other commas have a space.
+     * following space is taken as part of an argument if it follows an option with a value, or if other commas in the
+     * list are followed by a space.
      */
     void rejoinAtCommas(List<ScalarNode> items) {
         boolean usesSpaces = false;

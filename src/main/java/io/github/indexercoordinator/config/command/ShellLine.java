@@ -65,7 +65,7 @@ public final class ShellLine {
                 .filter(BUILT_IN.asMatchPredicate().negate());
     }
 
-    /** The line that a command passes to a shell, also behind a prefix such as {@code nice}. */
+    /** The line that a command passes to a shell, even if a wrapper such as {@code nice} starts that shell. */
     public static Optional<String> in(List<String> command) {
         OptionalInt index = indexIn(command);
         return index.isPresent() ? Optional.of(command.get(index.getAsInt())) : Optional.empty();
@@ -82,7 +82,7 @@ public final class ShellLine {
             String word = command.get(i);
             if (shell && OPTION.matcher(word).matches()) {
                 takesLine |= word.matches("-[a-z]*c[a-z]*");
-                i += word.matches("[-+][a-z]*[oO]") ? 1 : 0; // as in -o pipefail
+                i += word.matches("[-+][a-z]*[oO]") ? 1 : 0; // Skips the option's value, as in -o pipefail.
             } else if (takesLine) {
                 return OptionalInt.of(i);
             } else {

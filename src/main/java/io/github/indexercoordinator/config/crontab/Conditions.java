@@ -118,7 +118,7 @@ final class Conditions {
     }
 
     /**
-     * Whether the step at index {@code check} decides whether more than a monitoring ping or an alert runs. If not,
+     * Whether the step at index {@code check} guards other work than a monitoring ping or an alert. If it does not,
      * that step is itself the line's main command.
      */
     private boolean decidesMoreThanAReport(int check) {

@@ -51,8 +51,8 @@ final class CronCommand {
         directory = variables.getOrDefault("HOME", "/");
         line = withoutEnding(line);
         boolean hasRecipient = !variables.getOrDefault("MAILTO", "").isBlank();
-        // Output that cron may mail becomes a warning (warnOnOutput). The line then keeps its redirections, so that the
-        // output that it discards causes no warning.
+        // Output that cron may mail causes a warning in a job (warnOnOutput). Such a line keeps its redirections, so
+        // that discarded output causes no warning.
         boolean mayBeMailed = hasRecipient && Redirections.reachesCaller(line);
         if (!mayBeMailed) {
             keepOutput();
@@ -146,8 +146,8 @@ final class CronCommand {
     }
 
     /**
-     * The crontab command behind {@code indexer-coordinator exec --slot}. Unless it is a plain program call, it is
-     * passed to a shell, so that all of it runs under the lock and in the foreground.
+     * The crontab command, prefixed with {@code indexer-coordinator exec --slot}. Unless it is a plain program call, it
+     * is passed to a shell, so that all of it runs under the lock and in the foreground.
      */
     String prefixed(String job) {
         String text = ShellLine.withPosixRedirections(withoutEnding(written));

@@ -28,8 +28,8 @@ public final class Crontab {
     private static final int MAX_COMMAND_BYTES = 998;
 
     /**
-     * Bounds the memory for one crontab, counted in variables. Each entry has a copy of the variables above it, and
-     * itself counts as 50.
+     * Limits the memory for one crontab. Each entry costs {@link #ENTRY_COST}, plus one for each variable above it,
+     * because the entry keeps a copy of those variables.
      */
     private static final int MAX_COST = 500_000;
 

@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The result of importing one crontab entry: a job, a line that stays in cron behind {@code indexer-coordinator exec}
- * (a prefixed line), or a line that stays as it is.
+ * The result of importing one crontab entry: a job, a line that stays in cron with the prefix {@code
+ * indexer-coordinator exec} (a prefixed line), or a line that stays as it is.
  */
 final class Translation {
     /** Variables that configure cron itself. A job gets one only if its command mentions it. */

@@ -19,9 +19,9 @@ import java.util.function.Consumer;
  * Accesses a user-supplied path within a time limit. On a hung network mount, a system call can neither be interrupted
  * nor timed out, so it runs on a separate thread that is abandoned at the limit. Thread-safe.
  *
- * <p>While a thread is stuck, further accesses to the same path fail at once, until that thread returns. If the mount
- * was replaced, the thread never returns, so up to 32 retries are allowed, at least twice the time limit apart. A retry
- * is allowed if the mount table has changed, or else after a delay that doubles each time, provided that fewer than 64
+ * <p>While a thread is stuck, further accesses to the same path normally fail at once. If the mount was replaced, that
+ * thread never returns, so up to 32 retries are allowed, at least twice the time limit apart. A retry is allowed if the
+ * mount table has changed. Otherwise it is allowed after a delay that doubles each time, provided that fewer than 64
  * accesses are pending in this JVM.
  */
 public final class FileAccess {

@@ -67,7 +67,7 @@ public final class FileContent {
         return isDenied(directory.resolve("."));
     }
 
-    /** The whole file. Blocks for at most {@link FileAccess#LIMIT}. */
+    /** Reads the whole file, and fails if it is larger than 1 MiB. Blocks for at most {@link FileAccess#LIMIT}. */
     public static byte[] read(Path file) throws Unreadable {
         try {
             return FileAccess.to(file).call(() -> readNow(file));

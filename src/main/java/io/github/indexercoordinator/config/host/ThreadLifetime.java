@@ -78,8 +78,8 @@ public final class ThreadLifetime {
     }
 
     /**
-     * Lets the idle threads exit. If no node uses the threads any more, this also waits a limited time for the busy
-     * ones.
+     * Lets the idle threads exit. If no node uses the threads any more, this also kills the processes registered with
+     * {@link #killAtLastStop} once their time is up, and waits a limited time for the busy threads.
      *
      * @param vertx supplies the timer, because a separate thread for waiting would still be alive when the future
      *     completes
