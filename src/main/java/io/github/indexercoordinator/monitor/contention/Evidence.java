@@ -96,7 +96,10 @@ final class Evidence {
         return begunBy.isPresent() && begunBy.equals(skip.triggerId());
     }
 
-    /** Whether a skip belongs to a burst that started a run: another node was faster. */
+    /**
+     * Whether another node is assumed to have been faster. This is true for a "held" skip that is not late, if the age
+     * of the holder's run is known, and for a duplicate in a burst that started a run.
+     */
     boolean early(Skip skip) {
         return skip.covered() && !late(skip) && (skip.held() ? skip.intoRun().isPresent() : served.contains(skip));
     }

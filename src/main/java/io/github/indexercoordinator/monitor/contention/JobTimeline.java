@@ -136,9 +136,7 @@ public record JobTimeline(
             return holdersRun.filter(OwnerToken.REVOKED::equals).isPresent();
         }
 
-        /**
-         * Whether the trigger was skipped because the lock was held, or as a duplicate of a trigger that has its run.
-         */
+        /** Whether the trigger was skipped because the lock was held, or because it was a duplicate. */
         boolean covered() {
             return switch (reason) {
                 case HELD, DUPLICATE -> true;

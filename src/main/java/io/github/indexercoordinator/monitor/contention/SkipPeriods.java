@@ -164,7 +164,8 @@ final class SkipPeriods {
         if (period.kind() != Kind.QUEUED || period.reason().equals(QueueReason.DEPLOYMENT.label())) {
             return false;
         }
-        // Several queued triggers result in one run, so a run is missing even if the wait was short.
+        // Several queued triggers result in only one run, so even a short wait is listed if they span more than one
+        // burst.
         Duration limit = period.triggers() > 1 ? TriggerBurst.WINDOW : LONG_WAIT;
         return Duration.between(period.from(), period.to()).compareTo(limit) < 0;
     }

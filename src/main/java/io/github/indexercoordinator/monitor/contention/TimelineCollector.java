@@ -46,8 +46,8 @@ final class TimelineCollector implements Consumer<JsonObject> {
     private static final int NEWEST_SKIPS = 10;
     private static final int NEWEST_RUNS = 20;
     /**
-     * The number of raw run events to keep is derived from this budget for all jobs, because an event takes about 3 kB
-     * of memory.
+     * The budget, shared by all jobs, from which each job's limit on raw run events is derived. An event takes about 3
+     * kB of memory.
      */
     private static final int MAX_TOTAL_RUNS = 4_000;
 
@@ -60,8 +60,8 @@ final class TimelineCollector implements Consumer<JsonObject> {
     private static final int MIN_PAIRS = 20;
 
     /**
-     * Events later than this after {@code since} are ignored. Any Redis client can write to the history, and extreme
-     * timestamps would overflow the calculations.
+     * The maximum time between {@code since} and an event. Later events are ignored, because any Redis client can write
+     * to the history, and extreme timestamps would overflow the calculations.
      */
     private static final Duration MAX_RANGE = Duration.ofDays(400);
 
@@ -69,7 +69,7 @@ final class TimelineCollector implements Consumer<JsonObject> {
     private final Map<String, JobEvents> byJob;
     private final int newestRuns;
     private final int maxPairs;
-    // Interned, because thousands of skips contain the same few names.
+    // Caches for interning values, because thousands of skips contain the same few names.
     private final Map<String, String> strings = new HashMap<>();
     private final Map<Optional<String>, Optional<String>> optionals = new HashMap<>();
     private final Map<RunOutcome, RunOutcome> outcomes = new HashMap<>();

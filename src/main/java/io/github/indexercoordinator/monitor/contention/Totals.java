@@ -60,8 +60,8 @@ record Totals(Map<String, Long> won, Map<String, Long> queued, Map<Pair, Long> s
     }
 
     private static Pair pair(Skip skip) {
-        // As in the hourly counters, a revoked lock counts as the holder only if the skip reason is "held". A duplicate
-        // is not caused by the holder.
+        // Only a skip with the reason "held" is attributed to a revoked lock. A duplicate is not caused by the lock's
+        // holder.
         if (skip.held() && skip.revoked()) {
             return new Pair(skip.node(), skip.reason().label(), Optional.of(REVOKED));
         }

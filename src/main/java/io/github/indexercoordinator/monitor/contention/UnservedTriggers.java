@@ -70,7 +70,7 @@ final class UnservedTriggers {
         id.ifPresent(decidedIds::add);
     }
 
-    /** Oldest first. */
+    /** The unserved triggers, oldest first. */
     List<Unserved> all() {
         List<Unserved> all = new ArrayList<>();
         for (Skip skip : timeline.skips()) {

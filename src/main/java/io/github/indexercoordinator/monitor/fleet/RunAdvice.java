@@ -66,8 +66,8 @@ public final class RunAdvice {
     }
 
     /**
-     * The advice for stopping the current run. It names {@code release} only if a queued run must be kept, because
-     * {@code cancel} cannot accidentally stop a deployment that has taken the lock in the meantime.
+     * The advice for stopping the current run. It names {@code release} only if a queued run must be kept. Otherwise it
+     * names {@code cancel}, which cannot accidentally stop a deployment that has taken the lock in the meantime.
      */
     public static String toStop(LockStatus lock) {
         return lock.currentRun().isPresent() && lock.ledger().hasQueuedTrigger()

@@ -20,9 +20,9 @@ public record ExecLossRecord(SharedRecords records) {
     }
 
     /**
-     * Deletes the record if it exists, and then calls {@code onLoss}. In this order, the gap also includes a loss that
-     * is reported between the read and the deletion. If the node dies before it has marked the gap, Redis still shows
-     * one, because the node did not deregister there (see {@code LossReporter}).
+     * Deletes the record if it exists, and then calls {@code onLoss}. This order ensures that the gap also covers a
+     * loss that is reported between the read and the deletion. If the node dies before it has marked the gap, Redis
+     * still shows a gap, because the node did not deregister there (see {@code LossReporter}).
      */
     public Future<?> collect(Runnable onLoss) {
         return records.read(KIND, NAME)

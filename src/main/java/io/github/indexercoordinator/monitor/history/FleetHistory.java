@@ -335,7 +335,7 @@ public final class FleetHistory implements History {
     private Future<Coverage> replayWithoutRedis(Query query, String reason, Consumer<EventEntry> reader, int replayed) {
         return readWithoutRedis(query, reason).compose(page -> {
             page.events().forEach(reader);
-            // Skipped triggers are not on the disk, so even the only node cannot replay all events.
+            // Skipped triggers are not on the disk, so even a node that runs alone cannot replay all events.
             Outage onlyRecent = new Outage(reason, List.of(local.contents()));
             int total = replayed + query.limit();
             return page.next().isPresent() && total < MAX_EVENTS

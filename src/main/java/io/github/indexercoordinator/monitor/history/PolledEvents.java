@@ -25,8 +25,8 @@ import java.util.function.Consumer;
 public final class PolledEvents {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     /**
-     * Polls read events back to this long before the start of polling, to allow for a node whose clock is behind. Older
-     * events are not read, because they would be mistaken for new ones if a later poll used a different source.
+     * How far before the start of polling events are read, to allow for a node whose clock is behind. Older events are
+     * not read, because they would be mistaken for new ones if a later poll used a different source.
      */
     private static final Duration CLOCK_MARGIN = Duration.ofMinutes(10);
 

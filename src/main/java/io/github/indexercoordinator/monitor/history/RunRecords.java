@@ -39,7 +39,7 @@ public record RunRecords(History.Page page, Map<String, LockStatus> locks) {
         return events;
     }
 
-    /** Newest first. */
+    /** The runs, newest first. */
     public List<RecordedRun> runs() {
         return RunHistory.of(events());
     }

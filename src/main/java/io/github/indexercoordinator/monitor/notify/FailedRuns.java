@@ -30,7 +30,7 @@ public record FailedRuns(
     private static final Duration KEPT = Duration.ofDays(7);
 
     /**
-     * The maximum number of runs whose details are read for one message, which describes no more problems than this in
+     * The maximum number of runs whose details are read for one message. A mail describes only this many problems in
      * full.
      */
     private static final int MAX_READS = MessageText.MAX_DESCRIBED;

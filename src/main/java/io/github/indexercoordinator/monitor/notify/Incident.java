@@ -33,8 +33,8 @@ final class Incident {
     private static final Duration SENT_AFTER_END = Duration.ofHours(24);
 
     /**
-     * How long a problem that has not flapped must be absent to count as resolved. It is longer than
-     * {@link #BATCH_WINDOW}, so looking this far ahead also finds pending "opened" messages.
+     * How long a problem that has not flapped must be absent to count as resolved. It is longer than {@link
+     * #BATCH_WINDOW}, so a search for the messages that are due within this time also finds pending "opened" messages.
      */
     static final Duration SETTLING_TIME = Duration.ofSeconds(5);
 
@@ -169,8 +169,8 @@ final class Incident {
     }
 
     /**
-     * Whether this incident of the fleet makes it unnecessary to send {@code own}, which a node kept locally for the
-     * same problem during a store outage.
+     * Whether this incident, which is one of the fleet's stored incidents, makes it unnecessary to send {@code own}.
+     * That is the incident that a node kept locally for the same problem during a store outage.
      */
     boolean covers(Incident own) {
         return switch (phase) {
@@ -239,8 +239,8 @@ final class Incident {
         }
         ending = Optional.empty();
         muted = current.isSilenced() || (!wanted && phase == Phase.OPEN);
-        // One problem of these kinds represents all delivery faults, or all crashes, of a node. It has the date of the
-        // newest, so a later date means a new fault to announce.
+        // A node has a single problem for all of its delivery faults, and one for all of its crashes. That problem has
+        // the date of the newest fault or crash, so a later date must be announced again.
         boolean hasNewFault = wanted
                 && (current.is(ProblemKind.NOTIFY_FAILED) || current.is(ProblemKind.NODE_CRASHED))
                 && isOlderThan(current);

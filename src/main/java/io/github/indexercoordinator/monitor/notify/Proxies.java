@@ -13,7 +13,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Chooses the proxy of a request from {@code https_proxy}, {@code http_proxy} and {@code no_proxy}, as curl does. */
+/**
+ * Chooses a request's proxy from the environment variables {@code https_proxy}, {@code http_proxy} and {@code
+ * no_proxy}, or from their uppercase forms. The syntax follows that of curl.
+ */
 record Proxies(Map<String, String> environment) {
     private static final int DEFAULT_PORT = 1080;
 

@@ -16,7 +16,10 @@ public final class OutputAdvice {
         return "indexer-coordinator logs " + job.name() + (runId.isEmpty() ? "" : " --run=" + runId);
     }
 
-    /** @param introduction precedes the command if it works on any server */
+    /**
+     * @param introduction the text that precedes the {@code logs} command, unless the command must be run on the run's
+     *     node
+     */
     static String locate(JobStatus job, String node, String runId, FleetSnapshot fleet, String introduction) {
         return fleet.outputOnlyOn(node)
                         .filter(only -> StoreConnections.hasSharedStore(fleet.configuration()))

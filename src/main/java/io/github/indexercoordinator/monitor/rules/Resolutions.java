@@ -73,7 +73,7 @@ record Resolutions(FleetSnapshot fleet, List<Problem> current) {
                 ofJob(
                         ended,
                         job -> recoveredOrRemoved(job.settings().policy().ping().present()));
-            // These are checked again in each round, but only while their subject exists.
+            // These kinds are checked again in each round, but only while their subject exists.
             case LONG_PAUSE, RESTORED_RUN, MAGENTO_SETUP, INDEX_INVALID, VIEW_STUCK, SEARCH_REJECTED ->
                 recoveredOrRemoved(isConfigured(subject));
             case NODE_GONE, OLD_NODE, DUPLICATE_NODE, CONFIG_MISMATCH, RELOAD_FAILED, RESTART_REQUIRED ->

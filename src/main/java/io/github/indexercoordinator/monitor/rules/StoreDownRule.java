@@ -143,8 +143,8 @@ public final class StoreDownRule implements HealthRule {
     }
 
     /**
-     * Whether the fleet can split, which takes two optional stores that each suffice for a lease. Redlock has at least
-     * three.
+     * Whether the fleet can split. This requires Redis and MySQL as its two stores, both optional, so that each
+     * suffices for a lease. Redlock, which has at least three stores, does not qualify.
      */
     private static boolean canSplit(FleetSnapshot fleet) {
         return fleet.stores().size() == 2
@@ -210,7 +210,7 @@ public final class StoreDownRule implements HealthRule {
 
     /**
      * The {@code store-down} problems that a node publishes in its heartbeat through the stores that it still reaches.
-     * They tell other nodes and commands about outages that affect only this node.
+     * Other nodes and commands learn from them about outages that affect only this node.
      *
      * @param withAllStores the nodes whose last heartbeat reports every store as up
      */
@@ -241,7 +241,7 @@ public final class StoreDownRule implements HealthRule {
     }
 
     /**
-     * Whether an outage is too recent to notify. One that a node's first probe has found has no start time, and may
+     * Whether an outage is too recent to notify. An outage found by a node's first probe has no start time, and may
      * only mean that the node is still connecting.
      */
     private static boolean isUnconfirmed(StoreStatus store, Instant now) {

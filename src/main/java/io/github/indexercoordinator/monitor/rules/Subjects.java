@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The names that problems can be about. */
+/** Defines and checks the subjects of problems. A subject names what a problem is about, such as a job or a node. */
 public final class Subjects {
     /** Magento's cron as a whole. */
     public static final String CRON = "cron";

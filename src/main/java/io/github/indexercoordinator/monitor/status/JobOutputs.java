@@ -38,7 +38,7 @@ public record JobOutputs(History history) {
         if (job.isFailing()) {
             return read(job.name(), job.ofLastRun("failingRun"), job.ofLastRun("failingNode"));
         }
-        // A cancellation erases the run's id, and an empty id stands for the job's newest run.
+        // A cancellation erases the run's id, and an empty id selects the job's newest run.
         boolean cancelled = job.ofLastRun("outcome").equals(RunOutcome.REVOKED.label());
         return (cancelled || !job.ofLastRun("runId").isEmpty()) && job.lastRunKind() == RunKind.JOB
                 ? read(job.name(), job.ofLastRun("runId"), job.ofLastRun("node"))

@@ -73,7 +73,7 @@ public final class StatusReport {
         return fields.instant("at").orElse(Instant.EPOCH);
     }
 
-    /** The most severe first. */
+    /** The problems, the most severe first. */
     List<Problem> problems() {
         return fields.objects("problems").stream()
                 .flatMap(problem -> Problem.fromJson(problem.json()).stream())
@@ -155,7 +155,10 @@ public final class StatusReport {
                 && jobs().stream().noneMatch(JobReport::isCurrent);
     }
 
-    /** Only these jobs, in this order, and no problems of other jobs. An empty list selects all. */
+    /**
+     * Returns a report with only these jobs, in this order, and without the problems of other jobs. An empty list
+     * selects all jobs.
+     */
     public StatusReport only(List<String> named) {
         if (named.isEmpty()) {
             return this;

@@ -46,17 +46,17 @@ public record Member(
         return report.map(NodeReport::startedAt).orElse(Instant.EPOCH);
     }
 
-    /** When its shared settings last changed, or when it started; the epoch if that is unknown. */
+    /** When the node's shared settings last changed, or when it started; the epoch if that is unknown. */
     public Instant configuredAt() {
         return report.map(NodeReport::configuredAt).orElse(Instant.EPOCH);
     }
 
-    /** Which jobs it may run. */
+    /** Which jobs the node may run. */
     public NodeProfile profile() {
         return new NodeProfile(name, report.map(NodeReport::handlers).orElse(Set.of()));
     }
 
-    /** Whether it is known to use a database other than the given one. */
+    /** Whether the node is known to use a database other than the given one. */
     public boolean usesOtherDatabase(String expected) {
         return !expected.isEmpty() && !database.isEmpty() && !database.equals(expected);
     }

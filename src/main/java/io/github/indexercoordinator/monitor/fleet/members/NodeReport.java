@@ -45,7 +45,7 @@ public record NodeReport(
         Set<String> handlers,
         NodeState state) {
 
-    // Together these keep a heartbeat within the size limit of a record.
+    // Together, these limits keep a heartbeat within the size limit of a shared record.
     private static final int MAX_PROBLEM_BYTES = 7_000;
     private static final int MAX_LIST_BYTES = 2_000;
 

@@ -42,7 +42,10 @@ import java.util.stream.Stream;
  * Thread-safe.
  */
 public final class DiskHistory implements History {
-    /** Shorter than the time for which another node waits when it requests output from this one. */
+    /**
+     * The timeout for one read. It is shorter than the 5 s for which another process normally waits for a chunk of this
+     * node's output.
+     */
     private static final Duration TIMEOUT = Duration.ofSeconds(4);
 
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(2);

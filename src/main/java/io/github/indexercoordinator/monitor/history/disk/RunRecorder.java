@@ -320,7 +320,8 @@ public final class RunRecorder implements EventPublisher, RunOutputs.Archive {
         }
 
         void write() {
-            // The end flag is read before the buffers, so that the last call cannot miss events or output.
+            // The end flag is read before the buffers, so that the final call of this method cannot miss events or
+            // output.
             boolean over = ended.get();
             Optional<Long> finalSize = buffer.closed() ? Optional.of(buffer.bytes()) : Optional.empty();
             int recorded = lines.size();
