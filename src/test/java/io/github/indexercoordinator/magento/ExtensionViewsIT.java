@@ -227,7 +227,8 @@ final class ExtensionViewsIT extends PhpScriptFixture {
         shop.set("fault-before-" + PRICE, "always-throw");
         scheduledRun();
         shop.set("fault-before-" + PRICE, "");
-        // The first pass stores the waiting views after its last view, which changes product 8.
+        // The first pass stores the list of waiting views after its last view. These triggers change product 8 at that
+        // moment.
         sql("""
                 DELETE FROM m2_flag WHERE flag_code LIKE '%waiting';
                 CREATE TRIGGER stock AFTER INSERT ON m2_flag FOR EACH ROW

@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A view that keeps failing, or kills PHP, blocks no unrelated view and causes no repeated work. */
+/**
+ * A view that keeps failing, or kills PHP, blocks no unrelated view. Its retries do not repeat the updates and purges
+ * of other views.
+ */
 @Tag("slow")
 final class FailingViewsIT extends PhpScriptFixture {
     private static final String INVENTORY = "inventory";

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * With {@code use_application_lock}, the coordinator's rebuilds and manual rebuilds take turns, and no pass waits for a
- * lock.
+ * With {@code use_application_lock}, the coordinator's rebuilds and manual rebuilds take turns, and no pass waits for
+ * an application lock.
  */
 @Tag("slow")
 final class GroupLocksIT extends ManualReindexFixture {
@@ -80,8 +80,8 @@ final class GroupLocksIT extends ManualReindexFixture {
         shop.set("fault-caller", "throw");
         invalidate(RULE);
 
-        // The failed comparison of rule prices has invalidated the price index. That status change makes Magento try to
-        // unlock the indexer.
+        // By the time of the purge, the failed comparison of rule prices has invalidated the price index. That status
+        // change makes Magento try to unlock the indexer.
         Paused ours = pauseAt("purge", this::startRebuild);
         assertThat(shop.database().state(PRICE)).isEqualTo("invalid");
         assertThat(locked()).containsExactly(RULE, SHARED_RULE_INDEXER, STOCK, PRICE, SEARCH);

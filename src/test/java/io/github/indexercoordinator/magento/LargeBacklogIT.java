@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A view update with the backlog of a very large shop. */
+/** Tests the memory use of a view update with the backlog of a very large shop. */
 @Tag("slow")
 final class LargeBacklogIT extends PhpScriptFixture {
     @Test
@@ -14,7 +14,7 @@ final class LargeBacklogIT extends PhpScriptFixture {
         shop.addStorefront();
         shop.set("discard", "on");
         shop.database().execute("UPDATE m2_mview_state SET status = 'suspended' WHERE view_id = '" + SEARCH + "'");
-        // Magento itself needs the rest of 256 MB.
+        // Of a 256 MB memory limit, a real Magento needs the rest for itself.
         memoryLimit = "170M";
         shop.database()
                 .execute("INSERT INTO m2_%s_cl (entity_id) SELECT seq * 3 FROM seq_1_to_1000000".formatted(PRICE));

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 abstract class ManualReindexFixture extends PhpScriptFixture {
     static final String SHARED_RULE_INDEXER = "catalogrule_product";
 
-    /** A process that waits inside a rebuild. */
+    /** A PHP run that is paused at a fault point. */
     record Paused(PhpRun php, String point) {}
 
     @BeforeEach

@@ -151,7 +151,7 @@ abstract class PhpScriptFixture {
         return passes;
     }
 
-    /** Changes the entities from 1 to {@code count}, in descending order. Needs MariaDB. */
+    /** Adds a changelog row for each entity from 1 to {@code count}, in descending order. Needs MariaDB. */
     void changeFirst(String view, int count) throws Exception {
         sql("INSERT INTO m2_%s_cl (entity_id) SELECT seq FROM seq_1_to_%d ORDER BY seq DESC".formatted(view, count));
     }
@@ -169,7 +169,7 @@ abstract class PhpScriptFixture {
         return session;
     }
 
-    /** Changes the entities from 1 to {@code count}, which is at most 40,000, in descending order. */
+    /** Adds a changelog row for each entity from 1 to {@code count} (at most 40,000), in descending order. */
     void changeMany(String view, int count) throws Exception {
         shop.database().execute("""
                 INSERT INTO m2_%s_cl (entity_id)

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The PHP programs on a demoted primary, with an account that is exempt from read_only. */
+/** Tests a view update on a demoted primary, with a database account that is exempt from {@code read_only}. */
 @Tag("slow")
 final class ReadOnlyShopIT extends PhpScriptFixture {
     private static final String ROW_COUNTS =

@@ -43,7 +43,7 @@ final class RebuildRecoveryIT extends PhpScriptFixture {
         shop.database().execute("UPDATE m2_mview_state SET status = '%s' WHERE view_id = '%s'".formatted(status, view));
     }
 
-    /** Makes the grid view index product 1 while the price view is suspended. */
+    /** Makes the grid view index product 1 while that product's price change is pending in the suspended price view. */
     private void gridOvertakesPrices() throws Exception {
         setView(PRICE, "suspended");
         shop.change(PRICE, 1);

@@ -249,7 +249,7 @@ final class SalableAgainIT extends PhpScriptFixture {
     void bundleReturnsAfterEachReservationThatNoRunHasSeen(int stock, boolean isRemoved) throws Exception {
         makeBundle(100);
         for (int reservation = 0; reservation < 2; reservation++) {
-            // The queue consumer marks the child as salable again, but not the bundle.
+            // Before Magento 2.4.9, the queue consumer marks the child as salable again, but not the bundle.
             shop.setSalable(stock, 100, false);
             if (isRemoved) {
                 shop.change(PRICE, 100);

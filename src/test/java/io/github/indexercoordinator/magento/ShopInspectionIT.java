@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests what {@code doctor} reports about a shop in which no node has run. */
+/** Tests what {@code doctor} reports about a shop's PHP code, with and without the report of an earlier run. */
 @Tag("slow")
 final class ShopInspectionIT extends PhpScriptFixture {
 

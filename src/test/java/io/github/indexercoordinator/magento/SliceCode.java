@@ -19,7 +19,7 @@ final class SliceCode {
 
     private SliceCode() {}
 
-    /** Returns the output. */
+    /** Runs the code, and returns its standard output and standard error. */
     static String run(String code, String... arguments) throws Exception {
         assumeTrue(new ProcessBuilder("sh", "-c", "command -v php").start().waitFor() == 0, "needs php");
         List<String> command = new ArrayList<>(List.of("php", "-r", PRELUDE + code, "--"));

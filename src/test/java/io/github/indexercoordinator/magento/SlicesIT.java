@@ -103,8 +103,8 @@ final class SlicesIT extends PhpScriptFixture {
     }
 
     /**
-     * Simulates a manual rebuild that has left rows below the view's version. The run requeues these rows after the
-     * shop's newer changes.
+     * Simulates a manual rebuild that has left rows below the view's version, and then performs a scheduled run. The
+     * run requeues these rows behind the shop's newer changes.
      */
     private void scheduledRunAfterManualRebuild() throws Exception {
         sql("UPDATE m2_mview_state SET version_id = %d WHERE view_id = '%s'".formatted(BACKLOG, PRICE));

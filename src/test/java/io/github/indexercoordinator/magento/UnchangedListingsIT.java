@@ -171,7 +171,7 @@ final class UnchangedListingsIT extends PhpScriptFixture {
     @ParameterizedTest
     @CsvSource({"100, false", "101, true"})
     void updateOfMoreThan100ProductsPurgesTheCategories(int products, boolean purgesCategories) throws Exception {
-        // These include product 100.
+        // The range includes product 100, the parent of product 1, so the parent does not add to the count.
         changeFirst(SEARCH, products);
 
         assertThat(purgedByRun().contains("cat_c_4")).isEqualTo(purgesCategories);

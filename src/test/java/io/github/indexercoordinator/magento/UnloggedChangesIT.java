@@ -503,7 +503,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
     void changeOfWebsitesReachesTheAttributeIndexOnce() throws Exception {
         shop.change(CATEGORIES, 1);
         shop.change(CATEGORIES, 2);
-        shop.change(CATEGORIES, 3); // Product 3 has no parent.
+        shop.change(CATEGORIES, 3); // Not passed on to the attribute view: product 3 has no parent.
         shop.change(ATTRIBUTES, 2);
         watchRun();
         assertThat(indexed(ATTRIBUTES)).containsExactlyInAnyOrder(1, 2);

@@ -115,7 +115,7 @@ final class FileCachesTest {
             assertThat(prepare(run)).isEmpty();
             run.close().await(30, SECONDS);
 
-            // A node has 4 s for everything that follows the end of its jobs.
+            // A stopping node has only 4 s for all cleanup after its jobs have ended.
             caches.close().await(4, SECONDS);
             assertThat(cache).isNotEmptyDirectory();
         } finally {

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Reads the backlog of the Magento stand-in's price view, with a healthy and a corrupt changelog. */
+/** Tests how backlogs, pending changes and faults of views are read from the database of the Magento stand-in. */
 @Tag("slow")
 final class BacklogsIT {
     private static final String PRICE = "catalog_product_price";

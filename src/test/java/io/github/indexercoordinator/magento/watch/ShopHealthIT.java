@@ -59,7 +59,7 @@ final class ShopHealthIT {
     }
 
     /**
-     * An invalid index is not reported while it waits for the rebuild of a related index.
+     * An invalid index is not reported while it waits for the rebuild of a related index, unless its job is disabled.
      *
      * @param idleMinutes the time since the other job's run ended, or null while that run is in progress
      */

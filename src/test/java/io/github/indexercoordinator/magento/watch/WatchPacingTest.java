@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Simulates ten minutes of polling for a job that also runs on schedule once a minute. */
+/** Tests when the changelog watch polls and triggers a job that also runs on schedule once a minute. */
 final class WatchPacingTest {
     private static final long START = 600_000;
     private static final long END = 1_200_000;
@@ -65,7 +65,7 @@ final class WatchPacingTest {
                 Map.of());
     }
 
-    /** Runs the simulation and returns the number of runs, including the ten scheduled runs. */
+    /** Simulates ten minutes of polling, and returns the number of runs, including the ten scheduled runs. */
     private static int simulate(long length, long clockSkew, boolean advances) {
         WatchPacing pacing = new WatchPacing();
         long started = 1;
