@@ -70,7 +70,7 @@ final class BoundedRepairsIT extends ManualReindexFixture {
     }
 
     @Test
-    void periodicRebuildOfASharedIndexCountsAsTheSameIndex() throws Exception {
+    void periodicRebuildOfASharedIndexCausesOnlyThreeRepairs() throws Exception {
         shop.set("shared-rules", "on");
         shop.reindexDuringEachRebuild(SHARED_RULE_INDEXER);
         invalidate(RULE);
@@ -187,7 +187,7 @@ final class BoundedRepairsIT extends ManualReindexFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void sourceThatIsNeverFoundIdleCausesOneRepair(boolean besideADeadMark) throws Exception {
+    void constantlyRebuiltSourceCausesOnlyOneRepair(boolean besideADeadMark) throws Exception {
         if (besideADeadMark) {
             markForeignRebuild(RULE, 0);
         }
@@ -203,7 +203,7 @@ final class BoundedRepairsIT extends ManualReindexFixture {
     }
 
     @Test
-    void indexThatIsNeverFoundIdleIsReportedAndRepairedWhenIdle() throws Exception {
+    void constantlyRebuiltIndexIsReportedAndRepairedWhenItBecomesIdle() throws Exception {
         invalidate(PRICE);
         for (int round = 0; round < 3; round++) {
             assertThat(unrepaired()).isEmpty();

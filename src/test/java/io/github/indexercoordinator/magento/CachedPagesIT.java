@@ -197,7 +197,7 @@ final class CachedPagesIT extends PhpScriptFixture {
     }
 
     @Test
-    void searchIsQueriedOncePerPurge() throws Exception {
+    void searchAvailabilityIsCheckedOncePerPurge() throws Exception {
         scheduledRun();
         changePrice(1, 11);
         scheduledRun();
@@ -330,7 +330,7 @@ final class CachedPagesIT extends PhpScriptFixture {
     }
 
     @Test
-    void listingsAreRepairedAfterAnOutageThatEndsBeforeTheSearchQuery() throws Exception {
+    void listingsAreRepairedAfterAnOutageThatOnlyFailsASearchUpdate() throws Exception {
         cacheEmptyListings();
         shop.set("search", "");
         shop.set("fault-before-" + SEARCH, "unreachable");

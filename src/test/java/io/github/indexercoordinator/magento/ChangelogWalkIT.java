@@ -100,7 +100,7 @@ final class ChangelogWalkIT extends PhpScriptFixture {
                 "m2_indexer_state SET status = 'working' WHERE indexer_id",
                 "m2_mview_state SET version_id = 1 WHERE view_id"
             })
-    void rebuildThatStartsJustBeforeAViewUpdateSkipsTheUpdate(String rebuild) throws Exception {
+    void viewUpdateIsSkippedIfARebuildHasJustStarted(String rebuild) throws Exception {
         shop.change(PRICE, 7);
         sql("""
                 CREATE TRIGGER rebuild AFTER INSERT ON m2_flag FOR EACH ROW

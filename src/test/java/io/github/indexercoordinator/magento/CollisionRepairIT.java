@@ -141,7 +141,7 @@ final class CollisionRepairIT extends ManualReindexFixture {
     }
 
     @Test
-    void manualRebuildAfterAFailureWithoutACollisionIsKept() throws Exception {
+    void manualRebuildAfterAFailedRebuildIsNotRepeated() throws Exception {
         shop.set("shared-rules", "on");
         invalidate(RULE);
         failToRebuild(RULE);
@@ -197,7 +197,7 @@ final class CollisionRepairIT extends ManualReindexFixture {
     }
 
     @Test
-    void ordinaryInvalidationsAddNoRebuild() throws Exception {
+    void invalidationDuringARebuildCausesOnlyOneMoreRebuild() throws Exception {
         invalidate(PRICE);
         Paused ours = oursAt(PRICE);
         sql("UPDATE m2_indexer_state SET status = 'invalid', updated = '2020-01-01' WHERE indexer_id = '" + PRICE

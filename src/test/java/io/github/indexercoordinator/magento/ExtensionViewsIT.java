@@ -222,7 +222,7 @@ final class ExtensionViewsIT extends PhpScriptFixture {
     }
 
     @Test
-    void passOfAPostponedViewDoesNotOvertakeTheOtherViews() throws Exception {
+    void extensionViewDoesNotOvertakeTheCatalogInAPassForPostponedViews() throws Exception {
         changeProduct(7);
         shop.set("fault-before-" + PRICE, "always-throw");
         scheduledRun();

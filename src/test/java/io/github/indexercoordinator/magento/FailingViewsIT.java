@@ -206,7 +206,7 @@ final class FailingViewsIT extends PhpScriptFixture {
     }
 
     @Test
-    void postponedSearchPurgesItsProductsUntilItHasCaughtUp() throws Exception {
+    void postponedSearchViewPurgesItsProductsWhileItCatchesUp() throws Exception {
         shop.set("search-has-no-tags", "on");
         postpone(SEARCH, 1);
         changeFirst(SEARCH, 1200);

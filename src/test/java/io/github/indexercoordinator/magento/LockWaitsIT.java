@@ -53,7 +53,7 @@ final class LockWaitsIT extends PhpScriptFixture {
     }
 
     @Test
-    void viewThatStaysBehindFailsEveryRunUntilItCatchesUp() throws Exception {
+    void viewPostponedForTenMinutesFailsEveryRunUntilItCatchesUp() throws Exception {
         shop.change(PRICE, 1);
         for (String time : new String[] {"1000", "1599"}) {
             shop.set("time", time);
@@ -69,7 +69,7 @@ final class LockWaitsIT extends PhpScriptFixture {
     }
 
     @Test
-    void onlyTheFirstLockWaitIsLongUntilTheViewRisksStarving() throws Exception {
+    void laterLockWaitsAreShortUntilAViewIsPostponedForFiveMinutes() throws Exception {
         shop.change(PRICE, 1);
         shop.change(GRID, 1);
         shop.set("time", "1000");

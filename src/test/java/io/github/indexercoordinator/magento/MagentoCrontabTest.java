@@ -35,7 +35,7 @@ class MagentoCrontabTest {
     }
 
     @Test
-    void olderMagentoNeedsACrontabLineForEachOtherGroup() throws IOException {
+    void olderMagentoNeedsACrontabLineForEachGroupExceptIndex() throws IOException {
         write("vendor/magento/module-cron" + COMMAND, CORE);
         write("app/code/Acme/Erp" + COMMAND, "<?php namespace Acme; const OPTION = 'exclude-group';");
         write("app/code/Acme/Erp/etc/crontab.xml", "<config><group id='index'/><group id='erp 5%'/></config>");

@@ -254,7 +254,7 @@ final class MagentoInstallationsIT {
     }
 
     @Test
-    void viewNamesComeFromTheDeclarations() throws Exception {
+    void viewNamesAreReadFromIndexerXml() throws Exception {
         tree.module(
                 "vendor/a/feed", "A_Price", "<indexer id='feed' view_id='feed_view'/><indexer id='x' view_id='a`b'/>");
         assertThat(read(false).views()).isEqualTo(Map.of("feed", "feed_view"));

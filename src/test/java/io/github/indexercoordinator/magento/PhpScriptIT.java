@@ -112,7 +112,7 @@ final class PhpScriptIT extends PhpScriptFixture {
     }
 
     @Test
-    void priceDimensionsRequeueOnlyProductsWhoseAvailabilityChanged() throws Exception {
+    void stockUpdateWithPriceDimensionsRepricesOnlyIfAvailabilityChanged() throws Exception {
         sellOut(1);
         shop.change(STOCK, 2);
         shop.database().execute("DELETE FROM m2_price_ws1 WHERE entity_id = 3");

@@ -73,7 +73,7 @@ final class RebuildRecoveryIT extends PhpScriptFixture {
     }
 
     @Test
-    void dependentOfADependentCatchesUp() throws Exception {
+    void indirectDependentCatchesUpAfterItsSourceIsRebuilt() throws Exception {
         setView(STOCK, "suspended");
         shop.change(STOCK, 1);
         shop.change(PRICE, 1);
@@ -188,7 +188,7 @@ final class RebuildRecoveryIT extends PhpScriptFixture {
     }
 
     @Test
-    void rebuildAfterAKilledUpdateIsNotUndone() throws Exception {
+    void changesCoveredByARebuildAfterAKilledUpdateAreNotReindexed() throws Exception {
         shop.change(PRICE, 1);
         shop.set("fault-" + PRICE, "kill");
         run(KILLED, PhpScript.UPDATE_VIEWS);

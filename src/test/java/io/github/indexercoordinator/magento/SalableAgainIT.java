@@ -197,7 +197,7 @@ final class SalableAgainIT extends PhpScriptFixture {
 
     @ParameterizedTest
     @ValueSource(ints = {7, 20_000, 60_000})
-    void productWithoutUnitsReturnsIfItsThresholdIsNegative(int lastWithThreshold) throws Exception {
+    void zeroQuantityProductIsRestoredIfItsStockThresholdIsNegative(int lastWithThreshold) throws Exception {
         sql("""
                 INSERT INTO m2_cataloginventory_stock_item (product_id, use_config_min_qty, min_qty)
                 SELECT seq, 0, -3 FROM seq_7_to_%d;
@@ -445,7 +445,7 @@ final class SalableAgainIT extends PhpScriptFixture {
     }
 
     @Test
-    void reservationThatTheConsumerSeesLateIsLeftToTheStockIndex() throws Exception {
+    void salabilityChecksStopWhenTheStockIndexShowsTheReservation() throws Exception {
         addRule(true, STOCK_CONDITION);
         sql("INSERT INTO m2_inventory_reservation VALUES (1, 'sku-7', -5)");
         loseDiscountUnnoticed(1, 7);
@@ -519,7 +519,7 @@ final class SalableAgainIT extends PhpScriptFixture {
 
     @ParameterizedTest
     @CsvSource({"false, NULL, " + STOCK_CONDITION, "true, 20200101, " + STOCK_CONDITION, "true, NULL, category_ids"})
-    void shopWithoutAnActiveRuleOnTheStockIndexesNoRules(boolean isActive, String lastDay, String condition)
+    void ruleViewIsNotQueuedWithoutAnActiveStockRule(boolean isActive, String lastDay, String condition)
             throws Exception {
         addRule(isActive, condition);
         sql("UPDATE m2_catalogrule SET to_date = " + lastDay);
@@ -659,7 +659,7 @@ final class SalableAgainIT extends PhpScriptFixture {
     }
 
     @Test
-    void updateOfProductsThatAreKnownToBeSoldOutWritesNothing() throws Exception {
+    void updateOfKnownSoldOutProductsDoesNotRewriteTheUnsalableRecord() throws Exception {
         sql("""
                 INSERT INTO m2_catalog_product_relation (parent_id, child_id) VALUES (100, 2);
                 UPDATE m2_inventory_stock_2 SET quantity = 0, is_salable = 0 WHERE sku = 'sku-2'""");

@@ -270,7 +270,7 @@ final class StorefrontIT extends PhpScriptFixture {
     }
 
     @Test
-    void renamedCachesOfEnabledModulesAreReported() throws Exception {
+    void unclearableCachesOfEnabledModulesAreReported() throws Exception {
         shop.set("module", "Magento_Catalog");
         scheduledRun();
         assertThat(report().getJsonArray("unclearableCaches"))
@@ -292,7 +292,7 @@ final class StorefrontIT extends PhpScriptFixture {
     }
 
     @Test
-    void cacheOfStockAssignmentsIsReportedOnlyIfNoKnownClassHasIt() throws Exception {
+    void stockAssignmentCacheIsReportedOnlyIfItCannotBeCleared() throws Exception {
         shop.set("walker", "standard");
         shop.set("module", "Magento_Inventory");
         scheduledRun();

@@ -204,7 +204,7 @@ final class UnchangedListingsIT extends PhpScriptFixture {
     }
 
     @Test
-    void changeWrittenByARebuildIsPurgedEvenIfItWaitsForALaterRun() throws Exception {
+    void changeWrittenByARebuildIsPurgedAfterASuspendedViewResumes() throws Exception {
         run(0, PhpScript.UPDATE_VIEWS, KEEP);
         store(5, document("cap", 3));
         shop.change(SEARCH, 5);

@@ -464,7 +464,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
     }
 
     @Test
-    void pricesThatDifferOnTheNewDayOfOneStoreReachSearch() throws Exception {
+    void datedPricesAreReindexedWhenTheDateChangesInOneStore() throws Exception {
         shop.set("day-2", "2030-01-02");
         shop.change(PRICE, 9);
         assertThat(run(1, PhpScript.UPDATE_VIEWS)).contains("dated prices: error");
@@ -561,7 +561,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
     }
 
     @Test
-    void childGetsBackTheRuleThatSavingItsStockHasRemoved() throws Exception {
+    void catalogRuleRemovedByAChildsStockSaveIsRestored() throws Exception {
         addConfigurableProduct();
         sql("""
                 INSERT INTO m2_catalogrule (is_active) VALUES (1);
@@ -586,7 +586,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
      * search again, which would cause an endless loop.
      */
     @Test
-    void bundleChildInSearchIsNotQueuedForRules() throws Exception {
+    void searchUpdateOfABundleChildDoesNotQueueTheRuleView() throws Exception {
         addConfigurableProduct();
         shop.set("walker", "");
         shop.set("module", "Magento_InventoryBundleProductIndexer");
@@ -605,7 +605,7 @@ final class UnloggedChangesIT extends PhpScriptFixture {
     }
 
     @Test
-    void parentThatSavingAChildMarksAsInStockIsCorrected() throws Exception {
+    void parentWronglyMarkedInStockByAChildSaveIsCorrected() throws Exception {
         String markParent = "UPDATE m2_cataloginventory_stock_status SET stock_status = 1 WHERE product_id = 100";
         addConfigurableProduct();
         sql("""

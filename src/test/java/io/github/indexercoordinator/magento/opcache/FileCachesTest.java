@@ -108,7 +108,7 @@ final class FileCachesTest {
 
     @Test
     @Tag("gate")
-    void stopDoesNotWaitForASlowCleanup() throws Exception {
+    void nodeShutdownDoesNotWaitForASlowCacheCleanup() throws Exception {
         Path cache = filledCache();
         diskResponds = new CompletableFuture<>();
         try {

@@ -139,7 +139,7 @@ final class AfterIndexTest {
     }
 
     @Test
-    void dueJobSurvivesLaterUpdatesWhileItsNodeIsDown() throws Exception {
+    void dueAfterJobSurvivesLaterUpdatesWhileItsNodeIsDown() throws Exception {
         String jobs = SHOP + "  warm: { after: [\"index:price\"], nodes: [cache] }";
         fleet.start(jobs, "web1");
         report(scheduled("web1"), 0, PURGED, PRICE_UPDATED);
@@ -162,7 +162,7 @@ final class AfterIndexTest {
     }
 
     @Test
-    void overdueViewDoesNotHoldBackTheOtherIndexes() throws Exception {
+    void overdueViewDoesNotDelayTheAfterJobOfAnotherIndex() throws Exception {
         fleet.start(JOBS, "web1");
         report(scheduled("web1"), 1, PURGED, PRICE_UPDATED, "'behind': ['grid']");
 
@@ -201,7 +201,7 @@ final class AfterIndexTest {
     }
 
     @Test
-    void newDependencyIgnoresOldChanges() throws Exception {
+    void newAfterJobIgnoresEarlierIndexChanges() throws Exception {
         fleet.start(SHOP, "web1");
         finish(begin("web1", "price", "test"), 0);
         report(watch("web1"), 0, PRICE_UPDATED);
@@ -220,7 +220,7 @@ final class AfterIndexTest {
     }
 
     @Test
-    void postponedViewTriggersTheAfterJobOnlyOnceItHasCaughtUp() throws Exception {
+    void postponedViewTriggersTheAfterJobOnlyWhenItHasCaughtUp() throws Exception {
         fleet.start(JOBS, "web1");
         String postponed = "'behind': ['price_view']";
 

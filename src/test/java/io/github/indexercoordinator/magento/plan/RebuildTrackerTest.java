@@ -67,7 +67,7 @@ final class RebuildTrackerTest {
     }
 
     @Test
-    void resumedRunCoversWhatTheInterruptedRunMayHaveRebuilt() {
+    void resumedRunReportsIndexesThatTheInterruptedRunMayHaveRebuilt() {
         RunPlan plan = begun(/* resumes= */ true);
         set("stock", "valid");
 
@@ -78,7 +78,7 @@ final class RebuildTrackerTest {
     }
 
     @Test
-    void timedOutRunListsWhatItChanged(@TempDir Path folder) throws Exception {
+    void timedOutRunListsItsChangedIndexes(@TempDir Path folder) throws Exception {
         VirtualFleet fleet = runUntilTimeout(folder);
         set("price", "valid");
         set("search", "working");

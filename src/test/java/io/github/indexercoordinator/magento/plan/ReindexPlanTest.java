@@ -207,7 +207,7 @@ final class ReindexPlanTest {
     }
 
     @Test
-    void cronJobThatDiesAfterItsBuildIsRestartedOnce() {
+    void rebuildPassThatDiesIsRestartedOnce() {
         source = TriggerOrigin.REINDEX_REQUIRED.source();
         cronInterpreter = Optional.of(List.of("php8.3"));
         ReindexPlan plan = plan(RunInfo.NONE);
@@ -223,7 +223,7 @@ final class ReindexPlanTest {
         "/opt/php8.3 -d memory_limit=4G -f bin/magento, /opt/php8.3 -d memory_limit=4G",
         "magerun,"
     })
-    void cronJobUsesTheInterpreterOfTheConfiguredCommand(String program, String expected) {
+    void phpInterpreterIsDerivedFromTheReindexCommand(String program, String expected) {
         ReindexCommand command = ReindexCommand.in(List.of((program + " indexer:reindex price").split(" ")))
                 .orElseThrow();
         assertThat(command.interpreter(List.of("php")).map(php -> String.join(" ", php)))
@@ -262,7 +262,7 @@ final class ReindexPlanTest {
     }
 
     @Test
-    void commandStartsOnlyOnceTheApplicationLocksOfItsIndexesAreFree() {
+    void reindexWaitsUntilTheApplicationLocksOfItsIndexesAreFree() {
         held = new HeldLocks(Map.of("search", new HeldLocks.Lock("search", OptionalLong.empty())), Map.of());
         ReindexPlan plan = plan(RunInfo.NONE);
         assertThat(((Next.Command) plan.begin().result()).words()).contains("indexer:status");
@@ -326,7 +326,7 @@ final class ReindexPlanTest {
     }
 
     @Test
-    void viewsWhoseUpdateWasKilledAreUpdatedAtOnce() {
+    void viewsLeftWorkingByAKilledPassAreResetBeforeTheNextPass() {
         views.put("grid", new IndexerState("working", "2026-11-30 09:59:00"));
         ViewsPlan plan = new ViewsPlan(run(killed()), List.of("php"), Set.of("stock"), List.of(), new Shop(), () -> {});
         assertThat(words(plan.begin().result())).startsWith("php", "--flag=pass_price");

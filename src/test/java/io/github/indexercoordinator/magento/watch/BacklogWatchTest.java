@@ -54,7 +54,7 @@ final class BacklogWatchTest implements BacklogWatch.Source {
     }
 
     @Test
-    void watchContinuesAfterAPollHasThrown() {
+    void backlogWatchContinuesAfterAPollHasThrown() {
         throwing = true;
         time.advance(Duration.ofSeconds(5));
         throwing = false;

@@ -112,7 +112,7 @@ final class CronHealthTest {
     }
 
     @Test
-    void oldErrorsWhoseSuccessNoNodeSawAreNotReported() {
+    void oldCronErrorsAreIgnoredIfALaterSuccessMayHaveBeenDeleted() {
         runs("error error error success", 360);
         health = CronHealth.NONE;
         pass(30);

@@ -117,7 +117,7 @@ final class InvalidWatchTest {
     }
 
     @Test
-    void deferredRebuildIsTriggeredAgainOnlyOnceTheLockIsFree() {
+    void deferredRebuildIsTriggeredAgainOnlyWhenTheLockIsFree() {
         marked("invalid", "search");
         last.put(
                 "search",
@@ -180,7 +180,7 @@ final class InvalidWatchTest {
     }
 
     @Test
-    void extensionIndexersQueueBehindTheCatalogUnlessItIsAlreadyBusy() {
+    void extensionIndexersAreQueuedOnceBehindTheCatalogRebuild() {
         marked("invalid", "feed", "words", "price");
         InvalidWatch extended = new InvalidWatch(
                 List.of(indexer("words", "catalog"), indexer("feed", "catalog"), indexer("price", "catalog")),

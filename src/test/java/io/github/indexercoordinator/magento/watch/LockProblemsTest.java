@@ -125,7 +125,7 @@ final class LockProblemsTest {
     }
 
     @Test
-    void skippedViewIsReportedAfterAMinute() throws Exception {
+    void viewBlockedByAnApplicationLockIsReportedAfterAMinute() throws Exception {
         assertThat(after(59).ofView("price")).isEmpty();
         assertThat(after(60).ofView("search")).isEmpty();
         assertNamesTheSession(after(60).ofView("price").stream().toList(), "view-stuck");

@@ -184,7 +184,7 @@ final class RebuildOrderTest {
     }
 
     @Test
-    void waitEndsAlthoughTheDependentIsBusyAtSomePolls() {
+    void waitForASourceEndsAlthoughTheDependentIsBusyAtSomePolls() {
         mark("invalid", ATTRIBUTES, CATEGORIES);
         assertThat(polls(4)).containsOnly(CATEGORIES);
 
@@ -196,7 +196,7 @@ final class RebuildOrderTest {
     }
 
     @Test
-    void waitStartsAgainAfterADifferentNodeHasRebuiltTheDependent() {
+    void waitForASourceRestartsAfterAnotherNodeRebuildsTheDependent() {
         mark("invalid", ATTRIBUTES, CATEGORIES);
         assertThat(polls(5)).containsOnly(CATEGORIES);
         mark("valid", ATTRIBUTES);
@@ -216,7 +216,7 @@ final class RebuildOrderTest {
     }
 
     @Test
-    void waitEndsIfTheRunsOfASourceKeepFollowingEachOther() {
+    void backToBackRunsOfASourceDoNotStarveItsDependent() {
         mark("invalid", ATTRIBUTES);
         for (int run = 0; run < 5; run++) {
             start(CATEGORIES);
@@ -228,7 +228,7 @@ final class RebuildOrderTest {
     }
 
     @Test
-    void sourceBehindAnExecDelaysItsDependentOnlyIfItsRunIsQueued() {
+    void sourceBlockedByAnExecDelaysItsDependentOnlyIfARunIsQueued() {
         mark("invalid", ATTRIBUTES, CATEGORIES);
         owners.put("group.catalog", "exec");
         assertThat(poll()).containsExactly(ATTRIBUTES);
@@ -246,7 +246,7 @@ final class RebuildOrderTest {
     }
 
     @Test
-    void groupsThatNeedEachOtherStartTogether() {
+    void mutuallyDependentGroupsAreTriggeredTogether() {
         groups.put(RULES, "rules");
         mark("invalid", CATEGORIES, RULES, PRICE);
 

@@ -72,7 +72,7 @@ final class ShopHealthIT {
         "catalog_product_attribute, catalog_product_category, , true, false",
         "catalog_product_price, catalog_product_attribute, , true, true"
     })
-    void indexThatWaitsForItsTurnIsNotReported(
+    void invalidIndexIsNotReportedWhileItWaitsForARelatedRebuild(
             String other,
             String index,
             @Nullable Integer idleMinutes,

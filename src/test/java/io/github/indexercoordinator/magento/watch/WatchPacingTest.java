@@ -149,7 +149,7 @@ final class WatchPacingTest {
     }
 
     @Test
-    void startInTheFutureDoesNotProlongTheSpacing() {
+    void runStartInTheFutureDoesNotProlongTheWatchSpacing() {
         WatchPacing pacing = new WatchPacing();
         assertThat(pacing.delay(Map.of("price", 1L), status(2000, 3_600_000, 2000), SPACING))
                 .contains(SPACING);
@@ -158,7 +158,7 @@ final class WatchPacingTest {
     }
 
     @Test
-    void longRunsAreLeftToTheSchedule() {
+    void watchAddsNoRunsBetweenLongScheduledRuns() {
         assertThat(simulate(40_000, 0, true)).isEqualTo(10);
     }
 
@@ -174,7 +174,7 @@ final class WatchPacingTest {
     }
 
     @Test
-    void largeLastSliceDoesNotDelayTheNextChange() {
+    void restPeriodAfterALongLastSliceIsCapped() {
         LockStatus ended = status(301_000, 1000, 301_000);
         Ledger sliced = SavedProgress.record(ended.ledger(), ended.ledger().last(), Instant.ofEpochMilli(271_000));
 
