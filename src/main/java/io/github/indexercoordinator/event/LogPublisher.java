@@ -40,8 +40,8 @@ public final class LogPublisher implements EventPublisher {
      * Creates a publisher that logs to this class's logger.
      *
      * @param failures given a run id, removes and returns the masked exception that the run's handler threw
-     * @param minIntervals given a job's name, returns its {@code minInterval}; zero if the setting does not apply to
-     *     the job
+     * @param minIntervals given a job's name, returns its minimum interval between runs; zero if that setting does not
+     *     apply to the job
      */
     public LogPublisher(
             EventJson json, Function<String, Optional<Throwable>> failures, Function<String, Duration> minIntervals) {
