@@ -10,6 +10,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** A browser page that a test can inspect and send input to. It records the page's errors and warnings. */
@@ -17,9 +18,17 @@ public final class BrowserPage {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final Map<String, Integer> KEYS =
             Map.of("Tab", 9, "Enter", 13, "Escape", 27, "ArrowRight", 39, "ArrowLeft", 37);
+    /**
+     * Chromium aborts its requests with this error, even on loopback, when an address of the host changes. That happens
+     * whenever a parallel test starts or stops a container.
+     */
+    private static final String NETWORK_CHANGED = "net::ERR_NETWORK_CHANGED";
+
+    private static final int MAX_RELOADS = 5;
 
     private final DevTools devTools;
     private final List<String> problems = new CopyOnWriteArrayList<>();
+    private final AtomicBoolean networkChanged = new AtomicBoolean();
 
     BrowserPage(DevTools devTools) {
         this.devTools = devTools;
@@ -43,7 +52,9 @@ public final class BrowserPage {
     }
 
     private void recordIfProblem(JsonObject entry, String level) {
-        if (List.of("error", "warning").contains(entry.getString(level))) {
+        if (entry.getString("text", "").contains(NETWORK_CHANGED)) {
+            networkChanged.set(true);
+        } else if (List.of("error", "warning").contains(entry.getString(level))) {
             problems.add(entry.encode());
         }
     }
@@ -71,12 +82,30 @@ public final class BrowserPage {
 
     /** Navigates to a URL, and waits until the document has loaded. */
     public void open(String url) throws Exception {
-        devTools.command("Page.navigate", new JsonObject().put("url", url));
+        networkChanged.set(false);
+        JsonObject result = devTools.command("Page.navigate", new JsonObject().put("url", url));
+        if (NETWORK_CHANGED.equals(result.getString("errorText"))) {
+            networkChanged.set(true);
+        }
         await("document.readyState === 'complete'");
+        repeatAbortedLoad();
     }
 
     /** Reloads the page, and returns once the new document has loaded. */
     public void reload() throws Exception {
+        networkChanged.set(false);
+        reloadOnce();
+        repeatAbortedLoad();
+    }
+
+    /** Reloads the page if a network change has aborted its load, because the browser never retries a script. */
+    private void repeatAbortedLoad() throws Exception {
+        for (int reloads = 0; reloads < MAX_RELOADS && networkChanged.getAndSet(false); reloads++) {
+            reloadOnce();
+        }
+    }
+
+    private void reloadOnce() throws Exception {
         run("globalThis.beforeReload = true; null");
         devTools.command("Page.reload");
         awaitAcrossReloads("!globalThis.beforeReload && document.readyState === 'complete'");
@@ -125,7 +154,11 @@ public final class BrowserPage {
 
     /** Waits until an expression is true. */
     public void await(String expression) throws Exception {
-        Eventually.eventually(expression, LIMIT, () -> Boolean.TRUE.equals(value(expression)));
+        try {
+            Eventually.eventually(expression, LIMIT, () -> Boolean.TRUE.equals(value(expression)));
+        } catch (AssertionError never) {
+            throw new AssertionError(never.getMessage() + "; the page's problems: " + problems, never);
+        }
     }
 
     /** Waits until an element that matches the selector contains the text. */
