@@ -60,25 +60,28 @@ public record Canceller(LockOperations locks, Revoker revoker, Outages outages) 
      * @param by the operator, as shown in events and {@code status}
      */
     public Future<Result> cancel(String job, String by) {
-        // Pending work is dropped first, so that it cannot start when the current run has stopped.
-        return locks.dropPending(job, by)
-                .compose(dropped ->
-                        stopRun(dropped, by, MAX_ATTEMPTS).compose(result -> dismissOutage(dropped, result)));
+        // This is read before any write, because dropPending dates the cancel, which hides earlier missed runs. If the
+        // read fails, the run is still stopped.
+        Future<Boolean> hasMissedRun = outages.hasMissedRun(job);
+        // Pending work is dropped before the current run is stopped, so that it cannot start in that run's place.
+        return hasMissedRun
+                .transform(read -> locks.dropPending(job, by))
+                .compose(dropped -> stopRun(dropped, by, MAX_ATTEMPTS)
+                        .compose(result -> dismissOutage(dropped, result, hasMissedRun)));
     }
 
     /**
      * Dismisses a run that was missed during a store outage. Nothing is stored if no run was missed, because a
      * dismissal restarts the period after which the job is reported as {@code overdue}.
      */
-    private Future<Result> dismissOutage(Changed dropped, Result result) {
+    private Future<Result> dismissOutage(Changed dropped, Result result, Future<Boolean> hasMissedRun) {
         LockStatus before = dropped.before();
         if (!Cancellation.lastTime(dropped.ledger()).equals(Cancellation.lastTime(before.ledger()))) {
             return Future.succeededFuture(result); // dropPending has already dismissed any missed run.
         }
-        return outages.hasMissedRun(before.name())
-                .compose(missed -> missed
-                        ? locks.dismissMissedRuns(before.name()).map(result.withDismissedRun())
-                        : Future.succeededFuture(result));
+        return hasMissedRun.compose(missed -> missed
+                ? locks.dismissMissedRuns(before.name()).map(result.withDismissedRun())
+                : Future.succeededFuture(result));
     }
 
     private Future<Result> stopRun(Changed dropped, String by, int attemptsLeft) {

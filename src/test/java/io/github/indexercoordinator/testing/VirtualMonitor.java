@@ -115,7 +115,7 @@ public final class VirtualMonitor {
     }
 
     Future<Boolean> hasMissedRun(String job) {
-        return monitor.poll().map(snapshot -> MissedRunRule.hasMissedRunInOutage(job, snapshot));
+        return monitor.refresh().map(snapshot -> MissedRunRule.hasMissedRunInOutage(job, snapshot));
     }
 
     static String label(Problem problem) {

@@ -30,6 +30,11 @@ public final class PollerBridge {
         return poller.poll(MAX_AGE).onSuccess(snapshot -> nodesWithAllStores = snapshot.nodesWithAllStores());
     }
 
+    /** Reads every job's ledger again, as a node does for an HTTP client. */
+    public Future<FleetSnapshot> refresh() {
+        return poller.poll(Duration.ZERO);
+    }
+
     /** The nodes that reached all stores in the last monitoring round. */
     public List<String> nodesWithAllStores() {
         return nodesWithAllStores;

@@ -2,11 +2,13 @@ package io.github.indexercoordinator.monitor.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.indexercoordinator.lock.Cancellation;
 import io.github.indexercoordinator.monitor.status.ActionText;
 import io.github.indexercoordinator.testing.ObservedFleet;
 import io.github.indexercoordinator.testing.VirtualFleet;
 import io.github.indexercoordinator.trigger.Trigger;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -196,6 +198,20 @@ final class RefusedTriggerTest {
         fleet.advanceSeconds(1800);
 
         assertThat(shop.messages()).containsExactly("opened overdue a");
+    }
+
+    @Test
+    void cancelReportsAndStoresTheDismissalForAJobWithoutASchedule() throws Exception {
+        ObservedFleet shop = new ObservedFleet(fleet, JOB);
+        refuse("by-hand");
+        fleet.advanceSeconds(60);
+        assertThat(shop.problems()).containsExactly("missed-run a");
+
+        assertThat(ActionText.cancelled("a", shop.cancel("a"))).isEqualTo("a: dismissed the missed run");
+
+        // Nodes of 1.1.0 read only this time.
+        assertThat(Cancellation.lastTime(shop.status("a").ledger())).isAfter(Instant.EPOCH);
+        assertThat(ActionText.cancelled("a", shop.cancel("a"))).isEqualTo("a: nothing to cancel");
     }
 
     private void runOnOtherNode(String id) {
