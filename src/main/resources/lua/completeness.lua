@@ -107,8 +107,9 @@ local function trimmed_until(marker, stream, since, capacity)
   local first = first_entry(marker, stream, capacity)
   if not first or has_entry_before(stream, math.max(since, first + 1)) then return -1 end
   local oldest = oldest_entry(stream)
-  if not oldest and record_loss(marker, now - 1) then remove(marker, 'first:' .. stream) end
-  return oldest or now - 1
+  -- A deleted stream may have had entries in this very millisecond.
+  if not oldest and record_loss(marker, now) then remove(marker, 'first:' .. stream) end
+  return oldest or now
 end
 
 -- Without a marker, a new server looks like an emptied one, and only the entries prove anything.

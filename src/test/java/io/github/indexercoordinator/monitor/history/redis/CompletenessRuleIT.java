@@ -159,6 +159,19 @@ final class CompletenessRuleIT {
     }
 
     @Test
+    void streamDeletedInTheMillisecondOfTheLastReadCausesAHistoryGap() throws Exception {
+        join("web1");
+        // The server's clock cannot be stopped, so only some rounds fall within one millisecond.
+        for (int round = 0; round < 100; round++) {
+            append(NAMES.stream(), "*");
+            EventId position = position(link);
+            server.command("DEL", NAMES.stream());
+
+            assertOneGap(link, position);
+        }
+    }
+
+    @Test
     void streamThatFillsUpBetweenReadsCausesAHistoryGap() throws Exception {
         join("web1");
         EventId position = position(link);
