@@ -60,8 +60,8 @@ public record Canceller(LockOperations locks, Revoker revoker, Outages outages) 
      * @param by the operator, as shown in events and {@code status}
      */
     public Future<Result> cancel(String job, String by) {
-        // This is read before any write, because dropPending dates the cancel, which hides earlier missed runs. If the
-        // read fails, the run is still stopped.
+        // This is read first, because dropPending stores the cancel's time, which hides earlier missed runs. If the
+        // read fails, the run is still stopped, but the cancel then fails unless it has dropped pending work.
         Future<Boolean> hasMissedRun = outages.hasMissedRun(job);
         // Pending work is dropped before the current run is stopped, so that it cannot start in that run's place.
         return hasMissedRun
