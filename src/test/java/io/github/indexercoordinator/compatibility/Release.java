@@ -22,7 +22,8 @@ enum Release {
     V0_8("a90a12a2"),
     V0_9("cd60c2c9"),
     V1_0("ac0e0866"),
-    V1_1("9f80b0a9");
+    V1_1("9f80b0a9"),
+    V1_2("558bfb43");
 
     static final Path CURRENT_JAR = Path.of("target/indexer-coordinator.jar").toAbsolutePath();
 
