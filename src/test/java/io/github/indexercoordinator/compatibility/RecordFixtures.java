@@ -6,33 +6,28 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedSet;
-import java.util.stream.Stream;
 
 /**
- * Records the fixtures in {@code src/test/releases} from real nodes of each release. After changing {@link Scenario},
- * run {@code scripts/run-tool io.github.indexercoordinator.compatibility.RecordFixtures}. Arguments such as {@code
- * V0_3} select releases.
+ * Records the fixtures of {@link Release#LAST} in {@code src/test/releases}, from real nodes of its own build. Run it
+ * once for each release, with {@code scripts/run-tool io.github.indexercoordinator.compatibility.RecordFixtures}.
  */
 public final class RecordFixtures {
     private RecordFixtures() {}
 
     public static void main(String[] arguments) throws Exception {
-        List<Release> selected = Stream.of(arguments).map(Release::valueOf).toList();
-        for (Release release : selected.isEmpty() ? List.of(Release.values()) : selected) {
-            Files.createDirectories(release.fixture(""));
-            recordDocumentation(release);
-            recordNode(release, Setup.BOTH);
-            recordNode(release, Setup.MYSQL);
-            if (release.hasPolicies()) {
-                recordPolicies(release, Setup.BOTH);
-                recordPolicies(release, Setup.MYSQL);
-                MagentoFlags.record(release);
-            }
-            if (release.storesOperations()) {
-                recordOperations(release, Setup.BOTH);
-                recordOperations(release, Setup.MYSQL);
-            }
+        Release release = Release.LAST;
+        if (Files.exists(release.fixture(""))) {
+            throw new IllegalStateException(release.fixture("") + " exists, and a recording is never replaced");
         }
+        Files.createDirectories(release.fixture(""));
+        recordDocumentation(release);
+        for (Setup setup : List.of(Setup.BOTH, Setup.MYSQL)) {
+            recordNode(release, setup);
+            recordPolicies(release, setup);
+            recordOperations(release, setup);
+        }
+        CrashScenario.record(release);
+        MagentoFlags.record(release);
         // The shared MariaDB stops in a shutdown hook.
         System.exit(0);
     }
@@ -43,13 +38,7 @@ public final class RecordFixtures {
                 .filter(line -> !line.matches(" *(#.*)?"))
                 .toList();
         Files.write(release.fixture("coordinator.yaml"), everyKey);
-        String page =
-                switch (release) {
-                    case FORMAT_1, FORMAT_2 -> "docs/operations.md";
-                    case V0_2, V0_3 -> "docs/redis.md";
-                    default -> "docs/reference/redis.md";
-                };
-        List<String> acl = Files.readAllLines(release.tree().resolve(page)).stream()
+        List<String> acl = Files.readAllLines(release.tree().resolve("docs/reference/redis.md")).stream()
                 .filter(line -> line.startsWith("ACL SETUSER coordinator"))
                 .toList();
         Files.write(release.fixture("acl.txt"), acl);
@@ -59,19 +48,15 @@ public final class RecordFixtures {
         try (Site site = new Site("fixtures");
                 TestStores stores = new TestStores()) {
             Path socket = site.folder().resolve("door");
-            String door = release == Release.FORMAT_1 ? "" : Scenario.door(socket);
-            try (JarNode node = new JarNode("web1", site.folder(), stores.yaml(setup) + door + Scenario.JOBS)) {
+            try (JarNode node =
+                    new JarNode("web1", site.folder(), stores.yaml(setup) + Scenario.door(socket) + Scenario.JOBS)) {
                 node.start(release.jar());
                 Scenario scenario = new Scenario(node, site.folder());
                 scenario.play();
                 if (setup == Setup.BOTH) {
-                    if (release.hasPolicies()) {
-                        scenario.observeProblems();
-                    }
+                    scenario.observeProblems();
                     scenario.observeInterfaces();
-                    if (!door.isEmpty()) {
-                        scenario.observeSocket(socket);
-                    }
+                    scenario.observeSocket(socket);
                     Files.write(release.fixture("interface.txt"), withoutImplied(scenario.observations()));
                 }
             }

@@ -25,6 +25,9 @@ enum Release {
     V1_1("9f80b0a9"),
     V1_2("558bfb43");
 
+    /** The only release whose programs the tests run. The others are tested from their recordings. */
+    static final Release LAST = V1_2;
+
     static final Path CURRENT_JAR = Path.of("target/indexer-coordinator.jar").toAbsolutePath();
 
     private static final String BUILD = """
