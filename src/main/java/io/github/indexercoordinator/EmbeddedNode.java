@@ -203,7 +203,7 @@ public final class EmbeddedNode {
      *     scheduler has not ticked for a minute, and once the node is stopping
      */
     public boolean isReady() {
-        return closed == null && NodeExposure.isReady(verticle);
+        return closed == null && verticle.isReady();
     }
 
     /** {@return the port of the HTTP API and the dashboard, or 0 if the node has no HTTP server} */

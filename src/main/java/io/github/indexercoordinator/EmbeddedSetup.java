@@ -27,6 +27,7 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,10 +70,9 @@ record EmbeddedSetup(
         BootClock clock = SystemBootClock.ofThisHost();
         CommandLauncher launcher = new HandlerLauncher(vertx, handlers, commands(configuration, profile, clock), clock);
         HostResources host = new HostResources(clock, Clock.systemUTC(), launcher);
-        NodeVerticle node = new NodeVerticle(
-                configuration, host, token, settings.appliedBy(ConfigurationLoader.ofProcess(shops.insisting())));
+        ConfigurationLoader discovery = settings.appliedBy(ConfigurationLoader.ofProcess(shops.insisting()));
+        NodeVerticle node = new NodeVerticle(configuration, host, token, Optional.of(discovery), exposed);
         node.storeRunsIn(StateFolder.defaultPath(System.getenv(), home));
-        exposed.applyTo(node);
         return node;
     }
 

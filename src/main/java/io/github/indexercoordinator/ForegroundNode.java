@@ -33,6 +33,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -133,9 +134,9 @@ final class ForegroundNode implements NodeRunner {
         try {
             ConfigurationLoader discovery = ConfigurationLoader.ofProcess(
                     MagentoInstallations.ofProcess().insisting());
-            NodeVerticle node = new NodeVerticle(configuration, host, token, discovery);
+            NodeVerticle node =
+                    new NodeVerticle(configuration, host, token, Optional.of(discovery), NodeExposure.STANDALONE);
             node.storeRunsIn(StateFolder.defaultPath(System.getenv(), Path.of(System.getProperty("user.home"))));
-            NodeExposure.STANDALONE.applyTo(node);
             runUntilSignal(vertx, node, configuration);
         } finally {
             close(vertx);

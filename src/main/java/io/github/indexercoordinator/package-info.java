@@ -20,6 +20,7 @@
  *
  * <ul>
  *   <li>{@code cli}: the commands
+ *   <li>{@code log}: the format of log lines
  *   <li>{@code node}: assembles a node, and serves HTTP and the local socket
  *   <li>{@code magento}: the optional Magento integration
  *   <li>{@code monitor}: problems, notifications, status, metrics and history

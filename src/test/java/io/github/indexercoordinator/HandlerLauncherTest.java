@@ -35,7 +35,8 @@ final class HandlerLauncherTest {
                         Optional.empty(),
                         Map.of(),
                         Duration.ZERO,
-                        GuardedCommand.Streams.CAPTURED),
+                        GuardedCommand.Streams.CAPTURED,
+                        Duration.ZERO),
                 new GuardTerm(Duration.ZERO, Duration.ZERO),
                 new Delegate<>(GuardedProcess.class).instance(),
                 output);
@@ -59,7 +60,8 @@ final class HandlerLauncherTest {
                     Optional.empty(),
                     Map.of(CommandEnvironment.JOB, "report"),
                     Duration.ZERO,
-                    GuardedCommand.Streams.CAPTURED);
+                    GuardedCommand.Streams.CAPTURED,
+                    Duration.ZERO);
 
             assertThatThrownBy(() -> launcher.launch(command, new GuardTerm(Duration.ZERO, Duration.ZERO), line -> {}))
                     .hasMessageContaining("no memory")

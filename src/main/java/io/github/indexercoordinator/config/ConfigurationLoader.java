@@ -135,9 +135,8 @@ public final class ConfigurationLoader implements ConfigurationSource {
      */
     public Configuration rediscover(Configuration active) throws ConfigurationException {
         List<ConfigurationFile> sources = active.settings().sources();
-        ConfigurationFile main = sources.isEmpty() ? new ConfigurationFile(active.file(), "") : sources.get(0);
         return parse(
-                main,
+                sources.get(0),
                 values -> {
                     active.settings().missingIncludes().forEach(values::noteMissingInclude);
                     return sources.stream().skip(1).toList();
@@ -188,8 +187,7 @@ public final class ConfigurationLoader implements ConfigurationSource {
         Map<String, List<Variables.Target>> written =
                 Variables.known(document.indexers().keySet());
         variables.read(written, environment);
-        List<Warning> warnings = new ArrayList<>(
-                magento.fill().stream().map(Warning::ofInstallation).toList());
+        List<Warning> warnings = new ArrayList<>(magento.fill());
         Map<String, List<Variables.Target>> known =
                 Variables.known(document.indexers().keySet());
         Map<String, List<Variables.Target>> ofFound = new LinkedHashMap<>(known);
@@ -197,7 +195,7 @@ public final class ConfigurationLoader implements ConfigurationSource {
         variables.read(ofFound, environment);
         magento.completeExtensionJob();
         Variables.warning(environment, known.keySet(), substitution.used())
-                .ifPresent(text -> warnings.add(new Warning(Warning.Kind.OTHER, "", text, "")));
+                .ifPresent(text -> warnings.add(Warning.of(text)));
         return warnings;
     }
 

@@ -26,7 +26,7 @@ record ExpectationWarnings(Values values) {
     void check(IndexerSettings job) {
         String id = job.id();
         if (values.isOwn(id, Schema.EXPECT_EVERY)
-                && job.policy().expectSchedule().isPresent()) {
+                && !job.policy().expectSchedules().isEmpty()) {
             values.warn(Schema.EXPECT_EVERY.of(id), "has no effect together with expectSchedule; remove one of them");
         }
         Timetable.of(job).ifPresent(own -> {

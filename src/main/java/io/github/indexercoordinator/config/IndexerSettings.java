@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -22,7 +21,7 @@ import java.util.stream.Stream;
  * @param environment variables in addition to the node's own
  * @param groups jobs that share a group never run at the same time
  * @param whenBusy what happens to a trigger during a run
- * @param schedule empty if the job has none
+ * @param schedules the items of {@code schedule}; empty if the job has none
  * @param whenBehind the backlog above which a Magento index is rebuilt instead of updated; 0 for never
  * @param policy where the job runs, what follows its runs, and how it is monitored
  */
@@ -38,7 +37,7 @@ public record IndexerSettings(
         Map<String, String> environment,
         List<String> groups,
         WhenBusy whenBusy,
-        Optional<Schedule> schedule,
+        List<Schedule> schedules,
         int whenBehind,
         JobPolicy policy) {
     /** The placeholder in a command for the bundled PHP script that updates Magento's views. */
@@ -51,116 +50,6 @@ public record IndexerSettings(
     public static final String EXTENSION_JOBS = "extension-jobs.php";
 
     private static final String GROUP = "group.";
-
-    /**
-     * A job with the default policy.
-     *
-     * @param id the job's name
-     * @param command program and arguments, with {@code {indexer}} replaced; empty if the job has no command of its own
-     * @param directory the working directory, resolved again for each run
-     * @param timeout the time after which a run is stopped; zero for no limit
-     * @param ttl the length of a lease
-     * @param heartbeat the interval between renewals of a lease
-     * @param minInterval how long after a start a trigger without an id counts as a duplicate
-     * @param killGrace the time between TERM and KILL
-     * @param environment variables in addition to the node's own
-     * @param groups jobs that share a group never run at the same time
-     * @param whenBusy what happens to a trigger during a run
-     * @param schedule empty if the job has none
-     * @param whenBehind the backlog above which a Magento index is rebuilt instead of updated; 0 for never
-     */
-    public IndexerSettings(
-            String id,
-            List<String> command,
-            String directory,
-            Duration timeout,
-            Duration ttl,
-            Duration heartbeat,
-            Duration minInterval,
-            Duration killGrace,
-            Map<String, String> environment,
-            List<String> groups,
-            WhenBusy whenBusy,
-            Optional<Schedule> schedule,
-            int whenBehind) {
-        this(
-                id,
-                command,
-                directory,
-                timeout,
-                ttl,
-                heartbeat,
-                minInterval,
-                killGrace,
-                environment,
-                groups,
-                whenBusy,
-                schedule,
-                whenBehind,
-                JobPolicy.DEFAULT);
-    }
-
-    /**
-     * A job with no group and no schedule, which skips triggers while it runs.
-     *
-     * @param id the job's name
-     * @param command program and arguments, with {@code {indexer}} replaced; empty if the job has no command of its own
-     * @param directory the working directory, resolved again for each run
-     * @param timeout the time after which a run is stopped; zero for no limit
-     * @param ttl the length of a lease
-     * @param heartbeat the interval between renewals of a lease
-     * @param minInterval how long after a start a trigger without an id counts as a duplicate
-     * @param killGrace the time between TERM and KILL
-     * @param environment variables in addition to the node's own
-     */
-    public IndexerSettings(
-            String id,
-            List<String> command,
-            String directory,
-            Duration timeout,
-            Duration ttl,
-            Duration heartbeat,
-            Duration minInterval,
-            Duration killGrace,
-            Map<String, String> environment) {
-        this(
-                id,
-                command,
-                directory,
-                timeout,
-                ttl,
-                heartbeat,
-                minInterval,
-                killGrace,
-                environment,
-                List.of(),
-                WhenBusy.SKIP,
-                Optional.empty(),
-                0);
-    }
-
-    /**
-     * {@return a copy with a different policy}
-     *
-     * @param other the new policy
-     */
-    public IndexerSettings withPolicy(JobPolicy other) {
-        return new IndexerSettings(
-                id,
-                command,
-                directory,
-                timeout,
-                ttl,
-                heartbeat,
-                minInterval,
-                killGrace,
-                environment,
-                groups,
-                whenBusy,
-                schedule,
-                whenBehind,
-                other);
-    }
 
     /**
      * Whether the job has a command of its own.
@@ -177,15 +66,12 @@ public record IndexerSettings(
      * @return true if it has a {@code schedule}, {@code retries} or {@code after}
      */
     public boolean hasAutomaticRuns() {
-        return schedule.isPresent()
-                || !policy.retries().isEmpty()
-                || !policy.after().isEmpty();
+        return hasSchedule() || !policy.retries().isEmpty() || !policy.after().isEmpty();
     }
 
-    /** {@return all items of {@code schedule}, of which {@link #schedule} is the first} */
-    public List<Schedule> schedules() {
-        return Stream.concat(schedule.stream(), policy.laterSchedules().stream())
-                .toList();
+    /** {@return whether the job has a {@code schedule}} */
+    public boolean hasSchedule() {
+        return !schedules.isEmpty();
     }
 
     /** {@return whether the job updates the views of Magento's indexers} */

@@ -27,7 +27,7 @@ public record Installation(
         Map<String, Optional<String>> groups,
         Map<String, List<String>> reindexes,
         Map<String, String> views,
-        List<String> warnings) {
+        List<Warning> warnings) {
     /** The warning that {@code env.php} names no complete database and {@code mysql.uri} is not set either. */
     public static final String NO_DATABASE =
             "MySQL is not used, because app/etc/env.php does not name a complete database"
@@ -35,39 +35,9 @@ public record Installation(
                     + " Run as the node's user with the environment variables that env.php reads,"
                     + " or set mysql.uri (\"\" for no database)";
 
-    /** The prefix of each warning that this user may not see all of the installation's indexers. */
-    public static final String UNREADABLE = "magento.discover: this user cannot read ";
-
-    /** The prefix of the warning that this user could not run Magento. */
-    public static final String NOT_LISTED = "magento.discover: cannot list Magento's indexers";
-
     /** The warning for an {@code env.php} that has no database for this user, but may have one for the node's user. */
     public static final String COMPUTED_DATABASE =
             "app/etc/env.php computes its database settings, and they are incomplete for this user";
-
-    /**
-     * An installation whose views have the names of their indexers.
-     *
-     * @param settings the path of its {@code env.php}
-     * @param database empty if its settings are incomplete
-     * @param tablePrefix the prefix of its table names; may be empty
-     * @param redis the Redis databases that it uses
-     * @param command the program and arguments that start its CLI from its root directory
-     * @param groups the group of each discovered indexer, in Magento's order; empty if discovery was not requested
-     * @param reindexes by indexer, all indexers that its {@code indexer:reindex} rebuilds
-     * @param warnings messages for the operator
-     */
-    public Installation(
-            Path settings,
-            Optional<Database> database,
-            String tablePrefix,
-            List<RedisUse> redis,
-            List<String> command,
-            Map<String, Optional<String>> groups,
-            Map<String, List<String>> reindexes,
-            List<String> warnings) {
-        this(settings, database, tablePrefix, redis, command, groups, reindexes, Map.of(), warnings);
-    }
 
     /**
      * The installation's MySQL database.

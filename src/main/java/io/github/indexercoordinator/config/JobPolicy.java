@@ -3,7 +3,6 @@ package io.github.indexercoordinator.config;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Where a job runs, what follows its runs, and how it is monitored.
@@ -18,10 +17,8 @@ import java.util.stream.Stream;
  * @param expectEvery the longest expected time between two starts; empty if it follows from the schedule
  * @param ping the URL of an external monitor, or {@link Secret#NONE}
  * @param hungAfter when a run is reported as hung; zero for never, and empty to derive it from earlier runs
- * @param expectSchedule when something else triggers the job; it replaces {@code expectEvery}
+ * @param expectSchedules when something else triggers the job; they replace {@code expectEvery}
  * @param successCodes the exit codes that count as success
- * @param laterSchedules the items of a {@code schedule} list after the first; see {@link IndexerSettings#schedules}
- * @param laterExpectedSchedules the same for {@code expectSchedule}; see {@link #expectSchedules}
  * @param enabled false if nodes start no run of the job
  * @param description one line of plain text for operators; may be empty
  * @param envFiles the files with further variables, relative to the job's directory
@@ -41,10 +38,8 @@ public record JobPolicy(
         Optional<Duration> expectEvery,
         Secret ping,
         Optional<Duration> hungAfter,
-        Optional<Schedule> expectSchedule,
+        List<Schedule> expectSchedules,
         List<Integer> successCodes,
-        List<Schedule> laterSchedules,
-        List<Schedule> laterExpectedSchedules,
         boolean enabled,
         String description,
         List<String> envFiles,
@@ -61,162 +56,15 @@ public record JobPolicy(
             List.of(),
             NodeSelector.ALL,
             Optional.empty(),
-            Secret.NONE);
-
-    /**
-     * A policy with the default {@code hungAfter}, {@code expectSchedule} and {@code successCodes}.
-     *
-     * @param waitForChildren how long child processes may continue under the lock after the main process exits by
-     *     itself
-     * @param onInterrupt whether an interrupted run is repeated
-     * @param retries the delay before each further attempt after a failure
-     * @param catchUp the maximum age of a missed schedule slot that is still run; zero disables catch-up
-     * @param after the jobs whose success triggers this job, and {@code index:NAME} for each Magento index whose change
-     *     does; all exist, and they form no cycle
-     * @param nodes the nodes that may run the job
-     * @param expectEvery the longest expected time between two starts; empty if it follows from the schedule
-     * @param ping the URL of an external monitor, or {@link Secret#NONE}
-     */
-    public JobPolicy(
-            Duration waitForChildren,
-            OnInterrupt onInterrupt,
-            List<Duration> retries,
-            Duration catchUp,
-            List<String> after,
-            NodeSelector nodes,
-            Optional<Duration> expectEvery,
-            Secret ping) {
-        this(
-                waitForChildren,
-                onInterrupt,
-                retries,
-                catchUp,
-                after,
-                nodes,
-                expectEvery,
-                ping,
-                Optional.empty(),
-                Optional.empty(),
-                List.of(0));
-    }
-
-    /**
-     * The policy of an enabled job without schedule lists, a description, env files or early takeover.
-     *
-     * @param waitForChildren how long child processes may continue under the lock after the main process exits by
-     *     itself
-     * @param onInterrupt whether an interrupted run is repeated
-     * @param retries the delay before each further attempt after a failure
-     * @param catchUp the maximum age of a missed schedule slot that is still run; zero disables catch-up
-     * @param after the jobs whose success triggers this job, and {@code index:NAME} for each Magento index whose change
-     *     does; all exist, and they form no cycle
-     * @param nodes the nodes that may run the job
-     * @param expectEvery the longest expected time between two starts; empty if it follows from the schedule
-     * @param ping the URL of an external monitor, or {@link Secret#NONE}
-     * @param hungAfter when a run is reported as hung; zero for never, and empty to derive it from earlier runs
-     * @param expectSchedule when something else triggers the job; it replaces {@code expectEvery}
-     * @param successCodes the exit codes that count as success
-     */
-    public JobPolicy(
-            Duration waitForChildren,
-            OnInterrupt onInterrupt,
-            List<Duration> retries,
-            Duration catchUp,
-            List<String> after,
-            NodeSelector nodes,
-            Optional<Duration> expectEvery,
-            Secret ping,
-            Optional<Duration> hungAfter,
-            Optional<Schedule> expectSchedule,
-            List<Integer> successCodes) {
-        this(
-                waitForChildren,
-                onInterrupt,
-                retries,
-                catchUp,
-                after,
-                nodes,
-                expectEvery,
-                ping,
-                hungAfter,
-                expectSchedule,
-                successCodes,
-                List.of(),
-                List.of(),
-                /* enabled= */ true,
-                "",
-                List.of(),
-                /* earlyTakeover= */ false);
-    }
-
-    /**
-     * A policy with the default {@code maskFile}, {@code warnOnOutput} and {@code failures}.
-     *
-     * @param waitForChildren how long child processes may continue under the lock after the main process exits by
-     *     itself
-     * @param onInterrupt whether an interrupted run is repeated
-     * @param retries the delay before each further attempt after a failure
-     * @param catchUp the maximum age of a missed schedule slot that is still run; zero disables catch-up
-     * @param after the jobs whose success triggers this job, and {@code index:NAME} for each Magento index whose change
-     *     does; all exist, and they form no cycle
-     * @param nodes the nodes that may run the job
-     * @param expectEvery the longest expected time between two starts; empty if it follows from the schedule
-     * @param ping the URL of an external monitor, or {@link Secret#NONE}
-     * @param hungAfter when a run is reported as hung; zero for never, and empty to derive it from earlier runs
-     * @param expectSchedule when something else triggers the job; it replaces {@code expectEvery}
-     * @param successCodes the exit codes that count as success
-     * @param laterSchedules the items of a {@code schedule} list after the first; see {@link IndexerSettings#schedules}
-     * @param laterExpectedSchedules the same for {@code expectSchedule}; see {@link #expectSchedules}
-     * @param enabled false if nodes start no run of the job
-     * @param description one line of plain text for operators; may be empty
-     * @param envFiles the files with further variables, relative to the job's directory
-     * @param earlyTakeover whether a restarted node may free the locks of a run that died with its previous process;
-     *     true states that the job's work ends with its local processes and its statements on {@code mysql.uri}
-     */
-    public JobPolicy(
-            Duration waitForChildren,
-            OnInterrupt onInterrupt,
-            List<Duration> retries,
-            Duration catchUp,
-            List<String> after,
-            NodeSelector nodes,
-            Optional<Duration> expectEvery,
-            Secret ping,
-            Optional<Duration> hungAfter,
-            Optional<Schedule> expectSchedule,
-            List<Integer> successCodes,
-            List<Schedule> laterSchedules,
-            List<Schedule> laterExpectedSchedules,
-            boolean enabled,
-            String description,
-            List<String> envFiles,
-            boolean earlyTakeover) {
-        this(
-                waitForChildren,
-                onInterrupt,
-                retries,
-                catchUp,
-                after,
-                nodes,
-                expectEvery,
-                ping,
-                hungAfter,
-                expectSchedule,
-                successCodes,
-                laterSchedules,
-                laterExpectedSchedules,
-                enabled,
-                description,
-                envFiles,
-                earlyTakeover,
-                List.of(),
-                /* warnOnOutput= */ false,
-                Optional.empty());
-    }
-
-    /** {@return all items of {@code expectSchedule}, of which {@link #expectSchedule} is the first} */
-    public List<Schedule> expectSchedules() {
-        return Stream.concat(expectSchedule.stream(), laterExpectedSchedules.stream())
-                .toList();
-    }
+            Secret.NONE,
+            Optional.empty(),
+            List.of(),
+            List.of(0),
+            /* enabled= */ true,
+            "",
+            List.of(),
+            /* earlyTakeover= */ false,
+            List.of(),
+            /* warnOnOutput= */ false,
+            Optional.empty());
 }

@@ -26,10 +26,8 @@ record JobPolicyReader(Values values) {
                 unlessZero(values.of(id, Schema.EXPECT_EVERY)).filter(every -> slots.isEmpty()),
                 new Secret(values.of(id, Schema.PING).replace("{indexer}", id)),
                 values.of(id, Schema.HUNG_AFTER),
-                slots.stream().findFirst().map(cron -> new Schedule(cron, zone)),
+                Schedule.allIn(slots, zone),
                 values.of(id, Schema.SUCCESS_CODES),
-                afterFirst(values.of(id, Schema.SCHEDULE), zone),
-                afterFirst(slots, zone),
                 values.of(id, Schema.ENABLED),
                 values.of(id, Schema.DESCRIPTION)
                         .replaceAll("[\\s\\p{Cc}\\p{Zl}\\p{Zp}]+", " ")
@@ -39,13 +37,6 @@ record JobPolicyReader(Values values) {
                 values.of(id, Schema.MASK_FILE),
                 values.of(id, Schema.WARN_ON_OUTPUT),
                 values.of(id, Schema.FAILURES));
-    }
-
-    private static List<Schedule> afterFirst(List<CronExpression> expressions, ZoneId zone) {
-        return expressions.stream()
-                .skip(1)
-                .map(cron -> new Schedule(cron, zone))
-                .toList();
     }
 
     private static Optional<Duration> unlessZero(Duration duration) {

@@ -30,10 +30,10 @@ record JobWarnings(Values values, Substitution substitution, String node) {
                         .forEach(difference -> values.warn(
                                 values.origin(job.id(), Schema.SCHEDULE),
                                 '"' + schedule.expression().toString() + "\" " + difference)));
-        if (job.schedule().isEmpty() && !job.policy().catchUp().isZero() && values.isOwn(job.id(), Schema.CATCH_UP)) {
+        if (!job.hasSchedule() && !job.policy().catchUp().isZero() && values.isOwn(job.id(), Schema.CATCH_UP)) {
             values.warn(Schema.CATCH_UP.of(job.id()), "has no effect without a schedule");
         }
-        if (!job.hasCommand() && job.policy().expectSchedule().isPresent()) {
+        if (!job.hasCommand() && !job.policy().expectSchedules().isEmpty()) {
             notForPrefixedLine(job.id(), Schema.NODES, List.of(), "put the line only in the crontabs of those servers");
         }
         if (!job.hasCommand() && setsOtherThan(job.id(), Schema.WARN_ON_OUTPUT, false)) {

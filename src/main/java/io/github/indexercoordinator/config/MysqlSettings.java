@@ -26,29 +26,6 @@ public record MysqlSettings(
         Duration commandTimeout,
         boolean required,
         boolean requiredByMagento) {
-    /**
-     * Settings with {@code requiredByMagento} off.
-     *
-     * @param uri of the form {@code mysql[s]://user[:password]@host[:port]/database}
-     * @param password used if the URI has none
-     * @param tls the TLS settings
-     * @param getLock whether a GET_LOCK lock is taken in addition to the lease row
-     * @param lockName the template of the GET_LOCK name, with the placeholders {@code {database}} and {@code {key}}
-     * @param table the table of the lease rows
-     * @param commandTimeout the timeout of one statement
-     * @param required whether a run needs a lease in this store to start
-     */
-    public MysqlSettings(
-            String uri,
-            Secret password,
-            TlsSettings tls,
-            boolean getLock,
-            String lockName,
-            String table,
-            Duration commandTimeout,
-            boolean required) {
-        this(uri, password, tls, getLock, lockName, table, commandTimeout, required, /* requiredByMagento= */ false);
-    }
 
     /** {@return the URI without user and password, for messages} */
     public String address() {

@@ -75,6 +75,6 @@ public record NodeProfile(String name, Set<String> handlers) {
      * {@code exec}.
      */
     public static boolean isStartedByNodes(IndexerSettings job) {
-        return job.schedule().isPresent() || !job.policy().after().isEmpty();
+        return job.hasSchedule() || !job.policy().after().isEmpty();
     }
 }

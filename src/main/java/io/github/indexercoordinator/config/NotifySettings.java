@@ -83,15 +83,6 @@ public record NotifySettings(int failures, Duration remind, List<Target> targets
         public Webhook {
             headers = Map.copyOf(headers);
         }
-
-        /**
-         * A webhook for all problems, without extra headers.
-         *
-         * @param url the endpoint
-         */
-        public Webhook(Secret url) {
-            this(url, Map.of(), Filter.ALL);
-        }
     }
 
     /**
@@ -100,16 +91,7 @@ public record NotifySettings(int failures, Duration remind, List<Target> targets
      * @param url the endpoint
      * @param filter which problems it receives
      */
-    public record Slack(Secret url, Filter filter) implements Target {
-        /**
-         * A target for all problems.
-         *
-         * @param url the endpoint
-         */
-        public Slack(Secret url) {
-            this(url, Filter.ALL);
-        }
-    }
+    public record Slack(Secret url, Filter filter) implements Target {}
 
     /**
      * Mail sent through the server at {@code smtp[s]://[user:password@]host[:port]}.
@@ -125,31 +107,6 @@ public record NotifySettings(int failures, Duration remind, List<Target> targets
     public record Mail(Secret uri, String from, List<String> to, MailTls tls, String ca, String helo, Filter filter)
             implements Target {
         private static final Set<String> LOCAL_HOSTS = Set.of("localhost", "127.0.0.1", "::1", "[::1]");
-
-        /**
-         * A target for all problems, with automatic TLS.
-         *
-         * @param uri the server and its login
-         * @param from the sender's address
-         * @param to the recipients' addresses
-         */
-        public Mail(Secret uri, String from, List<String> to) {
-            this(uri, from, to, MailTls.AUTO, "", "");
-        }
-
-        /**
-         * A target for all problems.
-         *
-         * @param uri the server and its login
-         * @param from the sender's address
-         * @param to the recipients' addresses
-         * @param tls how the connection is protected
-         * @param ca a PEM file with the only certificates to trust; empty for those of the system and the JVM
-         * @param helo the name with which the node greets the server; empty for the host's name
-         */
-        public Mail(Secret uri, String from, List<String> to, MailTls tls, String ca, String helo) {
-            this(uri, from, to, tls, ca, helo, Filter.ALL);
-        }
 
         /** {@return the parsed URI} */
         public ServerUri server() {
@@ -186,14 +143,5 @@ public record NotifySettings(int failures, Duration remind, List<Target> targets
      * @param arguments the program and its arguments
      * @param filter which problems it receives
      */
-    public record Command(List<String> arguments, Filter filter) implements Target {
-        /**
-         * A target for all problems.
-         *
-         * @param arguments the program and its arguments
-         */
-        public Command(List<String> arguments) {
-            this(arguments, Filter.ALL);
-        }
-    }
+    public record Command(List<String> arguments, Filter filter) implements Target {}
 }

@@ -28,30 +28,6 @@ public record RedisSettings(
         Duration commandTimeout,
         boolean required,
         boolean waitAfterStart) {
-    /**
-     * Settings with {@code waitAfterStart} off.
-     *
-     * @param topology the kind of servers
-     * @param uris of the form {@code redis[s]://host:port/db}; a login in a URI overrides {@code username} and
-     *     {@code password}
-     * @param username the ACL user; may be empty
-     * @param password the user's password
-     * @param tls the TLS settings
-     * @param sentinel used only with {@link Topology#SENTINEL}
-     * @param commandTimeout the timeout of one command
-     * @param required whether a run needs a lease in this store to start
-     */
-    public RedisSettings(
-            Topology topology,
-            List<String> uris,
-            String username,
-            Secret password,
-            TlsSettings tls,
-            Sentinel sentinel,
-            Duration commandTimeout,
-            boolean required) {
-        this(topology, uris, username, password, tls, sentinel, commandTimeout, required, false);
-    }
 
     /** The kind of servers that the URIs name. */
     public enum Topology {

@@ -25,6 +25,12 @@ public record Schedule(CronExpression expression, ZoneId zone) {
     // occurrence of a repeated local time.
     private static final int LONGEST_REPETITION_HOURS = 3;
 
+    static List<Schedule> allIn(List<CronExpression> expressions, ZoneId zone) {
+        return expressions.stream()
+                .map(expression -> new Schedule(expression, zone))
+                .toList();
+    }
+
     /**
      * {@return the first scheduled time after a moment}
      *

@@ -17,14 +17,16 @@ public record Timetable(List<Schedule> schedules) {
 
     /** The job's {@code schedule}. */
     public static Optional<Timetable> of(IndexerSettings job) {
-        return job.schedule().map(first -> new Timetable(job.schedules()));
+        return unlessEmpty(job.schedules());
     }
 
     /** The job's {@code expectSchedule}. */
     public static Optional<Timetable> expectedOf(IndexerSettings job) {
-        return job.policy()
-                .expectSchedule()
-                .map(first -> new Timetable(job.policy().expectSchedules()));
+        return unlessEmpty(job.policy().expectSchedules());
+    }
+
+    private static Optional<Timetable> unlessEmpty(List<Schedule> schedules) {
+        return schedules.isEmpty() ? Optional.empty() : Optional.of(new Timetable(schedules));
     }
 
     /** The times at which runs of the job are expected: its {@code expectSchedule}, or else its {@code schedule}. */

@@ -1,7 +1,6 @@
 package io.github.indexercoordinator.config;
 
 import java.util.List;
-import java.util.Map;
 import java.util.function.Predicate;
 
 /**
@@ -30,23 +29,14 @@ public record Warning(Kind kind, String path, String message, String correction)
         OTHER
     }
 
-    /**
-     * Maps message prefixes to kinds. {@link Installation} is a supported public type whose warnings are plain strings,
-     * so only their prefixes identify the kind.
-     */
-    private static final Map<String, Kind> INSTALLATION_PREFIXES = Map.of(
-            Installation.UNREADABLE, Kind.UNREADABLE_MAGENTO_FILE,
-            Installation.NOT_LISTED, Kind.INDEXERS_NOT_LISTED,
-            Installation.NO_DATABASE, Kind.NO_DATABASE,
-            Installation.COMPUTED_DATABASE, Kind.COMPUTED_DATABASE);
+    /** A warning about no particular key. */
+    public static Warning of(Kind kind, String message) {
+        return new Warning(kind, "", message, "");
+    }
 
-    static Warning ofInstallation(String text) {
-        Kind kind = INSTALLATION_PREFIXES.entrySet().stream()
-                .filter(prefix -> text.startsWith(prefix.getKey()))
-                .map(Map.Entry::getValue)
-                .findFirst()
-                .orElse(Kind.OTHER);
-        return new Warning(kind, "", text, "");
+    /** A warning about no particular key, which no code selects by its kind. */
+    public static Warning of(String message) {
+        return of(Kind.OTHER, message);
     }
 
     /** The messages of one kind. */

@@ -43,27 +43,6 @@ public record GuardedCommand(
         environment = Map.copyOf(environment);
     }
 
-    /**
-     * A command whose child processes are killed as soon as it exits.
-     *
-     * @param runId passed to the run's processes as {@code INDEXER_RUN_ID}
-     * @param command program and arguments
-     * @param directory the working directory; empty for that of this process
-     * @param environment added to this process's environment, from which {@code COORDINATOR_*} is removed if the
-     *     streams are captured
-     * @param killGrace the time between TERM and KILL
-     * @param streams how its standard streams are connected
-     */
-    public GuardedCommand(
-            String runId,
-            List<String> command,
-            Optional<Path> directory,
-            Map<String, String> environment,
-            Duration killGrace,
-            Streams streams) {
-        this(runId, command, directory, environment, killGrace, streams, Duration.ZERO);
-    }
-
     /** How the command's standard streams are connected. */
     public enum Streams {
         /** The input is empty. Output and errors are delivered line by line. */

@@ -4,6 +4,7 @@ import io.github.indexercoordinator.config.Installation;
 import io.github.indexercoordinator.config.InstallationException;
 import io.github.indexercoordinator.config.Installations;
 import io.github.indexercoordinator.config.Limits;
+import io.github.indexercoordinator.config.Warning;
 import io.github.indexercoordinator.config.host.FileAccess;
 import io.github.indexercoordinator.config.host.FileContent;
 import io.github.indexercoordinator.config.host.StateFolder;
@@ -124,7 +125,7 @@ public final class MagentoInstallations implements Installations {
         return new PhpFiles(php, new BoundedProcess(environment, Limits.PHP_TIME), asRoot);
     }
 
-    private EnvPhp envPhp(PhpArray settings, List<String> warnings) {
+    private EnvPhp envPhp(PhpArray settings, List<Warning> warnings) {
         return new EnvPhp(settings, asRoot ? magentoVariablesOf(environment) : environment, warnings);
     }
 
@@ -142,15 +143,15 @@ public final class MagentoInstallations implements Installations {
 
     private Installation read(Path root, Path file, boolean discover) throws InstallationException {
         PhpFiles files = phpFiles();
-        List<String> warnings = new ArrayList<>();
+        List<Warning> warnings = new ArrayList<>();
         EnvPhp settings = envPhp(settings(file, files), warnings);
         Optional<Installation.Database> database = settings.database();
         if (database.isPresent() && settings.encrypted()) {
-            warnings.add("app/etc/env.php has TLS options for the database, which are not imported;"
-                    + " set mysql.uri to a mysqls:// address and configure mysql.tls");
+            warnings.add(Warning.of("app/etc/env.php has TLS options for the database, which are not imported;"
+                    + " set mysql.uri to a mysqls:// address and configure mysql.tls"));
         }
         if (database.isEmpty() && isComputed(file, files)) {
-            warnings.add(Installation.COMPUTED_DATABASE);
+            warnings.add(Warning.of(Warning.Kind.COMPUTED_DATABASE, Installation.COMPUTED_DATABASE));
         }
         Indexers indexers = indexers(root, discover, files, warnings);
         return new Installation(
@@ -211,7 +212,7 @@ public final class MagentoInstallations implements Installations {
     private record Indexers(
             Map<String, Optional<String>> groups, Map<String, List<String>> reindexes, Map<String, String> views) {}
 
-    private Indexers indexers(Path root, boolean discover, PhpFiles files, List<String> warnings)
+    private Indexers indexers(Path root, boolean discover, PhpFiles files, List<Warning> warnings)
             throws InstallationException {
         try {
             IndexerGraph declared = DeclaredIndexers.of(root, files, warnings);
@@ -227,12 +228,12 @@ public final class MagentoInstallations implements Installations {
                 throw new InstallationException(
                         fault + ", so indexers cannot be discovered; fix this or list them under jobs");
             }
-            warnings.add("magento.root: " + fault + ", so indexer dependencies and views are unknown");
+            warnings.add(Warning.of("magento.root: " + fault + ", so indexer dependencies and views are unknown"));
             return new Indexers(Map.of(), Map.of(), Map.of());
         }
     }
 
-    private Map<String, Optional<String>> discoverIndexers(Path root, IndexerGraph graph, List<String> warnings)
+    private Map<String, Optional<String>> discoverIndexers(Path root, IndexerGraph graph, List<Warning> warnings)
             throws IOException {
         BoundedProcess process = new BoundedProcess(environment, Limits.MAGENTO_TIME);
         return new IndexerSearch(process, stateFolder, asRoot, insists, mentioned, warnings)

@@ -1,8 +1,8 @@
 package io.github.indexercoordinator.magento;
 
 import io.github.indexercoordinator.config.IndexerSettings;
-import io.github.indexercoordinator.config.Installation;
 import io.github.indexercoordinator.config.StandardIndexers;
+import io.github.indexercoordinator.config.Warning;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.magento.MagentoModule.Indexes.Status;
 import io.github.indexercoordinator.magento.install.ShopDatabase;
@@ -206,8 +206,8 @@ record ShopIndexes(ShopJobs jobs, ShopDatabase database, RebuildWaits waits) imp
      * so its indexers count only if Magento's list of indexers is available and they have jobs.
      */
     private Set<String> knownToBeEnabled() {
-        boolean listed =
-                jobs.configuration().warnings().stream().noneMatch(text -> text.startsWith(Installation.NOT_LISTED));
+        boolean listed = Warning.in(jobs.configuration(), Warning.Kind.INDEXERS_NOT_LISTED)
+                .isEmpty();
         Set<String> enabled = jobs.indexers();
         enabled.removeIf(id -> id.endsWith("_flat") && !(listed && names().contains(id)));
         return enabled;

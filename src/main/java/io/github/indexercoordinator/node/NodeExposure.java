@@ -10,8 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where a node exposes its API, meters and events. These settings are internal, so {@link NodeVerticle} has no public
- * setter for them.
+ * Where a node exposes its API, meters and events.
  *
  * @param http whether the node runs its HTTP server
  * @param applicationMeters a registry that also receives the node's meters, until the node stops
@@ -26,17 +25,6 @@ public record NodeExposure(
             new NodeExposure(true, Optional.empty(), List.of(), /* ownsJvm= */ true);
 
     private static final Duration MAX_WAIT_FOR_LISTENERS = Duration.ofSeconds(5);
-
-    /** Configures a node that is not deployed yet. */
-    public void applyTo(NodeVerticle node) {
-        node.exposure = this;
-        node.logsProblems = !ownsJvm;
-    }
-
-    /** Returns whether {@code /health/ready} would report the node as ready. Does not block. */
-    public static boolean isReady(NodeVerticle node) {
-        return node.isReady();
-    }
 
     void publish(RecentEvents.EncodedEvent event) {
         if (!event.isHeartbeat()) {

@@ -58,13 +58,11 @@ public final class NodeVerticle extends VerticleBase {
 
     final Optional<EnvPhpFollower> envPhp;
 
-    volatile NodeExposure exposure = NodeExposure.HTTP_ONLY;
-    volatile boolean logsProblems;
-
     private final LiveConfiguration configuration;
     private final Optional<ConfigurationLoader> discovery;
     private final HostResources host;
     private final Secret httpToken;
+    private final NodeExposure exposure;
     private final Executor deployer = DaemonThreads.queue("deployer", 1);
     private final Deque<String> sources = new ArrayDeque<>();
     private final Deque<String> followUps = new ArrayDeque<>();
@@ -89,7 +87,7 @@ public final class NodeVerticle extends VerticleBase {
      * @param httpToken the token that clients of the HTTP API authenticate with
      */
     public NodeVerticle(Configuration configuration, HostResources host, Secret httpToken) {
-        this(configuration, host, httpToken, Optional.empty());
+        this(configuration, host, httpToken, Optional.empty(), NodeExposure.HTTP_ONLY);
     }
 
     /**
@@ -102,14 +100,25 @@ public final class NodeVerticle extends VerticleBase {
      */
     public NodeVerticle(
             Configuration configuration, HostResources host, Secret httpToken, ConfigurationLoader discovery) {
-        this(configuration, host, httpToken, Optional.of(discovery));
+        this(configuration, host, httpToken, Optional.of(discovery), NodeExposure.HTTP_ONLY);
     }
 
-    private NodeVerticle(
+    /**
+     * Internal: creates the node of the {@code run} command or of an {@code EmbeddedNode}.
+     *
+     * @param configuration the node's configuration
+     * @param host the host's clocks, launcher and meter registry
+     * @param httpToken the token that clients of the HTTP API authenticate with
+     * @param discovery empty if the node does not follow changes to Magento's indexers
+     * @param exposure where the node exposes its API, meters and events
+     */
+    public NodeVerticle(
             Configuration configuration,
             HostResources host,
             Secret httpToken,
-            Optional<ConfigurationLoader> discovery) {
+            Optional<ConfigurationLoader> discovery,
+            NodeExposure exposure) {
+        this.exposure = exposure;
         this.discovery = discovery;
         this.configuration = new LiveConfiguration(configuration);
         this.host = host;
@@ -138,7 +147,8 @@ public final class NodeVerticle extends VerticleBase {
         return jobs == null ? Future.failedFuture("the node has not started") : jobs.apply(next);
     }
 
-    boolean isReady() {
+    /** {@return whether {@code /health/ready} would report the node as ready} Does not block. */
+    public boolean isReady() {
         Node node = parts;
         return node != null && node.readiness.whyNotReady().isEmpty();
     }
@@ -237,7 +247,7 @@ public final class NodeVerticle extends VerticleBase {
                     node.liveness.start();
                     registerInVertx();
                     // Subscribed only now, so that a failed start is not also logged as an outage.
-                    if (logsProblems) {
+                    if (isEmbedded()) {
                         node.fleet.monitor().subscribe(new ProblemLog());
                     }
                     httpPort = http.map(HttpVerticle::port).orElse(0);
@@ -273,9 +283,12 @@ public final class NodeVerticle extends VerticleBase {
         }
     }
 
+    private boolean isEmbedded() {
+        return host.launcher() instanceof HandlerHost;
+    }
+
     private void registerReloadProblems(Node node) {
-        boolean embedded = host.launcher() instanceof HandlerHost;
-        EnvPhpProblem problem = new EnvPhpProblem(configuration.current().node(), embedded);
+        EnvPhpProblem problem = new EnvPhpProblem(configuration.current().node(), isEmbedded());
         ReloadProblems.register(
                 node.fleet.localProblems(),
                 configuration,

@@ -38,7 +38,7 @@ final class AlertSettingsTest {
                 .next()
                 .policy();
 
-        assertThat(policy.expectSchedule()).isEmpty();
+        assertThat(policy.expectSchedules()).isEmpty();
         assertThat(policy.expectEvery()).isPresent();
     }
 

@@ -89,6 +89,7 @@ final class ConfigurationExamplesTest {
                         ? Map.of("catalog_product_price", Optional.of("catalog"), "blog_search", Optional.empty())
                         : Map.of(),
                 Map.of(),
+                Map.of(),
                 List.of());
     }
 }

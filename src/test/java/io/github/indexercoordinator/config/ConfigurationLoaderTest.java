@@ -88,7 +88,12 @@ class ConfigurationLoaderTest {
                         Duration.ofSeconds(10),
                         Duration.ofSeconds(10),
                         Duration.ofSeconds(5),
-                        Map.of()),
+                        Map.of(),
+                        List.of(),
+                        WhenBusy.SKIP,
+                        List.of(),
+                        0,
+                        JobPolicy.DEFAULT),
                 price);
     }
 

@@ -133,6 +133,7 @@ class JobDependenciesTest {
                         List.of("bin/magento"),
                         Map.of(),
                         Map.of("price", List.of("price", "search"), "search", List.of("search")),
+                        Map.of(),
                         List.of()));
     }
 

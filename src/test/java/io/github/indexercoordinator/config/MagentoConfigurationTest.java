@@ -42,7 +42,8 @@ final class MagentoConfigurationTest {
                 program,
                 discover ? found : Map.of(),
                 Map.of("price", List.of("price", "search")),
-                List.of("mind this"));
+                Map.of(),
+                List.of(Warning.of("mind this")));
     }
 
     private LoadedConfiguration load() {
@@ -243,7 +244,7 @@ final class MagentoConfigurationTest {
                 """);
         IndexerSettings cron = indexer(configuration, "index_cron");
         assertEquals("[php, update-views.php] []", cron.command() + " " + cron.groups());
-        assertEquals("* * * * *", cron.schedule().orElseThrow().expression().toString());
+        assertEquals("* * * * *", cron.schedules().get(0).expression().toString());
         assertEquals(Duration.ofSeconds(30), cron.ttl());
         assertEquals(
                 List.of("all", "catalog", "mine"),

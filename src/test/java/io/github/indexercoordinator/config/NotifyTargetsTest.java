@@ -31,10 +31,17 @@ class NotifyTargetsTest {
                         .notifications()
                         .targets())
                 .containsExactly(
-                        new NotifySettings.Webhook(new Secret("https://a/1")),
-                        new NotifySettings.Slack(new Secret("https://b/2")),
-                        new NotifySettings.Command(List.of("page", "-q")),
-                        new NotifySettings.Mail(new Secret("smtps://c"), "Cron <x@c>", List.of("y@c")));
+                        new NotifySettings.Webhook(new Secret("https://a/1"), Map.of(), NotifySettings.Filter.ALL),
+                        new NotifySettings.Slack(new Secret("https://b/2"), NotifySettings.Filter.ALL),
+                        new NotifySettings.Command(List.of("page", "-q"), NotifySettings.Filter.ALL),
+                        new NotifySettings.Mail(
+                                new Secret("smtps://c"),
+                                "Cron <x@c>",
+                                List.of("y@c"),
+                                NotifySettings.MailTls.AUTO,
+                                "",
+                                "",
+                                NotifySettings.Filter.ALL));
     }
 
     @Test
@@ -49,7 +56,13 @@ class NotifyTargetsTest {
         String ca = Files.createFile(folder.resolve("ca.pem")).toString();
         assertThat(load().of(yaml).notifications().targets())
                 .containsExactly(new NotifySettings.Mail(
-                        new Secret("smtp://h"), "a@b", List.of("a@b"), MailTls.REQUIRED, ca, "[192.0.2.1]"));
+                        new Secret("smtp://h"),
+                        "a@b",
+                        List.of("a@b"),
+                        MailTls.REQUIRED,
+                        ca,
+                        "[192.0.2.1]",
+                        NotifySettings.Filter.ALL));
     }
 
     @ParameterizedTest

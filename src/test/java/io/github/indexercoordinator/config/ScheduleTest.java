@@ -70,12 +70,12 @@ final class ScheduleTest {
                 """;
         LoadedConfiguration load = new LoadedConfiguration(folder);
         assertEquals(
-                "Optional[Schedule[expression=*/10 * * * *, zone=Europe/Berlin]]",
-                load.indexer("inherits", yaml).schedule().toString());
+                "[Schedule[expression=*/10 * * * *, zone=Europe/Berlin]]",
+                load.indexer("inherits", yaml).schedules().toString());
         assertEquals(
-                "Optional[Schedule[expression=0 3 * * *, zone=UTC]]",
-                load.indexer("own", yaml).schedule().toString());
-        assertEquals("Optional.empty", load.indexer("none", yaml).schedule().toString());
+                "[Schedule[expression=0 3 * * *, zone=UTC]]",
+                load.indexer("own", yaml).schedules().toString());
+        assertEquals("[]", load.indexer("none", yaml).schedules().toString());
     }
 
     @ParameterizedTest
@@ -102,6 +102,6 @@ final class ScheduleTest {
 
     private Schedule schedule(String expression, String zone) {
         String yaml = "indexers: { a: { schedule: \"%s\", scheduleZone: %s } }".formatted(expression, zone);
-        return new LoadedConfiguration(folder).indexer("a", yaml).schedule().orElseThrow();
+        return new LoadedConfiguration(folder).indexer("a", yaml).schedules().get(0);
     }
 }

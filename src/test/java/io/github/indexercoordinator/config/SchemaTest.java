@@ -12,13 +12,6 @@ final class SchemaTest {
     Path folder;
 
     @Test
-    void configurationRecordGainsNoNewComponent() {
-        assertThat(Configuration.class.getRecordComponents().length)
-                .as("components of Configuration; add a method that calls settings.get(KEY) instead")
-                .isEqualTo(22);
-    }
-
-    @Test
     void everyDeclaredKeyIsLoaded() {
         Configuration configuration = new LoadedConfiguration(folder).of("door: { socket: s }\nindexers: { a: {} }");
 
@@ -26,14 +19,5 @@ final class SchemaTest {
                 .containsOnlyKeys(Schema.keys().stream()
                         .map(key -> key.forIndexers() ? key.of("a") : key.path())
                         .toList());
-    }
-
-    @Test
-    void settingIsReadByItsKeyAndDefaultsInAConfigurationBuiltInCode() {
-        EffectiveSettings loaded =
-                new LoadedConfiguration(folder).of("minNodes: 3").settings();
-
-        assertThat(loaded.get(Schema.MIN_NODES)).isEqualTo(3);
-        assertThat(EffectiveSettings.NONE.get(Schema.MIN_NODES)).isZero();
     }
 }

@@ -30,6 +30,7 @@ final class TakeoverDefaultTest {
                         List.of("bin/magento"),
                         discover ? Map.of("price", Optional.empty()) : Map.of(),
                         Map.of("price", List.of("price")),
+                        Map.of(),
                         List.of()));
     }
 

@@ -177,6 +177,7 @@ public final class Fleet {
                 List.of("bin/magento"),
                 Map.of(),
                 Map.of("price", List.of("price")),
+                Map.of(),
                 List.of());
         return load(name, settings, new ConfigurationLoader(Map.of(), Path.of(""), List.of(), () -> name, shop));
     }

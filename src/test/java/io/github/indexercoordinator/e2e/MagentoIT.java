@@ -14,6 +14,7 @@ import io.github.indexercoordinator.testing.StandInShop;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -86,13 +87,28 @@ final class MagentoIT {
     }
 
     private Configuration ofShop(Configuration read) {
+        MagentoSettings shopSettings = new MagentoSettings(
+                magento.root(),
+                /* discover= */ false,
+                "m2_",
+                "",
+                Map.of(),
+                Map.of(),
+                Duration.ZERO,
+                Duration.ZERO,
+                /* opcache= */ false,
+                /* keepUnchangedListings= */ false,
+                /* monitorCron= */ false,
+                List.of(),
+                /* databaseSocket= */ false,
+                List.of());
         return new Configuration(
                 read.file(),
                 read.node(),
                 read.namespace(),
                 read.redis(),
                 read.mysql(),
-                Optional.of(new MagentoSettings(magento.root(), false, "m2_", "", Map.of())),
+                Optional.of(shopSettings),
                 read.lock(),
                 read.triggers(),
                 read.events(),
@@ -103,7 +119,12 @@ final class MagentoIT {
                 read.log(),
                 read.indexers(),
                 read.hash(),
-                read.warnings());
+                read.warnings(),
+                read.maxRuns(),
+                read.notifications(),
+                read.settings(),
+                read.minNodes(),
+                read.output());
     }
 
     private static JsonObject run(Node node, String id) throws Exception {

@@ -362,6 +362,7 @@ final class ReloadIT {
                         List.of("bin/magento"),
                         discovered,
                         Map.of(),
+                        Map.of(),
                         List.of()));
     }
 }

@@ -106,7 +106,8 @@ final class GuardStartIT {
                 Optional.empty(),
                 Map.of(),
                 Duration.ofSeconds(1),
-                GuardedCommand.Streams.CAPTURED);
+                GuardedCommand.Streams.CAPTURED,
+                Duration.ZERO);
 
         GuardedProcess process = GuardedShell.launcher()
                 .launch(command, GuardedShell.in(Duration.ofMinutes(5), Duration.ofMinutes(5)), broken);

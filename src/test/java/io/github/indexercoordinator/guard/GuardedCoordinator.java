@@ -56,7 +56,8 @@ final class GuardedCoordinator {
                 Optional.empty(),
                 Map.of(),
                 GRACE,
-                Streams.valueOf(arguments[1]));
+                Streams.valueOf(arguments[1]),
+                Duration.ZERO);
         GuardedProcess process = new GuardLauncher(GuardTools.find(), GuardedShell.CLOCK)
                 .launch(command, GuardedShell.in(STARTING, STARTING), GuardedCoordinator::print);
         var unused = Executors.newSingleThreadScheduledExecutor()

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.JobPolicy;
 import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.config.WhenBusy;
 import io.github.indexercoordinator.event.EventJson;
@@ -47,8 +48,9 @@ final class JobWorkerTest {
                 Map.of(),
                 groups,
                 WhenBusy.SKIP,
-                Optional.empty(),
-                0);
+                List.of(),
+                0,
+                JobPolicy.DEFAULT);
     }
 
     private RunResources resources() {

@@ -54,6 +54,7 @@ final class SocketShopTest {
                 List.of("bin/magento"),
                 Map.of(),
                 Map.of("stock", List.of("stock")),
+                Map.of(),
                 List.of());
     }
 

@@ -14,6 +14,7 @@ import io.github.indexercoordinator.config.Installation.RedisUse;
 import io.github.indexercoordinator.config.InstallationException;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.config.Secret;
+import io.github.indexercoordinator.config.Warning;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -129,9 +130,9 @@ final class MagentoInstallationsIT {
                 + " Magento's files, or set mysql.uri, mysql.password and mysql.table";
         assertEquals(
                 List.of(
-                        "app/etc/env.php: db/table_prefix" + todo,
-                        "app/etc/env.php: db/connection/default/password" + todo,
-                        Installation.COMPUTED_DATABASE),
+                        Warning.of("app/etc/env.php: db/table_prefix" + todo),
+                        Warning.of("app/etc/env.php: db/connection/default/password" + todo),
+                        Warning.of(Warning.Kind.COMPUTED_DATABASE, Installation.COMPUTED_DATABASE)),
                 read.warnings());
     }
 
@@ -156,7 +157,9 @@ final class MagentoInstallationsIT {
                 "<?php return ['db' => ['table_prefix' => '#env(PREFIX)'], 'session' => ['save' => '#env(SAVE)']];");
         String unset = " is not set; for root, only variables that start with MAGENTO_ are used";
         assertEquals(
-                List.of("app/etc/env.php: the variable PREFIX" + unset, "app/etc/env.php: the variable SAVE" + unset),
+                List.of(
+                        Warning.of("app/etc/env.php: the variable PREFIX" + unset),
+                        Warning.of("app/etc/env.php: the variable SAVE" + unset)),
                 read(false).warnings());
     }
 
@@ -170,7 +173,9 @@ final class MagentoInstallationsIT {
         Installation asRoot =
                 new MagentoInstallations(environment, "no-php", folder.resolve("state"), true).read(tree.root(), false);
         assertEquals(Optional.empty(), asRoot.database());
-        assertTrue(asRoot.warnings().get(0).contains("the variable SECRET is not set"), asRoot.warnings()::toString);
+        assertTrue(
+                asRoot.warnings().get(0).message().contains("the variable SECRET is not set"),
+                asRoot.warnings()::toString);
         assertEquals(
                 "s3cret",
                 read(environment, "no-php", false).database().orElseThrow().user());
@@ -183,7 +188,9 @@ final class MagentoInstallationsIT {
                 .read(tree.root(), true);
         assertEquals(
                 List.of("grid", "price", "search"), List.copyOf(read.groups().keySet()));
-        assertTrue(read.warnings().get(0).contains("root does not start bin/magento"), read.warnings()::toString);
+        assertTrue(
+                read.warnings().get(0).message().contains("root does not start bin/magento"),
+                read.warnings()::toString);
         assertFalse(Files.exists(tree.root().resolve("asked")));
         assertFalse(Files.exists(folder.resolve("state")));
     }
@@ -272,7 +279,9 @@ final class MagentoInstallationsIT {
         Installation read = read(true);
         assertEquals(
                 List.of("search", "price", "grid"), List.copyOf(read.groups().keySet()));
-        assertTrue(read.warnings().get(0).contains("exit code 255); using the cached list"), read.warnings()::toString);
+        assertTrue(
+                read.warnings().get(0).message().contains("exit code 255); using the cached list"),
+                read.warnings()::toString);
         MagentoInstallations insisting = installations(Map.of(), "no-php").insisting();
         assertThrows(InstallationException.class, () -> insisting.read(tree.root(), true), "but not for ever");
     }
@@ -283,7 +292,9 @@ final class MagentoInstallationsIT {
         Installation read = read(true);
         assertEquals(
                 List.of("grid", "price", "search"), List.copyOf(read.groups().keySet()));
-        assertTrue(read.warnings().get(0).contains("using the modules' declarations"), read.warnings()::toString);
+        assertTrue(
+                read.warnings().get(0).message().contains("using the modules' declarations"),
+                read.warnings()::toString);
     }
 
     @Test
@@ -291,7 +302,7 @@ final class MagentoInstallationsIT {
         tree.magento(INFO + "printf '%-40s %s\\n' elsewhere Elsewhere\n");
         Installation read = read(true);
         assertEquals(Optional.of("catalog"), read.groups().get("elsewhere"));
-        assertTrue(read.warnings().get(0).contains("elsewhere"), read.warnings()::toString);
+        assertTrue(read.warnings().get(0).message().contains("elsewhere"), read.warnings()::toString);
     }
 
     @Test
@@ -301,7 +312,8 @@ final class MagentoInstallationsIT {
                 <!DOCTYPE config [<!ENTITY e SYSTEM "%s">]><config><indexer id="price"><title>&e;</title></indexer></config>
                 """.formatted(secret.toUri()));
         Installation read = read(false);
-        assertTrue(read.warnings().get(0).contains("module-price/etc/indexer.xml"), read.warnings()::toString);
+        assertTrue(
+                read.warnings().get(0).message().contains("module-price/etc/indexer.xml"), read.warnings()::toString);
         assertEquals(List.of("search"), List.copyOf(read.reindexes().keySet()));
     }
 

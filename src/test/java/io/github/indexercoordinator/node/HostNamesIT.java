@@ -268,11 +268,18 @@ final class HostNamesIT {
 
     private NotifySettings.Target mail(String uri) {
         return new NotifySettings.Mail(
-                new Secret(uri), "a@example.com", List.of("b@example.com"), MailTls.AUTO, tls.ca(), "");
+                new Secret(uri),
+                "a@example.com",
+                List.of("b@example.com"),
+                MailTls.AUTO,
+                tls.ca(),
+                "",
+                NotifySettings.Filter.ALL);
     }
 
     private NotifySettings.Target webhook(String host) {
-        return new NotifySettings.Webhook(new Secret("https://" + host + ":" + port + "/hook"));
+        return new NotifySettings.Webhook(
+                new Secret("https://" + host + ":" + port + "/hook"), Map.of(), NotifySettings.Filter.ALL);
     }
 
     /** Sends a test notification, and returns its error or an empty string. */

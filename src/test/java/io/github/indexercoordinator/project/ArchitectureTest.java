@@ -41,11 +41,8 @@ final class ArchitectureTest {
 
     /** From top to bottom. A layer may use only those after it, and the root package is above all of them. */
     private static final List<String> LAYERS = List.of(
-            "cli", "node", "magento", "monitor", "indexer", "trigger", "store", "lock", "event", "guard", "config",
-            "time");
-
-    /** This package holds only the alias by which Logback configuration files refer to {@code cli.log.LineEncoder}. */
-    private static final String ENCODER_ALIAS = ROOT + ".log";
+            "cli", "log", "node", "magento", "monitor", "indexer", "trigger", "store", "lock", "event", "guard",
+            "config", "time");
 
     /**
      * The classes that may use Vert.x's {@code impl} and {@code internal} packages, with their reasons. Any Vert.x
@@ -89,7 +86,7 @@ final class ArchitectureTest {
 
     @ArchTest
     static void layersUseOnlyLowerLayers(JavaClasses classes) {
-        List<String> above = new ArrayList<>(List.of(ROOT, ENCODER_ALIAS));
+        List<String> above = new ArrayList<>(List.of(ROOT));
         for (String layer : LAYERS) {
             noClasses()
                     .that()
@@ -105,8 +102,7 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule everyPackageIsInALayer = classes()
             .should()
-            .resideInAnyPackage(Stream.concat(
-                            Stream.of(ROOT, ENCODER_ALIAS), LAYERS.stream().map(ArchitectureTest::packagesOf))
+            .resideInAnyPackage(Stream.concat(Stream.of(ROOT), LAYERS.stream().map(ArchitectureTest::packagesOf))
                     .toArray(String[]::new));
 
     @ArchTest

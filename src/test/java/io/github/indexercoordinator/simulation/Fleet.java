@@ -122,7 +122,17 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
                 dependent ? List.of("a") : List.of(),
                 dependent ? new NodeSelector(List.of("n0", "n1")) : NodeSelector.ALL,
                 Optional.empty(),
-                Secret.NONE);
+                Secret.NONE,
+                Optional.empty(),
+                List.of(),
+                List.of(0),
+                /* enabled= */ true,
+                "",
+                List.of(),
+                /* earlyTakeover= */ false,
+                List.of(),
+                /* warnOnOutput= */ false,
+                Optional.empty());
     }
 
     /**

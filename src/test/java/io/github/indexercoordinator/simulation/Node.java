@@ -302,20 +302,20 @@ final class Node {
 
     private IndexerSettings settings(String indexer) {
         return new IndexerSettings(
-                        indexer,
-                        List.of("true"),
-                        "/",
-                        Duration.ZERO,
-                        Duration.ofMillis(Fleet.TTL / MS),
-                        Duration.ofMillis(Fleet.HEARTBEAT / MS),
-                        Duration.ofMillis(50),
-                        KILL_GRACE,
-                        Map.of(),
-                        List.of("g"),
-                        fleet.queue() ? WhenBusy.QUEUE : WhenBusy.SKIP,
-                        Optional.empty(),
-                        0)
-                .withPolicy(fleet.policy(indexer, id));
+                indexer,
+                List.of("true"),
+                "/",
+                Duration.ZERO,
+                Duration.ofMillis(Fleet.TTL / MS),
+                Duration.ofMillis(Fleet.HEARTBEAT / MS),
+                Duration.ofMillis(50),
+                KILL_GRACE,
+                Map.of(),
+                List.of("g"),
+                fleet.queue() ? WhenBusy.QUEUE : WhenBusy.SKIP,
+                List.of(),
+                0,
+                fleet.policy(indexer, id));
     }
 
     private RunResources resources() {

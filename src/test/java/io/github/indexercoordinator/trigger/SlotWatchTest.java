@@ -99,6 +99,6 @@ final class SlotWatchTest {
         Configuration configuration = new ConfigurationLoader(Map.of(), folder, List.of(), () -> "web1").load(file);
         IndexerSettings indexer =
                 Objects.requireNonNull(configuration.indexers().get("a"));
-        return indexer.schedule().orElseThrow();
+        return indexer.schedules().get(0);
     }
 }

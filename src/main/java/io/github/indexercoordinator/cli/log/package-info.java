@@ -1,4 +1,4 @@
-/** The format and destination of log lines. Logging is configured in code, unless the user names a Logback file. */
+/** The destination of log lines. Logging is configured in code, unless the user names a Logback file. */
 @NullMarked
 package io.github.indexercoordinator.cli.log;
 

@@ -1,6 +1,6 @@
 package io.github.indexercoordinator.magento.install;
 
-import io.github.indexercoordinator.config.Installation;
+import io.github.indexercoordinator.config.Warning;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -13,9 +13,9 @@ import org.w3c.dom.Element;
 /** Reads the indexer declarations in the {@code etc/indexer.xml} of each enabled module. Executes no PHP code. */
 public final class DeclaredIndexers {
     private final IndexerGraph graph = new IndexerGraph();
-    private final List<String> warnings;
+    private final List<Warning> warnings;
 
-    private DeclaredIndexers(List<String> warnings) {
+    private DeclaredIndexers(List<Warning> warnings) {
         this.warnings = warnings;
     }
 
@@ -25,11 +25,11 @@ public final class DeclaredIndexers {
      * @param warnings receives a warning for each file that cannot be read
      * @throws IOException if the enabled modules cannot be determined
      */
-    public static IndexerGraph of(Path root, PhpFiles files, List<String> warnings) throws IOException {
+    public static IndexerGraph of(Path root, PhpFiles files, List<Warning> warnings) throws IOException {
         DeclaredIndexers declared = new DeclaredIndexers(warnings);
         Map<String, String> modules = modules(root, files);
-        for (Path folder : new ModuleFolders(root)
-                .with("etc/indexer.xml", denied -> warnings.add(Installation.UNREADABLE + denied))) {
+        for (Path folder :
+                new ModuleFolders(root).with("etc/indexer.xml", denied -> warnings.add(unreadable(denied)))) {
             declared.read(folder, modules);
         }
         return declared.graph;
@@ -56,9 +56,9 @@ public final class DeclaredIndexers {
                 }
             }
         } catch (AccessDeniedException denied) {
-            warnings.add(Installation.UNREADABLE + denied.getFile());
+            warnings.add(unreadable(denied.getFile()));
         } catch (IOException e) {
-            warnings.add(e.getMessage() + "; this module's indexer declarations are ignored");
+            warnings.add(Warning.of(e.getMessage() + "; this module's indexer declarations are ignored"));
         }
     }
 
@@ -84,5 +84,10 @@ public final class DeclaredIndexers {
         if (ShopDatabase.isName(id) && ShopDatabase.isName(view)) {
             graph.declareView(id, view);
         }
+    }
+
+    /** The warning that this user may not see all of the installation's indexers. */
+    static Warning unreadable(Object file) {
+        return Warning.of(Warning.Kind.UNREADABLE_MAGENTO_FILE, "magento.discover: this user cannot read " + file);
     }
 }

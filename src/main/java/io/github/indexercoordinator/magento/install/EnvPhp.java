@@ -4,6 +4,7 @@ import io.github.indexercoordinator.config.Installation.Database;
 import io.github.indexercoordinator.config.Installation.DatabaseReading;
 import io.github.indexercoordinator.config.Installation.RedisUse;
 import io.github.indexercoordinator.config.Secret;
+import io.github.indexercoordinator.config.Warning;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -31,14 +32,14 @@ public final class EnvPhp {
 
     private final PhpArray file;
     private final Map<String, String> environment;
-    private final List<String> warnings;
+    private final List<Warning> warnings;
 
     /**
      * Creates a view of the file's settings.
      *
      * @param warnings receives warnings about unusable settings, both from this constructor and from later calls
      */
-    public EnvPhp(PhpArray file, Map<String, String> environment, List<String> warnings) {
+    public EnvPhp(PhpArray file, Map<String, String> environment, List<Warning> warnings) {
         this.file = file;
         this.environment = environment;
         this.warnings = warnings;
@@ -59,9 +60,9 @@ public final class EnvPhp {
     private void warnOfSkipped(String path) {
         // The coordinator does not import these two settings.
         if (!path.contains("driver_options") && !path.endsWith("/initStatements")) {
-            warnings.add("app/etc/env.php: " + path
+            warnings.add(Warning.of("app/etc/env.php: " + path
                     + " needs PHP to evaluate it; put php on the PATH and run as the owner of"
-                    + " Magento's files, or set mysql.uri, mysql.password and mysql.table");
+                    + " Magento's files, or set mysql.uri, mysql.password and mysql.table"));
         }
     }
 
@@ -90,8 +91,8 @@ public final class EnvPhp {
         }
         String server = host.get().replaceFirst("^localhost:/", "/");
         if (server.indexOf('/') > 0) {
-            warnings.add("app/etc/env.php: the database socket " + server
-                    + " is not an absolute path; set mysql.uri to use MySQL as a lock store");
+            warnings.add(Warning.of("app/etc/env.php: the database socket " + server
+                    + " is not an absolute path; set mysql.uri to use MySQL as a lock store"));
             return Optional.empty();
         }
         Secret password = new Secret(text(CONNECTION + "password").orElse(""));
@@ -208,8 +209,8 @@ public final class EnvPhp {
         }
         String name = variable.group(1);
         if (variable.group(2) == null && !environment.containsKey(name)) {
-            warnings.add("app/etc/env.php: the variable " + name
-                    + " is not set; for root, only variables that start with MAGENTO_ are used");
+            warnings.add(Warning.of("app/etc/env.php: the variable " + name
+                    + " is not set; for root, only variables that start with MAGENTO_ are used"));
         }
         return environment.getOrDefault(name, Objects.requireNonNullElse(variable.group(2), ""));
     }

@@ -1,6 +1,6 @@
 package io.github.indexercoordinator.magento.install;
 
-import io.github.indexercoordinator.config.Installation;
+import io.github.indexercoordinator.config.Warning;
 import io.github.indexercoordinator.config.host.FileContent;
 import io.github.indexercoordinator.config.host.NewFile;
 import io.github.indexercoordinator.config.host.UntrustedFile;
@@ -40,7 +40,7 @@ public record IndexerSearch(
         boolean asRoot,
         boolean insists,
         Set<String> mentioned,
-        List<String> warnings) {
+        List<Warning> warnings) {
     private static final Duration CACHE_LIFETIME = Duration.ofHours(1);
     private static final Pattern LINE = Pattern.compile("([A-Za-z0-9_.-]{1,64}) +(\\S.*)");
 
@@ -52,14 +52,14 @@ public record IndexerSearch(
     public Map<String, Optional<String>> find(Path root, List<String> program, IndexerGraph graph) throws IOException {
         Path magento = root.resolve("bin/magento");
         if (FileContent.isDenied(magento) || (Files.exists(magento) && !Files.isReadable(magento))) {
-            warnings.add(Installation.UNREADABLE + magento);
+            warnings.add(DeclaredIndexers.unreadable(magento));
         }
         Map<String, String> groups = graph.groups();
         Map<String, Optional<String>> found = new LinkedHashMap<>();
         for (String id : ids(root, program, graph)) {
             if (!graph.ids().contains(id)) {
-                warnings.add("magento.discover: no etc/indexer.xml declares the indexer " + id
-                        + "; it is added to the group " + IndexerGraph.CATALOG + " as a precaution");
+                warnings.add(Warning.of("magento.discover: no etc/indexer.xml declares the indexer " + id
+                        + "; it is added to the group " + IndexerGraph.CATALOG + " as a precaution"));
                 groups.put(id, IndexerGraph.CATALOG);
             }
             found.put(id, Optional.ofNullable(groups.get(id)));
@@ -100,8 +100,10 @@ public record IndexerSearch(
     }
 
     private List<String> withoutMagento(String why, Optional<CachedList> last, IndexerGraph graph) {
-        warnings.add(Installation.NOT_LISTED + " (" + why + "); "
-                + (last.isPresent() ? "using the cached list" : "using the modules' declarations"));
+        warnings.add(Warning.of(
+                Warning.Kind.INDEXERS_NOT_LISTED,
+                "magento.discover: cannot list Magento's indexers (" + why + "); "
+                        + (last.isPresent() ? "using the cached list" : "using the modules' declarations")));
         return last.map(CachedList::ids).orElseGet(() -> List.copyOf(graph.ids()));
     }
 
@@ -109,7 +111,8 @@ public record IndexerSearch(
         try {
             found.write(file);
         } catch (IOException e) {
-            warnings.add("magento.discover: " + file + " cannot be written, so Magento is asked at every start");
+            warnings.add(
+                    Warning.of("magento.discover: " + file + " cannot be written, so Magento is asked at every start"));
         }
     }
 

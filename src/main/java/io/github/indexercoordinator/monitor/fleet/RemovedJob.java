@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.monitor.fleet;
 
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.JobPolicy;
 import io.github.indexercoordinator.config.LockKeys;
 import io.github.indexercoordinator.config.WhenBusy;
 import io.github.indexercoordinator.lock.LockOperations;
@@ -11,7 +12,6 @@ import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * A job that is no longer in the configuration, but whose last run may still be in progress.
@@ -56,8 +56,9 @@ public record RemovedJob(String name, List<String> groups, Duration ttl, Duratio
                 Map.of(),
                 groups,
                 WhenBusy.SKIP,
-                Optional.empty(),
-                0);
+                List.of(),
+                0,
+                JobPolicy.DEFAULT);
     }
 
     public JsonObject toJson() {

@@ -80,7 +80,7 @@ final class OverdueRule extends JobRule {
                     : "set its expectEvery";
             return "It starts when that has finished. If such waits are normal, " + change + " above the longest wait";
         }
-        String check = job.settings().schedule().isPresent()
+        String check = job.settings().hasSchedule()
                 ? "Check that a node was running at that time"
                 : "Check the crontab line or program that triggers it";
         return check + ". To run it now: " + RunAdvice.of(job.settings());

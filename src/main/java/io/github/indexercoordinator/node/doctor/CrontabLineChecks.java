@@ -80,7 +80,7 @@ final class CrontabLineChecks {
             }
             for (CoordinatorCall call : calls) {
                 Optional<Finding> finding =
-                        job.schedule().isPresent() ? ofScheduled(line, call, job) : ofUnscheduled(line, call, job);
+                        job.hasSchedule() ? ofScheduled(line, call, job) : ofUnscheduled(line, call, job);
                 finding.ifPresent(findings::add);
             }
         }
@@ -137,8 +137,8 @@ final class CrontabLineChecks {
         }
         return named
                 && !job.hasCommand()
-                && job.schedule().isEmpty()
-                && job.policy().expectSchedule().isPresent();
+                && !job.hasSchedule()
+                && !job.policy().expectSchedules().isEmpty();
     }
 
     private boolean runsCommandOf(String job, List<Invocation> calls) {
@@ -178,7 +178,7 @@ final class CrontabLineChecks {
      * Whether each call of the line gets the trigger id of a scheduled run, so that the line causes no additional run.
      */
     private static boolean sharesSlots(Line line, TriggerSlot slot, IndexerSettings job) {
-        if (line.times().isEmpty() || job.schedule().isEmpty()) {
+        if (line.times().isEmpty() || !job.hasSchedule()) {
             return false;
         }
         Timetable times = line.times().orElseThrow();

@@ -35,7 +35,7 @@ public final class JobChecks {
     public static List<Finding> ofAlerts(Configuration configuration) {
         List<IndexerSettings> jobs = enabledJobs(configuration);
         if (configuration.notifications().targets().isEmpty()
-                && jobs.stream().anyMatch(job -> job.schedule().isPresent())
+                && jobs.stream().anyMatch(IndexerSettings::hasSchedule)
                 && jobs.stream().noneMatch(job -> job.policy().ping().present())) {
             return List.of(Finding.warning(
                     "alerts",

@@ -43,7 +43,7 @@ public record ZoneChecks(Path zoneinfo) {
      */
     public List<Finding> of(Configuration configuration, Instant now) {
         return configuration.indexers().values().stream()
-                .flatMap(job -> job.schedule().stream())
+                .flatMap(job -> job.schedules().stream())
                 .map(Schedule::zone)
                 .distinct()
                 .filter(zone -> !zone.getRules().isFixedOffset() && Files.isRegularFile(zoneinfo.resolve(zone.getId())))

@@ -34,6 +34,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * {@code GET /api/overview} returns each job's recent activity. {@code GET /api/locks} returns the current lock holders
@@ -144,16 +145,9 @@ public final class OverviewRoutes implements HttpRoutes {
                 .put("indexer", indexer.id())
                 .put("groups", new JsonArray(indexer.groups()))
                 .put("whenBusy", indexer.whenBusy().name().toLowerCase(Locale.ROOT))
-                .put(
-                        "schedule",
-                        indexer.schedule().map(OverviewRoutes::schedule).orElse(null))
+                .put("schedule", first(indexer.schedules()))
                 .put("schedules", schedules(indexer.schedules()))
-                .put(
-                        "expectSchedule",
-                        indexer.policy()
-                                .expectSchedule()
-                                .map(OverviewRoutes::schedule)
-                                .orElse(null))
+                .put("expectSchedule", first(indexer.policy().expectSchedules()))
                 .put("expectSchedules", schedules(indexer.policy().expectSchedules()))
                 .put(
                         "expectEveryMs",
@@ -167,6 +161,10 @@ public final class OverviewRoutes implements HttpRoutes {
 
     private static JsonArray schedules(List<Schedule> schedules) {
         return new JsonArray(schedules.stream().map(OverviewRoutes::schedule).toList());
+    }
+
+    private static @Nullable JsonObject first(List<Schedule> schedules) {
+        return schedules.isEmpty() ? null : schedule(schedules.get(0));
     }
 
     private static JsonObject schedule(Schedule schedule) {

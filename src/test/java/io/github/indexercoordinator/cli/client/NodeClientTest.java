@@ -90,7 +90,7 @@ class NodeClientTest {
     /** Starts a node that requires the token from every client, and returns its port. */
     private int node(Vertx vertx) throws Exception {
         HttpVerticle node = new HttpVerticle(
-                new HttpSettings("0.0.0.0", 0, Secret.NONE),
+                new HttpSettings("0.0.0.0", 0, Secret.NONE, ""),
                 TOKEN,
                 TestKeys.inMemory(),
                 Duration.ofSeconds(10),

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class NodeTargetTest {
     private static final Secret TOKEN = new Secret("t");
-    private static final HttpSettings HERE = new HttpSettings("127.0.0.1", 8085, TOKEN);
+    private static final HttpSettings HERE = new HttpSettings("127.0.0.1", 8085, TOKEN, "");
 
     @ParameterizedTest
     @CsvSource({
@@ -59,7 +59,7 @@ final class NodeTargetTest {
         "web_1, http://web_1:8085",
     })
     void localNodeUrlFollowsTheListenAddress(String host, String url) throws Exception {
-        HttpSettings here = new HttpSettings(host, 8085, TOKEN);
+        HttpSettings here = new HttpSettings(host, 8085, TOKEN, "");
         assertEquals(
                 url,
                 NodeTarget.of(Optional.empty(), Map.of(), here, () -> Secret.NONE)
@@ -73,7 +73,7 @@ final class NodeTargetTest {
         Path file = Files.writeString(folder.resolve("http-token"), "made\n");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
         Map<String, String> environment = Map.of("XDG_STATE_HOME", state.toString());
-        HttpSettings noToken = new HttpSettings("127.0.0.1", 8085, Secret.NONE);
+        HttpSettings noToken = new HttpSettings("127.0.0.1", 8085, Secret.NONE, "");
         assertEquals(
                 new Secret("made"),
                 NodeTarget.of(Optional.empty(), environment, noToken, () -> Secret.NONE)

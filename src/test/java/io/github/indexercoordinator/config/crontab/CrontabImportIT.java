@@ -167,7 +167,7 @@ final class CrontabImportIT {
     }
 
     private static Instant next(IndexerSettings job, Instant after) {
-        return job.schedule().orElseThrow().next(after);
+        return job.schedules().get(0).next(after);
     }
 
     /** The first and the last line run every minute, so all others have started when those two have. */

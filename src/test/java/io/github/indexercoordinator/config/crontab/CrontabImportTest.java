@@ -113,7 +113,7 @@ final class CrontabImportTest {
                 .returns(Optional.of(Duration.ofHours(12)), job -> job.policy().hungAfter())
                 .returns(Duration.ZERO, IndexerSettings::timeout)
                 .returns(OnInterrupt.FAIL, job -> job.policy().onInterrupt())
-                .returns(DEBIAN.zone(), job -> job.schedule().orElseThrow().zone());
+                .returns(DEBIAN.zone(), job -> job.schedules().get(0).zone());
     }
 
     @ParameterizedTest

@@ -275,6 +275,6 @@ final class ImportedEnvironmentTest {
     }
 
     private ZoneId zoneOf(String crontab) throws Exception {
-        return job(crontab).schedule().orElseThrow().zone();
+        return job(crontab).schedules().get(0).zone();
     }
 }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.JobPolicy;
 import io.github.indexercoordinator.config.WhenBusy;
 import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.lock.Holder;
@@ -75,8 +76,9 @@ final class InvalidWatchTest {
                 Map.of(),
                 List.of(group),
                 WhenBusy.SKIP,
-                Optional.empty(),
-                0);
+                List.of(),
+                0,
+                JobPolicy.DEFAULT);
     }
 
     private LockStatus status(String lock) {

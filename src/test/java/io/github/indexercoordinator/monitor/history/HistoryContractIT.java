@@ -180,7 +180,7 @@ final class HistoryContractIT {
 
     private History api(FleetHistory history) {
         HttpVerticle node = new HttpVerticle(
-                new Configuration.HttpSettings("127.0.0.1", 0, Secret.NONE),
+                new Configuration.HttpSettings("127.0.0.1", 0, Secret.NONE, ""),
                 new Secret(TOKEN),
                 TestKeys.inMemory(),
                 Duration.ofSeconds(20),

@@ -49,7 +49,7 @@ final class ChannelIT {
 
     @Test
     void webhookReceivesTheProblemAndBasicCredentials() {
-        send(new NotifySettings.Webhook(new Secret(sink.url("/hook?key=a%20b").replace("//", "//u:p+%40@"))));
+        send(webhook(sink.url("/hook?key=a%20b").replace("//", "//u:p+%40@")));
 
         NotificationSink.Request request = sink.requests("/hook?key=a%20b").get(0);
         assertThat(request.authorization()).isEqualTo("Basic dTpwK0A=");
@@ -60,7 +60,7 @@ final class ChannelIT {
 
     @Test
     void slackReceivesNoMarkup() {
-        send(new NotifySettings.Slack(new Secret(sink.url("/slack"))));
+        send(slack(sink.url("/slack")));
 
         JsonObject body = sink.requests("/slack").get(0).body();
         assertThat(body.getString("text")).contains("&lt;\u200b!channel&gt;").doesNotContain("<");
@@ -83,7 +83,7 @@ final class ChannelIT {
     @Test
     void commandTargetReceivesTheJsonOnStandardInput(@TempDir Path directory) throws Exception {
         Path file = directory.resolve("received");
-        send(new NotifySettings.Command(List.of("tee", file.toString())));
+        send(command("tee", file.toString()));
 
         assertThat(Files.readString(file))
                 .isEqualTo(MessageText.of(configuration).forProgram(MESSAGE).encode() + "\n");
@@ -91,11 +91,11 @@ final class ChannelIT {
 
     @Test
     void deliveryFailuresAreReportedWithoutSecrets() {
-        assertFailure(new NotifySettings.Webhook(new Secret(sink.url("/broken/s3cret"))), "HTTP status 500");
-        assertFailure(new NotifySettings.Slack(new Secret(sink.url("/moved?s3cret"))), "HTTP status 302");
+        assertFailure(webhook(sink.url("/broken/s3cret")), "HTTP status 500");
+        assertFailure(slack(sink.url("/moved?s3cret")), "HTTP status 302");
         assertFailure(mail(sink.smtpUri().replace("a+b", "s3cret")), "535");
-        assertFailure(new NotifySettings.Command(List.of("sh", "-c", "echo s3cret; exit 3")), "exit code 3");
-        assertFailure(new NotifySettings.Command(List.of("/no/such/program", "s3cret")), "No such file");
+        assertFailure(command("sh", "-c", "echo s3cret; exit 3"), "exit code 3");
+        assertFailure(command("/no/such/program", "s3cret"), "No such file");
     }
 
     @Test
@@ -103,9 +103,9 @@ final class ChannelIT {
     void unresponsiveTargetsTimeOut() throws Exception {
         try (ServerSocket mute = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             List<Future<TestDelivery>> deliveries = Stream.of(
-                            new NotifySettings.Webhook(new Secret(sink.url("/silent"))),
+                            webhook(sink.url("/silent")),
                             mail("smtp://127.0.0.1:" + mute.getLocalPort()),
-                            new NotifySettings.Command(List.of("sleep", "600")))
+                            command("sleep", "600"))
                     .map(target -> TestDelivery.send(vertx, target, configuration))
                     .toList();
             for (Future<TestDelivery> delivery : deliveries) {
@@ -117,8 +117,7 @@ final class ChannelIT {
     @Test
     void errorOfAFailingCommandTargetIsReportedWithSecretsMasked() {
         assertFailure(
-                new NotifySettings.Command(
-                        List.of("sh", "-c", "echo first >&2; echo login hunter2secret refused >&2; exit 1")),
+                command("sh", "-c", "echo first >&2; echo login hunter2secret refused >&2; exit 1"),
                 "exit code 1: login *** refused");
     }
 
@@ -160,6 +159,25 @@ final class ChannelIT {
     }
 
     private static NotifySettings.Mail mail(String uri) {
-        return new NotifySettings.Mail(new Secret(uri), "sender@example.com", List.of("ops@example.com"));
+        return new NotifySettings.Mail(
+                new Secret(uri),
+                "sender@example.com",
+                List.of("ops@example.com"),
+                NotifySettings.MailTls.AUTO,
+                "",
+                "",
+                NotifySettings.Filter.ALL);
+    }
+
+    private static NotifySettings.Target webhook(String url) {
+        return new NotifySettings.Webhook(new Secret(url), Map.of(), NotifySettings.Filter.ALL);
+    }
+
+    private static NotifySettings.Target slack(String url) {
+        return new NotifySettings.Slack(new Secret(url), NotifySettings.Filter.ALL);
+    }
+
+    private static NotifySettings.Target command(String... words) {
+        return new NotifySettings.Command(List.of(words), NotifySettings.Filter.ALL);
     }
 }

@@ -158,7 +158,13 @@ final class MailTransportIT {
     void displayNameAndAddressFormOneMailbox(String from, String header) throws Exception {
         try (SmtpServer server = plainServer()) {
             var target = new NotifySettings.Mail(
-                    new Secret("smtp://localhost:" + server.port()), from, List.of("Doe, Jo <b@h>"));
+                    new Secret("smtp://localhost:" + server.port()),
+                    from,
+                    List.of("Doe, Jo <b@h>"),
+                    NotifySettings.MailTls.AUTO,
+                    "",
+                    "",
+                    NotifySettings.Filter.ALL);
 
             assertThat(answer(TestDelivery.send(vertx, target, configuration)).error())
                     .isEmpty();
@@ -171,7 +177,8 @@ final class MailTransportIT {
     }
 
     private String error(String uri, MailTls tls, String ca, String helo) {
-        var target = new NotifySettings.Mail(new Secret(uri), "a@example.com", List.of("b@example.com"), tls, ca, helo);
+        var target = new NotifySettings.Mail(
+                new Secret(uri), "a@example.com", List.of("b@example.com"), tls, ca, helo, NotifySettings.Filter.ALL);
         return answer(TestDelivery.send(vertx, target, configuration)).error().orElse("");
     }
 }

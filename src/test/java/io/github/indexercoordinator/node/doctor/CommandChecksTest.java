@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.JobPolicy;
+import io.github.indexercoordinator.config.WhenBusy;
 import io.github.indexercoordinator.config.host.ThisUser;
 import io.github.indexercoordinator.node.doctor.Finding.Grade;
 import java.nio.file.Files;
@@ -75,7 +77,20 @@ final class CommandChecksTest {
         program("rwxr-xr-x");
         Duration any = Duration.ofSeconds(1);
         IndexerSettings job = new IndexerSettings(
-                "price", List.of("magento"), root.toString(), any, any, any, any, any, Map.of("PATH", "/none:bin"));
+                "price",
+                List.of("magento"),
+                root.toString(),
+                any,
+                any,
+                any,
+                any,
+                any,
+                Map.of("PATH", "/none:bin"),
+                List.of(),
+                WhenBusy.SKIP,
+                List.of(),
+                0,
+                JobPolicy.DEFAULT);
         assertThat(new CommandChecks("/bin", ME).of(List.of(job)))
                 .extracting(Finding::grade)
                 .containsExactly(Grade.OK);
@@ -127,7 +142,21 @@ final class CommandChecksTest {
 
     private static IndexerSettings indexer(String id, Path directory, String program) {
         Duration any = Duration.ofSeconds(1);
-        return new IndexerSettings(id, List.of(program, id), directory.toString(), any, any, any, any, any, Map.of());
+        return new IndexerSettings(
+                id,
+                List.of(program, id),
+                directory.toString(),
+                any,
+                any,
+                any,
+                any,
+                any,
+                Map.of(),
+                List.of(),
+                WhenBusy.SKIP,
+                List.of(),
+                0,
+                JobPolicy.DEFAULT);
     }
 
     @ParameterizedTest

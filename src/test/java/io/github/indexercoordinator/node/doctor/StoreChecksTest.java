@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.JobPolicy;
+import io.github.indexercoordinator.config.WhenBusy;
 import io.github.indexercoordinator.node.doctor.Finding.Grade;
 import io.github.indexercoordinator.store.link.LinkFailure;
 import io.github.indexercoordinator.store.link.LinkFailure.Kind;
@@ -74,6 +76,11 @@ final class StoreChecksTest {
                 Duration.ofSeconds(10),
                 none,
                 Duration.ofSeconds(5),
-                Map.of());
+                Map.of(),
+                List.of(),
+                WhenBusy.SKIP,
+                List.of(),
+                0,
+                JobPolicy.DEFAULT);
     }
 }

@@ -327,7 +327,7 @@ class AccessTest {
     /** Starts a server that answers every request with the given handler. */
     private RawHttp serve(Handler<RoutingContext> answer) throws Exception {
         HttpVerticle server = new HttpVerticle(
-                new HttpSettings("127.0.0.1", 0, Secret.NONE),
+                new HttpSettings("127.0.0.1", 0, Secret.NONE, ""),
                 new Secret("x"),
                 TestKeys.inMemory(),
                 Duration.ofMinutes(1),
@@ -340,7 +340,7 @@ class AccessTest {
     void clientThatDisconnectsDuringARequestLogsNoError() throws Exception {
         Promise<Void> gone = Promise.promise();
         HttpVerticle server = new HttpVerticle(
-                new HttpSettings("127.0.0.1", 0, Secret.NONE),
+                new HttpSettings("127.0.0.1", 0, Secret.NONE, ""),
                 new Secret("x"),
                 TestKeys.inMemory(),
                 Duration.ofSeconds(10),
@@ -367,7 +367,7 @@ class AccessTest {
     @Test
     void errorNamesTheHttpAddressThatIsInUse() throws IOException {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            HttpSettings settings = new HttpSettings("127.0.0.1", taken.getLocalPort(), Secret.NONE);
+            HttpSettings settings = new HttpSettings("127.0.0.1", taken.getLocalPort(), Secret.NONE, "");
             HttpVerticle late =
                     new HttpVerticle(settings, new Secret("x"), TestKeys.inMemory(), Duration.ofSeconds(1), List.of());
 

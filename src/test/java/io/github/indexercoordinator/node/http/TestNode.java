@@ -7,6 +7,7 @@ import io.github.indexercoordinator.config.Configuration.HttpSettings;
 import io.github.indexercoordinator.config.ConfigurationException;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.JobPolicy;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.config.Secret;
 import io.github.indexercoordinator.config.WhenBusy;
@@ -192,7 +193,8 @@ final class TestNode implements Readiness {
                 Map.of(),
                 List.of("catalog"),
                 WhenBusy.SKIP,
-                Optional.empty(),
-                0);
+                List.of(),
+                0,
+                JobPolicy.DEFAULT);
     }
 }

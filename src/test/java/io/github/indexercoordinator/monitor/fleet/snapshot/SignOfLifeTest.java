@@ -4,6 +4,8 @@ import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.JobPolicy;
+import io.github.indexercoordinator.config.WhenBusy;
 import io.github.indexercoordinator.lock.Holder;
 import java.time.Duration;
 import java.util.List;
@@ -23,7 +25,12 @@ final class SignOfLifeTest {
             ofSeconds(10),
             Duration.ZERO,
             Duration.ZERO,
-            Map.of());
+            Map.of(),
+            List.of(),
+            WhenBusy.SKIP,
+            List.of(),
+            0,
+            JobPolicy.DEFAULT);
 
     @ParameterizedTest
     @CsvSource({

@@ -1,4 +1,4 @@
-package io.github.indexercoordinator.cli.log;
+package io.github.indexercoordinator.log;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -25,7 +25,7 @@ import org.slf4j.event.KeyValuePair;
  * pairs of SLF4J's fluent API, and {@code error} for an exception. At level ERROR, {@code stack} follows. A Logback
  * configuration file can use this encoder and set its {@code format} property.
  */
-public class LineEncoder extends EncoderBase<ILoggingEvent> {
+public final class LineEncoder extends EncoderBase<ILoggingEvent> {
     /** This logger's warnings also get a {@code stack} field, because it shows where the thread is blocked. */
     private static final String BLOCKED_THREADS = "io.vertx.core.impl.BlockedThreadChecker";
 
@@ -52,7 +52,8 @@ public class LineEncoder extends EncoderBase<ILoggingEvent> {
         format = Format.valueOf(name.toUpperCase(Locale.ROOT));
     }
 
-    void setPrefix(Function<Level, String> prefix) {
+    /** Sets the text that precedes each line, by its level. */
+    public void setPrefix(Function<Level, String> prefix) {
         this.prefix = prefix;
     }
 

@@ -1,4 +1,4 @@
-package io.github.indexercoordinator.cli.log;
+package io.github.indexercoordinator.log;
 
 import static io.github.indexercoordinator.testing.Eventually.answer;
 import static io.github.indexercoordinator.testing.Eventually.eventually;
