@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /**
  * Gives a command or a node access to the configured servers: the lock stores, the stored history and Magento's
- * database. {@link HostResources.StatusPage} exposes the name of this class, but its methods are internal. Thread-safe.
+ * database. Thread-safe.
  */
 public final class Servers {
     /** A status page must not wait long for a node that is down. */
