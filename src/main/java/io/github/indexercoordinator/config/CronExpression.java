@@ -5,9 +5,7 @@ import io.github.indexercoordinator.config.yaml.RawValue;
 import java.time.Duration;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
-import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -18,7 +16,6 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * A cron expression, or an interval such as {@code @every 10s}. An expression has the syntax of Debian's crontab(5),
@@ -35,6 +32,9 @@ public final class CronExpression {
      */
     private static final Pattern AWS_FIELDS = Pattern.compile("(\\S+ ){2}(\\? \\S+ \\S+|\\S+ \\S+ \\?) [\\d*]\\S*");
 
+    /** A bar in or directly after the five fields. A later one is probably part of a pasted command. */
+    private static final Pattern ALTERNATIVES = Pattern.compile("(\\S+ ){0,5}\\S*\\|");
+
     private static final Pattern QUARTZ_WEEKDAY = Pattern.compile("(?<![/#0-9])0?[1-7](?![0-9])");
     private static final List<String> QUARTZ_WEEKDAYS = List.of("SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT");
     private static final Map<String, String> NICKNAMES = Map.of(
@@ -50,12 +50,12 @@ public final class CronExpression {
     private static final Duration SHORTEST_INTERVAL = Duration.ofSeconds(5);
 
     private final String text;
-    private final List<CronPattern> alternatives;
+    private final Optional<CronPattern> pattern;
     private final Optional<Duration> interval;
 
-    private CronExpression(String text, List<CronPattern> alternatives, Optional<Duration> interval) {
+    private CronExpression(String text, Optional<CronPattern> pattern, Optional<Duration> interval) {
         this.text = text;
-        this.alternatives = List.copyOf(alternatives);
+        this.pattern = pattern;
         this.interval = interval;
     }
 
@@ -87,29 +87,23 @@ public final class CronExpression {
         return List.copyOf(all);
     }
 
-    /**
-     * Parses an expression. For compatibility with version 0.1.0, it also accepts alternatives: || separates whole
-     * expressions, and | separates the choices within a field.
-     */
     static CronExpression parse(String text) throws InvalidValueException {
+        if (ALTERNATIVES.matcher(text).lookingAt()) {
+            throw new InvalidValueException(
+                    "must not contain | or ||; for several schedules, write a list, as in [\"0 1 * * *\", \"30 5 * * *\"]");
+        }
         Matcher every = EVERY.matcher(text);
         if (every.matches()) {
-            return new CronExpression(text, List.of(), Optional.of(interval(every.group(1))));
+            return new CronExpression(text, Optional.empty(), Optional.of(interval(every.group(1))));
         }
-        List<CronPattern> alternatives = new ArrayList<>();
-        for (String line : text.split(" ?\\|\\| ?", -1)) {
-            try {
-                alternatives.addAll(patternsOf(line));
-            } catch (InvalidValueException invalid) {
-                throw ForeignSchedules.advice(line)
-                        .map(InvalidValueException::new)
-                        .orElse(invalid);
-            }
+        try {
+            return new CronExpression(text, Optional.of(patternOf(text)), Optional.empty());
+        } catch (InvalidValueException invalid) {
+            throw ForeignSchedules.advice(text).map(InvalidValueException::new).orElse(invalid);
         }
-        return new CronExpression(text, alternatives, Optional.empty());
     }
 
-    private static List<CronPattern> patternsOf(String line) throws InvalidValueException {
+    private static CronPattern patternOf(String line) throws InvalidValueException {
         String[] fields = NICKNAMES
                 .getOrDefault(line.toLowerCase(Locale.ROOT), line)
                 .replace('?', '*')
@@ -122,15 +116,7 @@ public final class CronExpression {
         if (fields.length != CronField.values().length) {
             throw new InvalidValueException(explainFieldCount(fields));
         }
-        int count = Stream.of(fields)
-                .mapToInt(field -> field.split("\\|", -1).length)
-                .max()
-                .orElseThrow();
-        List<CronPattern> patterns = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            patterns.add(new CronPattern(alternative(fields, i, count)));
-        }
-        return patterns;
+        return new CronPattern(fields);
     }
 
     private static Duration interval(String text) throws InvalidValueException {
@@ -150,15 +136,6 @@ public final class CronExpression {
         }
         throw new InvalidValueException("@every needs a duration in whole seconds, from 5s to "
                 + Durations.show(Durations.LONGEST) + ", such as \"@every 10s\" or \"@every 90m\"");
-    }
-
-    private static String[] alternative(String[] fields, int index, int count) {
-        return Stream.of(fields)
-                .map(field -> {
-                    String[] choices = field.split("\\|", -1);
-                    return choices.length == count ? choices[index] : field;
-                })
-                .toArray(String[]::new);
     }
 
     private static String explainFieldCount(String[] fields) {
@@ -263,10 +240,7 @@ public final class CronExpression {
             long slots = Math.floorDiv(after.toEpochSecond(ZoneOffset.UTC), length) + 1;
             return LocalDateTime.ofEpochSecond(slots * length, 0, ZoneOffset.UTC);
         }
-        return alternatives.stream()
-                .map(pattern -> pattern.next(after))
-                .min(Comparator.naturalOrder())
-                .orElseThrow();
+        return pattern.orElseThrow().next(after);
     }
 
     /**
@@ -274,11 +248,12 @@ public final class CronExpression {
      * starts with a star.
      */
     boolean everyHour() {
-        return interval.isPresent() || alternatives.get(0).everyHour();
+        return pattern.map(CronPattern::everyHour).orElse(true);
     }
 
-    List<CronPattern> alternatives() {
-        return alternatives;
+    /** The five fields. Empty for {@code @every}. */
+    Optional<CronPattern> pattern() {
+        return pattern;
     }
 
     @Override

@@ -24,12 +24,15 @@ record ScheduleWarnings(Values values, ZoneId hostZone) {
     private void checkExpression(IndexerSettings job, Key<?> key, Schedule schedule) {
         // Correcting only expectSchedule would not change when the job runs.
         String source = key.equals(Schema.EXPECT_SCHEDULE) ? ". First correct whatever starts the job" : "";
-        schedule.expression().alternatives().stream()
+        schedule.expression().pattern().stream()
                 .flatMap(pattern -> new ScheduleAdvice(pattern).warnings().stream())
                 .forEach(warning -> values.warn(
                         values.origin(job.id(), key), "\"%s\" %s%s".formatted(schedule.expression(), warning, source)));
         if (key.equals(Schema.EXPECT_SCHEDULE)
-                && schedule.expression().alternatives().stream().anyMatch(CronPattern::cronSelectsDifferentDays)) {
+                && schedule.expression()
+                        .pattern()
+                        .filter(CronPattern::cronSelectsDifferentDays)
+                        .isPresent()) {
             values.warn(
                     values.origin(job.id(), key),
                     "\"" + schedule.expression() + "\" expects a run when either the day or the weekday matches,"

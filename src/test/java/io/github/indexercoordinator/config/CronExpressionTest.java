@@ -30,11 +30,9 @@ class CronExpressionTest {
             0 3 * * SUN-SAT        ; 0 3 * * *
             0 3 * * friday-sun     ; 0 3 * * 5,6,7
             */60 */24 * * *        ; 0 0 * * *
-            # Forms that version 0.1.0 accepted beyond cron's syntax
+            # Forms beyond cron's syntax
             /20 3/10 * * 7/2       ; 0,20,40 3,13,23 * * 0,2,4,6
             0 0 */1 * 1            ; 0 0 * * 1
-            0 1 * * * || 0 5 * * * ; 0 1,5 * * *
-            0 1|5 * * *            ; 0 1,5 * * *
             """)
     void equivalentExpressionsHaveTheSameTimes(String written, String plain) throws Exception {
         assertThat(times(written)).isEqualTo(times(plain));
@@ -72,7 +70,7 @@ class CronExpressionTest {
             try {
                 assertThat(times(text.toString())).as("%s", text).isSorted().doesNotHaveDuplicates();
             } catch (InvalidValueException rejected) {
-                assertThat(rejected.getMessage()).containsPattern("minute|hour|day|month|never runs");
+                assertThat(rejected.getMessage()).containsPattern("minute|hour|day|month|never runs|write a list");
             }
         }
     }

@@ -138,6 +138,22 @@ final class ScheduleAdviceTest {
         assertThatThrownBy(() -> CronExpression.parse(written)).hasMessageContaining(advice);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"0 1 * * * || 0 5 * * *", "0|30 1|5 * * *", "@daily||@hourly", "@every 5m || @daily"})
+    void alternativesAreRejectedInFavorOfAList(String written) {
+        String yaml = """
+                defaults: { schedule: "%1$s" }
+                jobs:
+                  a: { schedule: "%1$s" }
+                  b: { schedule: ["@daily", "%1$s"] }
+                  c: { expectSchedule: "%1$s" }
+                """.formatted(written);
+
+        assertThat(new LoadedConfiguration(folder).faultsOf(yaml))
+                .hasSize(4)
+                .allSatisfy(fault -> assertThat(fault).contains("write a list"));
+    }
+
     @Test
     void expectScheduleThatCronReadsDifferentlyCausesAWarning() {
         assertThat(new LoadedConfiguration(folder)
