@@ -4,7 +4,6 @@ import io.github.indexercoordinator.config.host.FileAccess;
 import io.github.indexercoordinator.config.host.FileContent;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -126,8 +125,8 @@ record ConfigurationFile(Path path, String text, Optional<GroupPrincipal> operat
     private static String decode(Path path, byte[] bytes) throws ConfigurationException {
         try {
             return FileContent.decode(bytes);
-        } catch (CharacterCodingException e) {
-            long validLines = new String(bytes, StandardCharsets.UTF_8)
+        } catch (IOException undecodable) {
+            long validLines = FileContent.decodeLeniently(bytes)
                     .lines()
                     .takeWhile(line -> line.indexOf(0xFFFD) < 0)
                     .count();

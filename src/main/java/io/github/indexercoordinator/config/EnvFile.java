@@ -8,7 +8,6 @@ import io.github.indexercoordinator.config.yaml.InvalidValueException;
 import io.github.indexercoordinator.config.yaml.Place;
 import io.github.indexercoordinator.config.yaml.RawValue;
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -104,8 +103,8 @@ public final class EnvFile {
         byte[] bytes = FileContent.read(file);
         try {
             return new EnvFile(file, FileContent.decode(bytes));
-        } catch (CharacterCodingException e) {
-            EnvFile damaged = new EnvFile(file, new String(bytes, UTF_8));
+        } catch (IOException undecodable) {
+            EnvFile damaged = new EnvFile(file, FileContent.decodeLeniently(bytes));
             throw damaged.error(damaged.text.indexOf(0xFFFD), "is not valid UTF-8; save the file as UTF-8");
         }
     }

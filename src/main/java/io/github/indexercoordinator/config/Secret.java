@@ -2,8 +2,8 @@ package io.github.indexercoordinator.config;
 
 import io.github.indexercoordinator.config.host.FileContent;
 import io.github.indexercoordinator.config.host.FileContent.Unreadable;
+import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +50,7 @@ public final class Secret {
                     .lines()
                     .filter(line -> !line.isBlank())
                     .collect(Collectors.joining("\n"));
-        } catch (CharacterCodingException e) {
+        } catch (IOException undecodable) {
             throw new Unreadable(file, "is not valid UTF-8; save it as UTF-8");
         }
         if (bytes.length > LONGEST || text.isEmpty()) {

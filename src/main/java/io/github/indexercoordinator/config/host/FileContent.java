@@ -1,15 +1,15 @@
 package io.github.indexercoordinator.config.host;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import org.yaml.snakeyaml.reader.UnicodeReader;
 
 /**
  * Reads the current contents of a small file that the configuration names. Nothing is cached, because passwords and
@@ -93,17 +93,23 @@ public final class FileContent {
 
     /** Like {@link #decode}, but with replacement characters for invalid bytes. */
     public static String decodeLeniently(byte[] bytes) {
-        try {
-            return decode(bytes);
-        } catch (CharacterCodingException notUnicode) {
-            return new String(bytes, StandardCharsets.UTF_8);
+        try (UnicodeReader reader = new UnicodeReader(new ByteArrayInputStream(bytes))) {
+            // The reader has no lenient mode, so it only supplies the encoding. An empty read makes it read the mark.
+            var unused = reader.read(new char[0]);
+            return new String(bytes, reader.getEncoding()).replaceFirst("^\\x{FEFF}", "");
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
         }
     }
 
-    /** Decodes UTF-8, or UTF-16 with a byte order mark as Windows tools write it. The mark is dropped. */
-    public static String decode(byte[] bytes) throws CharacterCodingException {
-        int mark = bytes.length < 2 ? 0 : ByteBuffer.wrap(bytes).getChar();
-        Charset charset = mark == 0xFEFF || mark == 0xFFFE ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
-        return charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString().replaceFirst("^\\x{FEFF}+", "");
+    /**
+     * Decodes UTF-8, or UTF-16 with a byte order mark as Windows tools write it. The mark is dropped.
+     *
+     * @throws IOException if the bytes are not valid in that encoding
+     */
+    public static String decode(byte[] bytes) throws IOException {
+        StringWriter text = new StringWriter();
+        new UnicodeReader(new ByteArrayInputStream(bytes)).transferTo(text);
+        return text.toString();
     }
 }
