@@ -6,7 +6,7 @@ import io.github.indexercoordinator.cli.client.NodeTarget;
 import io.github.indexercoordinator.cli.text.EventText;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Limits;
-import io.github.indexercoordinator.event.PrintableText;
+import io.github.indexercoordinator.config.PrintableText;
 import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.event.ShortOutput;
 import io.github.indexercoordinator.event.TimeText;

@@ -7,8 +7,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.yaml.snakeyaml.DumperOptions;
-import org.yaml.snakeyaml.Yaml;
 
 /** Prints the effective configuration as YAML, with secrets masked. */
 public final class ConfigurationYaml {
@@ -29,12 +27,7 @@ public final class ConfigurationYaml {
         if (configuration.door().isEmpty()) {
             root.put("door", Map.of(Schema.DOOR_SOCKET.name(), ""));
         }
-        DumperOptions options = new DumperOptions();
-        options.setDefaultFlowStyle(DumperOptions.FlowStyle.BLOCK);
-        options.setSplitLines(false);
-        options.setDereferenceAliases(true);
-        options.setNonPrintableStyle(DumperOptions.NonPrintableStyle.ESCAPE);
-        return new Yaml(options).dump(root);
+        return new PrintableYaml().dump(root);
     }
 
     private Map<String, Object> section(String schemaPath, String prefix) {

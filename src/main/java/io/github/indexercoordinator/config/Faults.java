@@ -20,8 +20,6 @@ import java.util.stream.Stream;
 
 /** Collects the errors and warnings of a configuration, so that all are reported together. Not thread-safe. */
 final class Faults {
-    private static final Pattern CONTROL = Pattern.compile("[\\x00-\\x1f\\x7f-\\x9f\\u2028\\u2029]");
-
     private static final Pattern QUOTED = Pattern.compile("(?s)[\"\\[].*[\"\\]…]");
 
     private record Fault(Place place, String path, String text) {}
@@ -48,13 +46,13 @@ final class Faults {
      * errors.
      */
     void addUnreadIncludes(ConfigurationException cause) {
-        cause.faults().forEach(fault -> unreadIncludes.add(escape(fault)));
+        cause.faults().forEach(fault -> unreadIncludes.add(PrintableText.escaped(fault)));
     }
 
     /** Adds a warning, and prefixes its message with the location and the key. */
     void warn(Place place, String path, Warning warning) {
-        String message = escape(place + ": " + asWritten(path) + ": " + warning.message());
-        warnings.add(new Warning(warning.kind(), warning.path(), message, escape(warning.correction())));
+        String message = PrintableText.escaped(place + ": " + asWritten(path) + ": " + warning.message());
+        warnings.add(new Warning(warning.kind(), warning.path(), message, warning.correction()));
     }
 
     /** Defers a check of a shell line, because a later key, another file or a variable may set its shell. */
@@ -140,7 +138,7 @@ final class Faults {
         }
         Redactor redactor = new Redactor(configuration, Map.of());
         return configuration.withWarnings(all.stream()
-                .map(warning -> warning.message() + redactor.redact(warning.correction()))
+                .map(warning -> warning.message() + PrintableText.escaped(redactor.redact(warning.correction())))
                 .toList());
     }
 
@@ -153,13 +151,7 @@ final class Faults {
                         && !reference.secrets().isEmpty());
         String text = QUOTED.matcher(usesSecret ? Redactor.withoutRejectedValue(fault.text()) : fault.text())
                 .replaceAll(quoted -> Matcher.quoteReplacement(redactor.redact(quoted.group())));
-        return escape(fault.place() + ": " + (fault.path().isEmpty() ? "" : asWritten(fault.path()) + ": ") + text);
-    }
-
-    /** Escapes control characters, so that an untrusted name or value cannot break the line or control the terminal. */
-    private static String escape(String text) {
-        return CONTROL.matcher(text)
-                .replaceAll(
-                        match -> String.format("\\\\u%04x", (int) match.group().charAt(0)));
+        return PrintableText.escaped(
+                fault.place() + ": " + (fault.path().isEmpty() ? "" : asWritten(fault.path()) + ": ") + text);
     }
 }

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.event;
 
+import io.github.indexercoordinator.config.PrintableText;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;

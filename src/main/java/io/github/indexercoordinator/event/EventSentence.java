@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.event;
 
+import io.github.indexercoordinator.config.PrintableText;
 import io.github.indexercoordinator.event.CoordinatorEvent.LockLost;
 import io.github.indexercoordinator.event.CoordinatorEvent.LockRevoked;
 import io.github.indexercoordinator.event.CoordinatorEvent.LockWon;

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.event;
 
 import io.github.indexercoordinator.config.Durations;
+import io.github.indexercoordinator.config.PrintableText;
 import io.github.indexercoordinator.event.CoordinatorEvent.Heartbeat;
 import io.github.indexercoordinator.event.CoordinatorEvent.LockLost;
 import io.github.indexercoordinator.event.CoordinatorEvent.LockRevoked;

@@ -2,10 +2,10 @@ package io.github.indexercoordinator.indexer;
 
 import io.github.indexercoordinator.config.EnvFile;
 import io.github.indexercoordinator.config.MaskFile;
+import io.github.indexercoordinator.config.PrintableText;
 import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.event.ErrorLine;
 import io.github.indexercoordinator.event.LogLine;
-import io.github.indexercoordinator.event.PrintableText;
 import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.event.ShortOutput;
 import io.github.indexercoordinator.guard.OutputLines;

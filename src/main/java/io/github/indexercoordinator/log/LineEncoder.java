@@ -5,6 +5,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.encoder.EncoderBase;
+import io.github.indexercoordinator.config.PrintableText;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -17,6 +18,7 @@ import java.util.Map.Entry;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.KeyValuePair;
 
@@ -140,7 +142,7 @@ public final class LineEncoder extends EncoderBase<ILoggingEvent> {
                 String separator = "{";
                 for (Entry<String, @Nullable Object> field : fields) {
                     line.append(separator)
-                            .append(Quotes.around(field.getKey()))
+                            .append(quoted(field.getKey()))
                             .append(':')
                             .append(json(field.getValue()));
                     separator = ",";
@@ -174,10 +176,10 @@ public final class LineEncoder extends EncoderBase<ILoggingEvent> {
             for (int i = 0; i < text.length(); i++) {
                 char c = text.charAt(i);
                 if (c == ' ' || c == '=' || !isPlainAscii(c)) {
-                    return Quotes.around(text);
+                    return quoted(text);
                 }
             }
-            return text.isEmpty() ? Quotes.around(text) : text;
+            return text.isEmpty() ? quoted(text) : text;
         }
 
         private static boolean isPlainAscii(char c) {
@@ -188,59 +190,29 @@ public final class LineEncoder extends EncoderBase<ILoggingEvent> {
             String text = String.valueOf(value);
             boolean number =
                     value instanceof Number && JSON_NUMBER.matcher(text).matches();
-            return number || value instanceof Boolean || value == null ? text : Quotes.around(text);
+            return number || value instanceof Boolean || value == null ? text : quoted(text);
         }
 
         /**
          * Quotes text so that it is valid in both JSON and logfmt. Escapes the characters that a terminal would
          * interpret or that would break the line.
          */
-        private static final class Quotes {
-            private Quotes() {}
+        private static String quoted(String text) {
+            return '"' + PrintableText.escaped(text.replace("\\", "\\\\").replace("\"", "\\\""), Format::escape) + '"';
+        }
 
-            static String around(String text) {
-                int plain = 0;
-                while (plain < text.length() && isPlainAscii(text.charAt(plain))) {
-                    plain++;
-                }
-                StringBuilder quoted =
-                        new StringBuilder(text.length() + 2).append('"').append(text.substring(0, plain));
-                for (int i = plain; i < text.length(); i++) {
-                    append(quoted, text.charAt(i));
-                }
-                return quoted.append('"').toString();
-            }
-
-            private static void append(StringBuilder quoted, char c) {
-                switch (c) {
-                    case '"' -> quoted.append("\\\"");
-                    case '\\' -> quoted.append("\\\\");
-                    case '\n' -> quoted.append("\\n");
-                    case '\r' -> quoted.append("\\r");
-                    case '\t' -> quoted.append("\\t");
-                    default -> appendVisible(quoted, c);
-                }
-            }
-
-            private static void appendVisible(StringBuilder quoted, char c) {
-                if (needsEscape(c)) {
-                    quoted.append(String.format("\\u%04x", (int) c));
-                } else {
-                    quoted.append(c);
-                }
-            }
-
-            /**
-             * Whether this is a control character, a line or paragraph separator, or a format character such as a text
-             * direction override.
-             */
-            private static boolean needsEscape(char c) {
-                return switch (Character.getType(c)) {
-                    case Character.CONTROL, Character.LINE_SEPARATOR, Character.PARAGRAPH_SEPARATOR, Character.FORMAT ->
-                        true;
-                    default -> false;
-                };
-            }
+        /** JSON escapes a character above U+FFFF as a surrogate pair. */
+        private static String escape(int character) {
+            return switch (character) {
+                case '\n' -> "\\n";
+                case '\r' -> "\\r";
+                case '\t' -> "\\t";
+                default ->
+                    Character.toString(character)
+                            .chars()
+                            .mapToObj("\\u%04x"::formatted)
+                            .collect(Collectors.joining());
+            };
         }
     }
 }

@@ -2,7 +2,7 @@ package io.github.indexercoordinator.trigger;
 
 import io.github.indexercoordinator.config.EditDistance;
 import io.github.indexercoordinator.config.LiveConfiguration;
-import io.github.indexercoordinator.event.PrintableText;
+import io.github.indexercoordinator.config.PrintableText;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashSet;

@@ -1,7 +1,7 @@
 package io.github.indexercoordinator.trigger;
 
 import io.github.indexercoordinator.config.Limits;
-import io.github.indexercoordinator.event.PrintableText;
+import io.github.indexercoordinator.config.PrintableText;
 import io.github.indexercoordinator.event.TriggerOrigin;
 import io.github.indexercoordinator.trigger.TriggerRejection.Cause;
 import io.vertx.core.json.DecodeException;

@@ -88,6 +88,19 @@ final class PauseIT extends OneRedis {
     }
 
     @Test
+    void lineBreakInAReasonStartsNoLine() throws Exception {
+        assertThat(done("pause price --for 2h --reason one\ntwo")).isEqualTo("price: paused for 2 h\n");
+        var unused = new ScriptedNode(
+                site.vertx,
+                site.redis.uri(),
+                "web2",
+                ScriptedNode.event("skipped").put("reason", "paused"));
+
+        assertThat(done("trigger price")).contains(": one\\u000atwo; this trigger starts nothing\n");
+        assertThat(done("pause price --for 1h")).contains("(one\\u000atwo)");
+    }
+
+    @Test
     void execRunsWhileTheJobIsPaused() throws Exception {
         assertEquals("price: paused for 1 h\n", done("pause price"));
         CompletableFuture<CommandResult> exec = CompletableFuture.supplyAsync(() -> site.run("exec price -- true"));

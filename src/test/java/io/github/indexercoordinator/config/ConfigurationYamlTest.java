@@ -1,14 +1,18 @@
 package io.github.indexercoordinator.config;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.MAP;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.yaml.snakeyaml.Yaml;
 
 class ConfigurationYamlTest {
     @TempDir
@@ -31,5 +35,24 @@ class ConfigurationYamlTest {
         assertThat(shown.lines().map(String::strip))
                 .filteredOn(line -> line.endsWith("{}"))
                 .isSubsetOf("env: {}", "indexers: {}");
+    }
+
+    @Test
+    void invisibleCharactersAreEscapedAndKeepTheirValues() {
+        Configuration configuration = new LoadedConfiguration(folder).of("""
+                jobs:
+                  a: { command: [echo, "a\\u202eb", "it's\\U000e0041", "one\\n\\ttwo\\u200b\\n", "one\\n\\ttwo\\n", ä😀] }
+                """);
+
+        String shown = new ConfigurationYaml(configuration, new Redactor(configuration, Map.of())).render();
+
+        assertThat(shown).doesNotContainPattern("\\p{Cf}").contains("\"a\\u202eb\"", "- ä😀");
+        Map<String, Object> read = new Yaml().load(shown);
+        assertThat(read)
+                .extractingByKey("indexers", MAP)
+                .extractingByKey("a", MAP)
+                .containsEntry(
+                        "command",
+                        requireNonNull(configuration.indexers().get("a")).command());
     }
 }

@@ -2,6 +2,7 @@ package io.github.indexercoordinator.log;
 
 import static io.github.indexercoordinator.testing.Eventually.answer;
 import static io.github.indexercoordinator.testing.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -66,6 +67,16 @@ class LineEncoderTest {
         JsonObject json = new JsonObject(line("json", event(HOSTILE, Level.INFO, null), pair(HOSTILE, HOSTILE)));
         assertEquals(HOSTILE, json.getString("msg"));
         assertEquals(HOSTILE, json.getString(HOSTILE));
+    }
+
+    @Test
+    void invisibleCharacterAboveTheBasicPlaneIsEscapedAsASurrogatePair() {
+        String tagged = "a" + Character.toString(0xe0041);
+
+        assertThat(line("logfmt", event(tagged, Level.INFO, null))).endsWith(" msg=\"a\\udb40\\udc41\"\n");
+        String json = line("json", event(tagged, Level.INFO, null));
+        assertThat(json).doesNotContain(tagged);
+        assertThat(new JsonObject(json).getString("msg")).isEqualTo(tagged);
     }
 
     @Test

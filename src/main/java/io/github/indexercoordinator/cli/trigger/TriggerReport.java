@@ -5,6 +5,7 @@ import io.github.indexercoordinator.cli.client.NodeTarget;
 import io.github.indexercoordinator.cli.client.TriggerRequest;
 import io.github.indexercoordinator.cli.text.CommandOutput;
 import io.github.indexercoordinator.cli.text.EventText;
+import io.github.indexercoordinator.config.PrintableText;
 import io.github.indexercoordinator.event.CoordinatorEvent.Released;
 import io.github.indexercoordinator.event.PublishedEvent;
 import io.github.indexercoordinator.event.ShortOutput;
@@ -71,7 +72,8 @@ public record TriggerReport(CommandOutput command, TriggerRequest request, boole
         Pause pause = status.ledger().pause();
         status.remainingPause().ifPresent(left -> {
             print(status.name() + " is paused by " + pause.by() + " for " + TimeText.atMost(left)
-                    + (pause.reason().isEmpty() ? "" : ": " + pause.reason()) + "; this trigger starts nothing");
+                    + (pause.reason().isEmpty() ? "" : ": " + PrintableText.escaped(pause.reason()))
+                    + "; this trigger starts nothing");
             print("  -> indexer-coordinator resume " + status.name());
         });
     }

@@ -1,6 +1,8 @@
 package io.github.indexercoordinator.config.crontab;
 
 import io.github.indexercoordinator.config.Limits;
+import io.github.indexercoordinator.config.PrintableText;
+import io.github.indexercoordinator.config.PrintableYaml;
 import io.github.indexercoordinator.config.crontab.Translation.Kind;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -12,8 +14,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.yaml.snakeyaml.DumperOptions;
-import org.yaml.snakeyaml.Yaml;
 
 /**
  * Translates crontabs to a YAML file of jobs, to be listed under {@code include}. Every line of the input that is not
@@ -34,18 +34,13 @@ public final class CrontabImport {
     private final CronHost host;
     private final Map<Crontab.Line, Translation> translations = new LinkedHashMap<>();
     private final List<String> output = new ArrayList<>();
-    private final Yaml yaml;
+    private final PrintableYaml yaml = new PrintableYaml();
     private long bytes;
 
     /** Translates the lines. Fails if the result would be too large for a node. */
     public CrontabImport(List<Crontab.Line> lines, CronHost host) throws IOException {
         this.lines = lines;
         this.host = host;
-        DumperOptions options = new DumperOptions();
-        options.setSplitLines(false);
-        options.setDefaultFlowStyle(DumperOptions.FlowStyle.BLOCK);
-        options.setNonPrintableStyle(DumperOptions.NonPrintableStyle.ESCAPE);
-        yaml = new Yaml(options);
         JobNames names = new JobNames();
         List<String> commands = lines.stream()
                 .flatMap(line -> line.entry().stream())
@@ -244,10 +239,9 @@ public final class CrontabImport {
     }
 
     /**
-     * Writes a comment. Control characters and Unicode line breaks are replaced, because YAML would end the comment at
-     * a line break.
+     * Writes a comment. Unprintable characters other than tabs are escaped, because they could hide text or end the comment.
      */
     private void comment(String indent, String text) {
-        add((indent + "# " + text.replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}\\p{Cn}&&[^\\t]]", "?")).stripTrailing());
+        add((indent + "# " + PrintableText.escapedExceptTabs(text)).stripTrailing());
     }
 }

@@ -1,9 +1,9 @@
 package io.github.indexercoordinator.monitor.history;
 
 import io.github.indexercoordinator.config.Limits;
+import io.github.indexercoordinator.config.PrintableText;
 import io.github.indexercoordinator.event.CoordinatorEvent.Released;
 import io.github.indexercoordinator.event.EventEntry;
-import io.github.indexercoordinator.event.PrintableText;
 import io.github.indexercoordinator.event.PublishedEvent;
 import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.indexer.ExecMessages;

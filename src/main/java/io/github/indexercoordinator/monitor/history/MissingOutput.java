@@ -1,6 +1,6 @@
 package io.github.indexercoordinator.monitor.history;
 
-import io.github.indexercoordinator.event.PrintableText;
+import io.github.indexercoordinator.config.PrintableText;
 import java.util.Optional;
 
 /** Reports that a source cannot return a run's output. */

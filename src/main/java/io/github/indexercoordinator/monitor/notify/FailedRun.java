@@ -1,7 +1,7 @@
 package io.github.indexercoordinator.monitor.notify;
 
+import io.github.indexercoordinator.config.PrintableText;
 import io.github.indexercoordinator.event.CoordinatorEvent.Released;
-import io.github.indexercoordinator.event.PrintableText;
 import io.github.indexercoordinator.event.ShortOutput;
 import io.github.indexercoordinator.monitor.fleet.JsonFields;
 import io.vertx.core.json.JsonArray;

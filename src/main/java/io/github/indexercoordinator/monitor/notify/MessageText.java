@@ -2,7 +2,7 @@ package io.github.indexercoordinator.monitor.notify;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
-import io.github.indexercoordinator.event.PrintableText;
+import io.github.indexercoordinator.config.PrintableText;
 import io.github.indexercoordinator.event.ShortOutput;
 import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.monitor.fleet.Problem;

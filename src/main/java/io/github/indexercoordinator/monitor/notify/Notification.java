@@ -1,6 +1,6 @@
 package io.github.indexercoordinator.monitor.notify;
 
-import io.github.indexercoordinator.event.PrintableText;
+import io.github.indexercoordinator.config.PrintableText;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.rules.Resolution;

@@ -3,6 +3,7 @@ package io.github.indexercoordinator.monitor.status;
 import static java.util.Objects.requireNonNull;
 
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.PrintableText;
 import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.indexer.Canceller;
 import io.github.indexercoordinator.lock.DroppedTrigger;
@@ -33,7 +34,7 @@ public final class ActionText {
                 .remainingPause()
                 .filter(left -> left.compareTo(length) > 0)
                 .map(left -> before.by() + " for " + TimeText.atMost(left)
-                        + (before.reason().isEmpty() ? "" : " (" + before.reason() + ")"));
+                        + (before.reason().isEmpty() ? "" : " (" + PrintableText.escaped(before.reason()) + ")"));
         String result = before.equals(paused.ledger().pause())
                 ? "stays paused" + longer.map(pause -> " by " + pause).orElse("")
                 : "paused for " + TimeText.of(length)

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.monitor.status;
 
 import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.config.PrintableText;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.store.StoreConnections;
 import java.util.List;
@@ -33,6 +34,7 @@ public record CheckResult(State state, String headline, List<String> details) {
         List<String> details = all.stream()
                 .map(problem -> "[" + problem.kind() + "] " + problem.summary() + " -> "
                         + ProblemsText.nextStep(problem, report.at()))
+                .map(PrintableText::escaped)
                 .toList();
         if (report.readFailure().isPresent()) {
             return new CheckResult(State.UNKNOWN, report.readFailure().get(), details);
@@ -47,7 +49,8 @@ public record CheckResult(State state, String headline, List<String> details) {
         Problem worst = problems.get(0);
         return new CheckResult(
                 worst.severity() == Problem.Severity.CRITICAL ? State.CRITICAL : State.WARNING,
-                worst.summary() + (problems.size() > 1 ? " (and " + (problems.size() - 1) + " more)" : ""),
+                PrintableText.escaped(worst.summary())
+                        + (problems.size() > 1 ? " (and " + (problems.size() - 1) + " more)" : ""),
                 details);
     }
 

@@ -1,8 +1,7 @@
 package io.github.indexercoordinator.monitor.status;
 
-import io.github.indexercoordinator.event.PrintableText;
+import io.github.indexercoordinator.config.PrintableText;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Makes text safe to print on a terminal. */
@@ -19,11 +18,7 @@ public final class Terminal {
         }
         return PrintableText.withoutColors(text)
                 .lines()
-                .map(line -> isPlain(line)
-                        ? line
-                        : Stream.of(line.split("\t", -1))
-                                .map(PrintableText::escaped)
-                                .collect(Collectors.joining("\t")))
+                .map(line -> isPlain(line) ? line : PrintableText.escapedExceptTabs(line))
                 .map(line -> line + "\n")
                 .collect(Collectors.joining());
     }

@@ -1,6 +1,6 @@
 package io.github.indexercoordinator.node.http;
 
-import io.github.indexercoordinator.event.PrintableText;
+import io.github.indexercoordinator.config.PrintableText;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.monitor.history.HistoryUnavailable;
 import io.netty.handler.codec.http.HttpResponseStatus;

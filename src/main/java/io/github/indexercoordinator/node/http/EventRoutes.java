@@ -1,9 +1,9 @@
 package io.github.indexercoordinator.node.http;
 
 import io.github.indexercoordinator.config.Limits;
+import io.github.indexercoordinator.config.PrintableText;
 import io.github.indexercoordinator.event.EventId;
 import io.github.indexercoordinator.event.EventJournal;
-import io.github.indexercoordinator.event.PrintableText;
 import io.github.indexercoordinator.event.RecentEvents;
 import io.github.indexercoordinator.event.RecentEvents.EncodedEvent;
 import io.github.indexercoordinator.time.RepeatingTimer;

@@ -1,10 +1,10 @@
 package io.github.indexercoordinator.node.http;
 
 import io.github.indexercoordinator.config.Limits;
+import io.github.indexercoordinator.config.PrintableText;
 import io.github.indexercoordinator.event.EventEntry;
 import io.github.indexercoordinator.event.EventId;
 import io.github.indexercoordinator.event.EventJson;
-import io.github.indexercoordinator.event.PrintableText;
 import io.github.indexercoordinator.monitor.history.History;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;

@@ -1,8 +1,8 @@
 package io.github.indexercoordinator.node.http;
 
 import io.github.indexercoordinator.config.Configuration.HttpSettings;
+import io.github.indexercoordinator.config.PrintableText;
 import io.github.indexercoordinator.config.Secret;
-import io.github.indexercoordinator.event.PrintableText;
 import io.github.indexercoordinator.store.link.FailureText;
 import io.netty.util.NetUtil;
 import io.vertx.core.Future;

@@ -1,8 +1,8 @@
 package io.github.indexercoordinator.node.http;
 
 import io.github.indexercoordinator.config.Durations;
+import io.github.indexercoordinator.config.PrintableText;
 import io.github.indexercoordinator.config.yaml.InvalidValueException;
-import io.github.indexercoordinator.event.PrintableText;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.monitor.fleet.RemovedJob;
 import io.github.indexercoordinator.trigger.KnownJobs;

@@ -1,8 +1,8 @@
 package io.github.indexercoordinator.node.http;
 
+import io.github.indexercoordinator.config.PrintableText;
 import io.github.indexercoordinator.event.ErrorLine;
 import io.github.indexercoordinator.event.EventEntry;
-import io.github.indexercoordinator.event.PrintableText;
 import io.github.indexercoordinator.monitor.history.FleetHistory;
 import io.github.indexercoordinator.monitor.history.History;
 import io.github.indexercoordinator.monitor.history.MissingOutput;

@@ -2,7 +2,7 @@ package io.github.indexercoordinator.node.http;
 
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.config.NodeProfile;
-import io.github.indexercoordinator.event.PrintableText;
+import io.github.indexercoordinator.config.PrintableText;
 import io.github.indexercoordinator.event.SkipReason;
 import io.github.indexercoordinator.indexer.NodePhase;
 import io.github.indexercoordinator.trigger.ParsedTriggers;

@@ -198,6 +198,16 @@ final class CrontabImportTest {
     }
 
     @Test
+    void invisibleCharactersAreEscapedInCommentsAndValues() throws Exception {
+        String yaml = imported("@daily work a\u202eb\n@reboot start c\u202ed", DEBIAN);
+
+        assertThat(yaml).doesNotContainPattern("\\p{Cf}").containsPattern("#.*start c\\\\u202ed");
+        assertThat(load(yaml).indexers().values())
+                .singleElement()
+                .satisfies(job -> assertThat(String.join(" ", job.command())).endsWith("work a\u202eb"));
+    }
+
+    @Test
     @Tag("gate")
     void randomCrontabLineGivesAValidFileWithAtMostOneJob() throws Exception {
         String[] parts =

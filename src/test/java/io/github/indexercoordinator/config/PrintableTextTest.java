@@ -1,4 +1,4 @@
-package io.github.indexercoordinator.event;
+package io.github.indexercoordinator.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

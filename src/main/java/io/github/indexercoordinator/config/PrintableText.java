@@ -1,5 +1,6 @@
-package io.github.indexercoordinator.event;
+package io.github.indexercoordinator.config;
 
+import java.util.function.IntFunction;
 import java.util.regex.Pattern;
 
 /**
@@ -20,9 +21,31 @@ public final class PrintableText {
 
     /** Returns the whole text on one line, with unprintable characters escaped. */
     public static String escaped(String text) {
+        return escaped(text, PrintableText::unicodeEscape);
+    }
+
+    /**
+     * Replaces each unprintable character, for a format that has its own escapes.
+     *
+     * @param notation returns the replacement for a code point
+     */
+    public static String escaped(String text, IntFunction<String> notation) {
         StringBuilder line = new StringBuilder(text.length());
-        text.codePoints().forEach(character -> append(line, character));
+        for (int at = 0; at < text.length(); ) {
+            int character = text.codePointAt(at);
+            if (printable(character)) {
+                line.appendCodePoint(character);
+            } else {
+                line.append(notation.apply(character));
+            }
+            at += Character.charCount(character);
+        }
         return line.toString();
+    }
+
+    /** Like {@link #escaped(String)}, but keeps tabs. */
+    public static String escapedExceptTabs(String text) {
+        return escaped(text, character -> character == '\t' ? "\t" : unicodeEscape(character));
     }
 
     /** The beginning of the text, at most 64 characters of it before escaping, with {@code …} where it was cut. */
@@ -30,12 +53,8 @@ public final class PrintableText {
         return text.length() <= EXCERPT ? escaped(text) : escaped(text.substring(0, EXCERPT)) + "…";
     }
 
-    private static void append(StringBuilder line, int character) {
-        if (printable(character)) {
-            line.appendCodePoint(character);
-        } else {
-            line.append(character > 0xffff ? "\\u{%x}".formatted(character) : "\\u%04x".formatted(character));
-        }
+    private static String unicodeEscape(int character) {
+        return character > 0xffff ? "\\u{%x}".formatted(character) : "\\u%04x".formatted(character);
     }
 
     private static boolean printable(int character) {
