@@ -9,7 +9,6 @@ import io.vertx.core.Future;
 import io.vertx.sqlclient.Row;
 import io.vertx.sqlclient.RowSet;
 import io.vertx.sqlclient.Tuple;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -70,12 +69,6 @@ final class GetLocks {
     private final Map<String, String> admitted = new HashMap<>();
 
     private final Set<String> heldBySession = new HashSet<>();
-
-    /**
-     * For each lock, the {@link System#nanoTime} until which an unmarked holder may be a leftover session of version
-     * 0.1.
-     */
-    private final Map<String, Long> excusedUntil = new HashMap<>();
 
     private volatile boolean enabled;
     private boolean warned;
@@ -186,24 +179,15 @@ final class GetLocks {
     }
 
     /** The locks for which this lease was admitted, but which this session does not hold. */
-    List<String> unprotected(Write write) {
+    private List<String> unprotected(Write write) {
         return missing(write).stream()
                 .filter(name -> enabled && write.ownerToken().equals(admitted.get(name)))
                 .toList();
     }
 
-    /** Ignores the holders of these locks for one TTL, within which the server closes a node's leftover session. */
-    void excuseHolders(List<String> locks, Duration ttl) {
-        locks.forEach(name -> excusedUntil.put(name, System.nanoTime() + ttl.toNanos()));
-    }
-
     /** The locks that an external program has taken since this lease was admitted. Empty if the check fails. */
     Future<Set<String>> takenDuringLease(MysqlSession session, Write write) {
-        excusedUntil.values().removeIf(until -> System.nanoTime() - until > 0);
-        List<String> suspects = unprotected(write).stream()
-                .filter(name -> !excusedUntil.containsKey(name))
-                .toList();
-        return externalHolders(session, suspects).otherwise(Set.of());
+        return externalHolders(session, unprotected(write)).otherwise(Set.of());
     }
 
     private List<String> missing(Write write) {

@@ -73,11 +73,6 @@ final class LockRows {
                 .toList();
     }
 
-    /** Whether a lock's row was not written between an earlier read and this one. */
-    boolean unchangedSince(LockRows earlier, String name) {
-        return writeCount(name) == earlier.writeCount(name);
-    }
-
     /** @param external the locks whose GET_LOCK an external program holds */
     View view(boolean applied, Set<String> external) {
         return view(locks, applied, external);
@@ -91,11 +86,6 @@ final class LockRows {
             shown.add(lock.equals(Lock.FREE) && external.contains(name) ? GetLocks.EXTERNAL : lock);
         }
         return new View(applied, clock, ledgers.getOrDefault(some.get(0), ""), shown);
-    }
-
-    private long writeCount(String name) {
-        Row row = rows.get(name);
-        return row == null ? 0 : row.getLong("writes");
     }
 
     private Lock lock(String name) {

@@ -17,7 +17,6 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.sqlclient.Row;
 import io.vertx.sqlclient.RowSet;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -122,27 +121,9 @@ public final class MysqlLockStore implements LockStore {
     /** Reads the locks. This needs only one statement, unless a session holds the GET_LOCK of a free row. */
     private Future<Observation> observe(List<String> wanted, RowReader reader) {
         return reads.use(session -> reader.read(session, wanted, getLocks.namesIfEnabled(wanted))
-                        .compose(rows -> withExternalLocks(session, wanted, rows, reader)))
+                        .compose(rows -> getLocks.externalHolders(session, rows.freeButInUse())
+                                .map(external -> new Observation(rows, external))))
                 .onFailure(reads::verify);
-    }
-
-    /**
-     * Finds the GET_LOCKs that external programs hold. A node of an older version does not mark its session, and can
-     * take both the row and the GET_LOCK between our two statements. Such a node takes the row first and frees it last,
-     * so a GET_LOCK is external only if its row has stayed free throughout.
-     */
-    private Future<Observation> withExternalLocks(
-            MysqlSession session, List<String> wanted, LockRows before, RowReader reader) {
-        return getLocks.externalHolders(session, before.freeButInUse()).compose(suspected -> {
-            if (suspected.isEmpty()) {
-                return Future.succeededFuture(new Observation(before, Set.of()));
-            }
-            return reader.read(session, wanted, List.of()).map(after -> {
-                Set<String> external = new HashSet<>(suspected);
-                external.removeIf(name -> !after.unchangedSince(before, name));
-                return new Observation(after, external);
-            });
-        });
     }
 
     @Override
@@ -213,7 +194,7 @@ public final class MysqlLockStore implements LockStore {
 
     private Future<View> apply(MysqlSession session, Write write) {
         Future<?> prepared = write.acquires()
-                ? excuseOlderNodes(session, write)
+                ? Future.succeededFuture()
                 : getLocks.release(session, write.names(), write.ownerToken());
         return prepared.compose(ready -> repairEncoding(session, write))
                 .compose(ready -> session.run(statements.write(write, rowNames(write.names()))))
@@ -243,25 +224,6 @@ public final class MysqlLockStore implements LockStore {
                 .compose(rows -> rows.iterator().next().getValue("ledger") instanceof Buffer stored
                         ? session.run(statements.reencode(row, stored))
                         : Future.succeededFuture());
-    }
-
-    /**
-     * Keeps a leftover session of version 0.1 from being mistaken for an external program. That version does not mark
-     * its sessions, but takes a GET_LOCK only while it owns the row. An unmarked holder can therefore be a version 0.1
-     * node only if the row has had another owner during this lease.
-     */
-    private Future<?> excuseOlderNodes(MysqlSession session, Write write) {
-        List<String> locks = getLocks.unprotected(write);
-        if (locks.isEmpty()) {
-            return Future.succeededFuture();
-        }
-        return session.run(statements.lastOwnedBy(write.ownerToken(), rowNames(locks)))
-                .transform(own -> {
-                    if (own.failed() || own.result().size() < locks.size()) {
-                        getLocks.excuseHolders(locks, write.ttl());
-                    }
-                    return Future.succeededFuture();
-                });
     }
 
     /**

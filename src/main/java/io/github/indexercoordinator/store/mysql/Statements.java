@@ -113,14 +113,6 @@ final class Statements {
                 Tuple.of(stored.toString(), row, HexFormat.of().formatHex(stored.getBytes())));
     }
 
-    /** Selects the rows that still have this owner token, even if they have expired. */
-    Statement lastOwnedBy(String token, List<String> rows) {
-        List<Object> values = new ArrayList<>(rows);
-        values.add(token);
-        String select = "SELECT name FROM " + table + " WHERE name IN ({names}) AND owner = ?";
-        return new Statement(withNamePlaceholders(select, rows), Tuple.wrap(values));
-    }
-
     Statement identity() {
         return new Statement(identity, Tuple.of(name));
     }

@@ -361,21 +361,6 @@ abstract class MysqlFaultContract {
     }
 
     @Test
-    void getLockOfAnOlderNodeThatHadTheRowBlocksRenewalsOnlyAfterOneTtl() throws Exception {
-        MysqlLockStore store = open(uri());
-        loseGetLockToAdmin(store);
-        admin.query("UPDATE indexer_lock SET owner = 'version 0.1', expires_at = 1");
-        Write renewal = new Write(PRICE, "", "", "a", "a", Duration.ofSeconds(2), Optional.empty());
-
-        assertThat(retryUntilSuccess(() -> answer(store.write(renewal))).applied())
-                .isTrue();
-
-        eventually(
-                "no leftover session lasts this long",
-                () -> !answer(store.write(renewal)).applied());
-    }
-
-    @Test
     void getLockHeldByAnotherNodesSessionDoesNotBlockARenewal() throws Exception {
         MysqlLockStore store = open(uri());
         answer(open(uri()).write(hold("dead")));
@@ -431,14 +416,6 @@ abstract class MysqlFaultContract {
         MysqlLockStore winner = open(uri());
         assertThat(ownerWhenWonDuringRead(() -> answer(winner.write(hold("winner")))))
                 .isIn("", "winner");
-    }
-
-    @Test
-    void olderNodeThatWinsDuringAReadIsNotReportedAsExternal() throws Exception {
-        String win = "INSERT INTO indexer_lock VALUES ('indexer_lock:price', 'winner', 9e15, '', 1);" + " DO GET_LOCK("
-                + GET_LOCK + ", 0)";
-        assertThat(ownerWhenWonDuringRead(() -> retryUntilSuccess(() -> admin.query(win))))
-                .isEqualTo("winner");
     }
 
     /**

@@ -23,7 +23,6 @@ import io.github.indexercoordinator.store.link.LinkFailure;
 import io.github.indexercoordinator.store.link.LinkListener;
 import io.github.indexercoordinator.store.link.MysqlAddress;
 import io.github.indexercoordinator.store.link.MysqlLink;
-import io.github.indexercoordinator.store.link.MysqlSession.Statement;
 import io.github.indexercoordinator.testing.MysqlProbe;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -425,33 +424,6 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
         assertThat(readView("price").ledgerText()).isEqualTo("{\"wanted\":1}");
     }
 
-    /**
-     * A read relies on this to distinguish an external holder of the GET_LOCK from a node that acquired and released
-     * the lock during the read.
-     */
-    @Test
-    void everyAppliedWriteIsVisibleAsAChangeOfItsRows() {
-        free(NAMES, "", LEDGER_OF_A, "-", "");
-        for (List<String> names : List.of(PRICE, NAMES)) {
-            for (String newOwner : List.of("a", "")) {
-                LockRows before = rows(names);
-
-                answer(store().write(new Write(names, LEDGER_OF_A, LEDGER_OF_A, "a", newOwner, TTL, Optional.empty())));
-
-                LockRows after = rows(names);
-                assertThat(names).noneMatch(name -> after.unchangedSince(before, name));
-            }
-        }
-    }
-
-    private LockRows rows(List<String> locks) {
-        MysqlNames names = MysqlNames.standard("contract");
-        Statement select = new Statements(names.table())
-                .read(locks.stream().map(names::row).toList());
-        MysqlLink link = ((MysqlLockStore) store()).link();
-        return new LockRows(locks, names, answer(link.run(List.of(select))).get(0), Map.of());
-    }
-
     @Test
     void renewalIsRefusedIfAProgramTookTheGetLockDuringTheLease() throws Exception {
         loseGetLockToProbe();
@@ -461,15 +433,6 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
 
         assertThat(reply.applied()).isFalse();
         assertThat(owners(reply)).containsExactly(GetLocks.OWNER);
-    }
-
-    @Test
-    void olderNodeThatTookRowAndGetLockDuringALeaseIsNotAnExternalProgram() throws Exception {
-        loseGetLockToProbe();
-        probe().query(update("price", "owner = 'version 0.1', expires_at = 1"));
-
-        assertThat(retryUntilSuccess(() -> hold(PRICE, "{}", "{}", "a", TTL)).applied())
-                .isTrue();
     }
 
     private void loseGetLockToProbe() throws Exception {
