@@ -1,4 +1,4 @@
--- Stores a ledger that includes a change of the :paused key, unless the ledger has changed since it was read.
+-- Stores a ledger that includes the pause of a :paused key, unless the ledger has changed since it was read.
 -- KEYS: the hash with the job's ledger
 -- ARGV: the ledger as read, the new ledger, the expiry of the :paused key, seconds to keep the hash
 -- include read-ledger.lua

@@ -1,16 +1,14 @@
 -- The whole Redis side of the locks: it compares and remembers, and decides nothing.
--- KEYS: the indexer's book, its :paused key, its lock, the locks that are held with it; for a write then the history and, where programs have chosen a name, the
+-- KEYS: the indexer's book, its lock, the locks that are held with it; for a write then the history and, where programs have chosen a name, the
 --   sorted set of what is held
 -- ARGV: how many locks; for a write then: the ledger as seen, the ledger to be, token, owner to be ('': nobody), ttl in ms, for how many seconds the
 --   ledger is kept; with an event then its name, whether it needs a published lock-won ('1'), channel, text, most entries of the history, ms to keep them,
 --   and its run's token
 -- Answers {applied, clock in µs, ledger, owner, ms left (-1: no end), owner, ms left, ...}; a write that has taken or freed all of them: {1, clock}.
--- If the :paused key has changed, only answers {-1, clock, ledger, value, expiry, previous expiry}.
 -- include trim.lua
 -- include tell.lua
 -- include read-ledger.lua
 -- include read-owner.lua
--- include pause-key.lua
 local call, book, locks = redis.call, KEYS[1], tonumber(ARGV[1])
 local time = call('TIME')
 local now = time[1] .. ('00000' .. time[2]):sub(-6)
@@ -19,14 +17,8 @@ local here, strange = read_ledger(book, ARGV[2])
 
 local held, ours = {}, true
 for i = 1, locks do
-  held[i] = read_owner(KEYS[i + 2])
+  held[i] = read_owner(KEYS[i + 1])
   ours = ours and (held[i] == '' or held[i] == ARGV[4])
-end
-
--- A pause does not affect the current holder, so heartbeats and releases skip this check.
-if held[1] ~= ARGV[4] then
-  local value, expiry, previous = pause_key_change(book, KEYS[2], here, math.floor(now / 1000))
-  if value then return {-1, now, here, value, expiry, previous} end
 end
 
 local applied = 0
@@ -37,21 +29,21 @@ if #ARGV > 1 and here == ARGV[2] and (ours or ARGV[5] ~= ARGV[4]) then
   if strange then call('DEL', book) end
   if next ~= here then call('HSET', book, 'ledger', next) end
   for i = 1, locks do
-    if owner == token then call('SET', KEYS[i + 2], token, 'PX', ttl)
+    if owner == token then call('SET', KEYS[i + 1], token, 'PX', ttl)
     elseif held[i] == token then
-      if owner == '' then call('DEL', KEYS[i + 2]) else call('SET', KEYS[i + 2], owner, 'KEEPTTL') end
+      if owner == '' then call('DEL', KEYS[i + 1]) else call('SET', KEYS[i + 1], owner, 'KEEPTTL') end
       held[i] = owner
     end
   end
-  if #ARGV > 7 then tell(book, KEYS[locks + 3], ARGV[14], ARGV[8], ARGV[9], ARGV[10], ARGV[11], ARGV[12], ARGV[13]) end
+  if #ARGV > 7 then tell(book, KEYS[locks + 2], ARGV[14], ARGV[8], ARGV[9], ARGV[10], ARGV[11], ARGV[12], ARGV[13]) end
   call('EXPIRE', book, ARGV[7])
-  local all = KEYS[locks + 4]
+  local all = KEYS[locks + 3]
   if all and owner == token then
     call('ZREMRANGEBYSCORE', all, '-inf', time[1])
-    for i = 1, locks do call('ZADD', all, time[1] + math.ceil(ttl / 1000), KEYS[i + 2]) end
+    for i = 1, locks do call('ZADD', all, time[1] + math.ceil(ttl / 1000), KEYS[i + 1]) end
     call('EXPIRE', all, ARGV[7])
   elseif all and owner == '' then
-    for i = 1, locks do call('ZREM', all, KEYS[i + 2]) end
+    for i = 1, locks do call('ZREM', all, KEYS[i + 1]) end
   end
   if ours and (owner == token or owner == '') then return {1, now} end
   here = next
@@ -59,6 +51,6 @@ end
 local view = {applied, now, here}
 for i = 1, locks do
   view[#view + 1] = held[i]
-  view[#view + 1] = held[i] == '' and 0 or call('PTTL', KEYS[i + 2])
+  view[#view + 1] = held[i] == '' and 0 or call('PTTL', KEYS[i + 1])
 end
 return view

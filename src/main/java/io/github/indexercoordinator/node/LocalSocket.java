@@ -23,14 +23,14 @@ final class LocalSocket {
     private final Vertx vertx = NodeVertx.ofLocalSocket();
     private final Servers servers;
 
-    /** @param nodeServers used only without a lock store, because the locks are then in the node's memory */
+    /** @param nodeServers shared only without a lock store, because the locks are then in the node's memory */
     LocalSocket(LiveConfiguration live, DoorSettings settings, HostResources host, Servers nodeServers) {
         this.live = live;
         this.settings = settings;
         this.host = host;
         Configuration configuration = live.current();
         if (StoreConnections.hasSharedStore(configuration)) {
-            servers = Servers.of(vertx, configuration, StoreConnections.ofSocket(vertx, configuration, host.clock()));
+            servers = Servers.of(vertx, configuration, nodeServers.stores().openForSocket(vertx, host.clock()));
         } else {
             servers = nodeServers;
         }

@@ -16,6 +16,7 @@ import io.github.indexercoordinator.store.link.SentinelGroup;
 import io.github.indexercoordinator.store.link.ServerRun;
 import io.github.indexercoordinator.store.migration.Format1Redis;
 import io.github.indexercoordinator.store.migration.MigratingStore;
+import io.github.indexercoordinator.store.migration.PauseKeyImport;
 import io.github.indexercoordinator.store.redis.DatabaseTag;
 import io.github.indexercoordinator.store.redis.EventNames;
 import io.github.indexercoordinator.store.redis.RedisKeys;
@@ -45,6 +46,7 @@ public final class RedisConnections {
     private final Configuration configuration;
     private final StoreAddresses addresses;
     private final StoreHealth health;
+    private final PauseKeyImport pauseKeys;
     private final List<Server> servers = new ArrayList<>();
 
     /** @param reads the connection for everything except lock writes */
@@ -55,11 +57,18 @@ public final class RedisConnections {
     }
 
     /** Starts to connect. Reads and lock writes share a connection if their roles are equal. */
-    RedisConnections(Vertx vertx, Configuration configuration, String writeRole, String readRole, StoreHealth health) {
+    RedisConnections(
+            Vertx vertx,
+            Configuration configuration,
+            String writeRole,
+            String readRole,
+            StoreHealth health,
+            PauseKeyImport pauseKeys) {
         this.vertx = vertx;
         this.configuration = configuration;
         this.addresses = new StoreAddresses(configuration);
         this.health = health;
+        this.pauseKeys = pauseKeys;
         List<RedisServer> forWrites = addresses.everyRedis(writeRole);
         List<RedisServer> forReads = addresses.everyRedis(readRole);
         for (int i = 0; i < forWrites.size(); i++) {
@@ -105,7 +114,7 @@ public final class RedisConnections {
                         reads,
                         keys(),
                         () -> process.sinceDataLoss().orElse(LockStore.FOREVER)),
-                new Format1Redis(vertx, reads, keys()),
+                new Format1Redis(vertx, reads, keys(), pauseKeys),
                 configuration.triggers().remember());
         boolean required = settings.required() && !addresses.redlock();
         return new Server(new LockStores.Member(store, required, settings.commandTimeout()), writes, reads, process);

@@ -22,6 +22,7 @@ import io.github.indexercoordinator.store.link.RedisSubscription;
 import io.github.indexercoordinator.store.memory.MemoryLockStore;
 import io.github.indexercoordinator.store.migration.Format1Mysql;
 import io.github.indexercoordinator.store.migration.MigratingStore;
+import io.github.indexercoordinator.store.migration.PauseKeyImport;
 import io.github.indexercoordinator.store.mysql.DatabaseTaggingStore;
 import io.github.indexercoordinator.store.mysql.MysqlLockStore;
 import io.github.indexercoordinator.store.mysql.MysqlNames;
@@ -60,6 +61,7 @@ public final class StoreConnections {
     private final Configuration configuration;
     private final StoreAddresses addresses;
     private final StoreHealth health;
+    private final PauseKeyImport pauseKeys;
     private final RedisConnections redis;
     private final Optional<MysqlLockStore> mysql;
     private final LockStores locks;
@@ -74,12 +76,14 @@ public final class StoreConnections {
             BootClock clock,
             String role,
             String redisReadRole,
-            StoreHealth health) {
+            StoreHealth health,
+            PauseKeyImport pauseKeys) {
         this.vertx = vertx;
         this.configuration = configuration;
         this.addresses = new StoreAddresses(configuration);
         this.health = health;
-        redis = new RedisConnections(vertx, configuration, role, redisReadRole, health);
+        this.pauseKeys = pauseKeys;
+        redis = new RedisConnections(vertx, configuration, role, redisReadRole, health, pauseKeys);
         mysql = configuration.mysql().map(settings -> connectMysql(settings, role));
         locks = lockStores(clock);
         ledgers = new LedgerCache(new LockOperations(locks), clock);
@@ -90,7 +94,8 @@ public final class StoreConnections {
     public static StoreConnections ofNode(
             Vertx vertx, Configuration configuration, BootClock clock, StoreHealth health) {
         DefaultRedis.warning(configuration).ifPresent(LOG::warn);
-        StoreConnections stores = new StoreConnections(vertx, configuration, clock, "locks", "looks", health);
+        StoreConnections stores =
+                new StoreConnections(vertx, configuration, clock, "locks", "looks", health, PauseKeyImport.ofNode());
         stores.logFirstConnections();
         return stores;
     }
@@ -103,22 +108,27 @@ public final class StoreConnections {
     }
 
     /**
-     * Opens the connections that a node's local socket uses. Reads and writes share one connection to each Redis
+     * Opens the connections that this node's local socket uses. Reads and writes share one connection to each Redis
      * server.
      */
-    public static StoreConnections ofSocket(Vertx vertx, Configuration configuration, BootClock clock) {
-        StoreHealth health = new StoreHealth(InstantSource.system(), StoreHealth.Listener.NONE);
-        return new StoreConnections(vertx, configuration, clock, "cli", "cli", health);
+    public StoreConnections openForSocket(Vertx socketVertx, BootClock clock) {
+        return ofClient(socketVertx, configuration, clock, pauseKeys);
     }
 
-    /** Connects a CLI command like {@link #ofSocket}, except that MySQL logins are not retried after a TLS error. */
+    private static StoreConnections ofClient(
+            Vertx vertx, Configuration configuration, BootClock clock, PauseKeyImport pauseKeys) {
+        StoreHealth health = new StoreHealth(InstantSource.system(), StoreHealth.Listener.NONE);
+        return new StoreConnections(vertx, configuration, clock, "cli", "cli", health, pauseKeys);
+    }
+
+    /** Connects a CLI command like a local socket, except that MySQL logins are not retried after a TLS error. */
     public static StoreConnections ofCommand(Vertx vertx, Configuration configuration, BootClock clock) {
         // This must precede the first login, which the constructor starts.
         Optional<Runnable> allowLogins = configuration
                 .mysql()
                 .map(settings -> new StoreAddresses(configuration).mysql(settings, "cli"))
                 .map(MysqlLink::stopAfterTlsError);
-        StoreConnections stores = ofSocket(vertx, configuration, clock);
+        StoreConnections stores = ofClient(vertx, configuration, clock, PauseKeyImport.ofCommand());
         allowLogins.ifPresent(action -> stores.closed.future().onComplete(done -> action.run()));
         return stores;
     }

@@ -9,6 +9,7 @@ import io.github.indexercoordinator.testing.DocumentedRedisAcl;
 import io.github.indexercoordinator.testing.Eventually;
 import io.github.indexercoordinator.testing.Ports;
 import io.github.indexercoordinator.testing.RedisProcess;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,32 @@ final class DoctorRedisIT extends OneRedis {
         try (OperationsSite restricted = new OperationsSite(directory, "price: {}", settings)) {
             assertThat(restricted.run("doctor").out()).contains("is a primary").doesNotContain("whether Magento");
         }
+    }
+
+    @Test
+    void doctorFailsOnAPauseKeyThatNoNodeHasImported() throws Exception {
+        site.probe.command("set", "{indexer_lock:stock}:paused", "deploy", "EX", 600);
+
+        problem("{indexer_lock:stock}:paused is set, but a running node ignores it", "indexer-coordinator pause stock");
+
+        assertThat(site.run("status stock").out()).doesNotContain("paused");
+        assertThat(site.run("doctor").exitCode()).isEqualTo(78);
+    }
+
+    @Test
+    void doctorWarnsIfAnImportedPauseKeyDisagreesWithThePause() throws Exception {
+        for (String job : List.of("price", "stock")) {
+            site.probe.command("set", "{indexer_lock:" + job + "}:paused", "{\"since\":\"2026-01-01T00:00:00Z\"}");
+        }
+        site.run("status");
+        assertThat(site.run("doctor").out()).doesNotContain(":paused");
+
+        site.run("resume price");
+        site.probe.command("del", "{indexer_lock:stock}:paused");
+
+        assertThat(site.run("doctor").out())
+                .containsIgnoringWhitespaces(
+                        "is set, but price is not paused", "was deleted, but its pause of stock continues");
     }
 
     @Test

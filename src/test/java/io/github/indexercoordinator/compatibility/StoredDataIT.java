@@ -31,8 +31,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests that the current version reads the data that real nodes of earlier releases stored, without loss. */
 @Tag("gate")
 final class StoredDataIT {
-    private static final String PAUSE_KEY = "{indexer_lock:paused}:paused";
-
     @AutoClose
     private final TestStores stores = new TestStores();
 
@@ -181,24 +179,6 @@ final class StoredDataIT {
         stores.mysql().query(error.replaceFirst("(?s).*(ALTER TABLE [^;]*);.*", "$1"));
 
         assertScenarioState(stores.connect(yaml).stores().operations());
-    }
-
-    @Test
-    void redisPauseKeyCanBeSetAndDeletedManually() throws Exception {
-        LockOperations jobs = connect(Setup.BOTH);
-        answer(jobs.resume("paused"));
-        stores.redis().command("SET", PAUSE_KEY, "why", "PX", 600_000);
-        assertThat(answer(jobs.status("paused")).ledger().pause().reason()).isEqualTo("why");
-
-        stores.redis().command("DEL", PAUSE_KEY);
-        assertThat(answer(jobs.status("paused")).remainingPause()).isEmpty();
-
-        stores.redis().command("SET", PAUSE_KEY, "until further notice");
-        assertThat(answer(jobs.status("paused")).remainingPause().orElseThrow()).isGreaterThan(Pause.MAX_LENGTH);
-
-        answer(jobs.pause("paused", new Pause.Order(Pause.DEFAULT_LENGTH, "ops", "by command")));
-        stores.redis().command("DEL", PAUSE_KEY);
-        assertThat(answer(jobs.status("paused")).ledger().pause().reason()).isEqualTo("by command");
     }
 
     @Test

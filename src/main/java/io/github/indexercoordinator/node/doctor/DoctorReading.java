@@ -121,7 +121,14 @@ public final class DoctorReading {
                 .onSuccess(findings::addAll)
                 .compose(checked ->
                         RedisTrial.commands(redis, configuration, stores.redis().keys()))
-                .onSuccess(fault -> fault.ifPresent(findings::add));
+                .compose(fault -> {
+                    if (fault.isPresent()) {
+                        return Future.succeededFuture(List.of(fault.get()));
+                    }
+                    return PauseKeyChecks.of(
+                            redis, stores, List.copyOf(configuration.indexers().keySet()));
+                })
+                .onSuccess(findings::addAll);
     }
 
     private Future<?> clock(RedisLink redis) {

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.github.indexercoordinator.config.Digest;
 import io.github.indexercoordinator.lock.Ledger;
+import io.github.indexercoordinator.lock.LockStore.View;
 import io.github.indexercoordinator.lock.Pause;
 import io.github.indexercoordinator.store.link.LinkFailure;
 import io.github.indexercoordinator.store.link.RedisLink;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Format 1 in Redis: the keys {@code :fence}, {@code :run}, {@code :pending} and {@code :done:HASH} next to each lock.
- * The key {@code :paused} is still supported, so the lock store reads it itself. Thread-safe.
+ * A pause is a {@link PauseKey}. Thread-safe.
  */
 public final class Format1Redis implements Format1Source {
     private static final RedisScript READ = RedisScript.ofResource("/lua/format1-job.lua");
@@ -40,12 +41,19 @@ public final class Format1Redis implements Format1Source {
     private final Vertx vertx;
     private final RedisLink link;
     private final RedisKeys keys;
+    private final PauseKeyImport pauseKeys;
     private @Nullable Future<Set<String>> idSearch;
 
-    public Format1Redis(Vertx vertx, RedisLink link, RedisKeys keys) {
+    public Format1Redis(Vertx vertx, RedisLink link, RedisKeys keys, PauseKeyImport pauseKeys) {
         this.vertx = vertx;
         this.link = link;
         this.keys = keys;
+        this.pauseKeys = pauseKeys;
+    }
+
+    @Override
+    public Future<Boolean> importPause(String store, String job, View view) {
+        return pauseKeys.run(link, keys, store, job, view);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.store.migration;
 
+import io.github.indexercoordinator.lock.LockStore.View;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.Map;
@@ -9,6 +10,17 @@ import java.util.Optional;
 public interface Format1Source {
     /** A job's state; empty if format 1 stored nothing for it. */
     Future<Optional<Format1Job>> read(String job);
+
+    /**
+     * Imports a pause that is stored apart from the job's other state.
+     *
+     * @param store the store's name
+     * @param view the job's locks and ledger
+     * @return whether the view is outdated, so that the caller must read again
+     */
+    default Future<Boolean> importPause(String store, String job, View view) {
+        return Future.succeededFuture(false);
+    }
 
     /**
      * The trigger ids whose run has completed.

@@ -91,15 +91,25 @@ public final class MigratingStore implements LockStore {
             return Future.failedFuture("could not import the format 1 state of " + job + ": it keeps changing");
         }
         return store.read(names)
-                .compose(view -> source.read(job).compose(old -> {
-                    if (old.isPresent() && addsInformation(old.get(), view)) {
-                        return importJob(job, old.get(), view).compose(written -> readAndMigrate(names, attempt + 1));
+                .compose(view -> source.importPause(name(), job, view).compose(outdated -> {
+                    if (outdated) {
+                        return readAndMigrate(names, attempt + 1);
                     }
-                    if (old.isEmpty() || !awaitsOldLease(job, old.get(), view)) {
-                        migrated.add(job);
-                    }
-                    return Future.succeededFuture(view);
+                    return migrate(names, view, attempt);
                 }));
+    }
+
+    private Future<View> migrate(List<String> names, View view, int attempt) {
+        String job = names.get(0);
+        return source.read(job).compose(old -> {
+            if (old.isPresent() && addsInformation(old.get(), view)) {
+                return importJob(job, old.get(), view).compose(written -> readAndMigrate(names, attempt + 1));
+            }
+            if (old.isEmpty() || !awaitsOldLease(job, old.get(), view)) {
+                migrated.add(job);
+            }
+            return Future.succeededFuture(view);
+        });
     }
 
     private static boolean addsInformation(Format1Job old, View view) {

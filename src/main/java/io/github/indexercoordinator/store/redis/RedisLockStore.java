@@ -37,7 +37,7 @@ public final class RedisLockStore implements LockStore {
     private static final RedisScript PROBE = RedisScript.ofResource("/lua/probe.lua");
 
     /** Longer than a year, so that even a yearly job's last run is still recorded when its next run is overdue. */
-    private static final Duration LEDGER_RETENTION = Duration.ofDays(400);
+    public static final Duration LEDGER_RETENTION = Duration.ofDays(400);
 
     private static final int LEDGER_INDEX = 2;
     private static final int FIRST_LOCK_INDEX = 3;
@@ -88,7 +88,8 @@ public final class RedisLockStore implements LockStore {
 
     @Override
     public Future<View> read(List<String> names) {
-        return run(reads, keys(names), List.of(Integer.toString(names.size()))).map(answer -> view(answer, names));
+        return reads.run(STORE, keys(names), List.of(Integer.toString(names.size())))
+                .map(answer -> view(answer, names));
     }
 
     /** In a cluster, the namespace puts the keys of all jobs into one slot, so one script can read them. */
@@ -98,16 +99,8 @@ public final class RedisLockStore implements LockStore {
                 names.stream().flatMap(name -> keys(List.of(name)).stream()).toList();
         Future<Response> replies = reads.run(LOOK_EACH, scriptKeys, List.of()).map(Objects::requireNonNull);
         return IntStream.range(0, names.size())
-                .mapToObj(i -> replies.compose(all -> viewOrRead(all.get(i), List.of(names.get(i)))))
+                .mapToObj(i -> replies.map(all -> view(all.get(i), List.of(names.get(i)))))
                 .toList();
-    }
-
-    /**
-     * The batch script only reports a changed {@link PauseKey}. Such a job is read again on its own, which copies the
-     * change into the ledger.
-     */
-    private Future<View> viewOrRead(Response reply, List<String> name) {
-        return PauseKey.changed(reply) ? read(name) : Future.succeededFuture(view(reply, name));
     }
 
     @Override
@@ -138,29 +131,11 @@ public final class RedisLockStore implements LockStore {
                     Long.toString(keys.keep().toMillis()),
                     event.ownerToken()));
         });
-        return run(writes, scriptKeys, arguments)
+        return writes.run(STORE, scriptKeys, arguments)
                 .onFailure(writes::verify)
                 .map(answer -> answer != null && answer.size() == 2
                         ? viewAfterWrite(answer, write)
                         : view(answer, write.names()));
-    }
-
-    /**
-     * Runs store.lua. If the script reports a changed {@link PauseKey} instead, copies the change into the ledger and
-     * runs the script again.
-     */
-    private static Future<@Nullable Response> run(RedisLink link, List<String> scriptKeys, List<String> arguments) {
-        return link.run(STORE, scriptKeys, arguments).compose(reply -> {
-            Optional<PauseKey> change = PauseKey.changeIn(reply);
-            if (change.isEmpty()) {
-                return Future.succeededFuture(reply);
-            }
-            return link.run(
-                            PauseKey.COPY,
-                            scriptKeys.subList(0, 1),
-                            change.get().copyArguments(LEDGER_RETENTION))
-                    .compose(copied -> run(link, scriptKeys, arguments));
-        });
     }
 
     @Override
@@ -181,9 +156,8 @@ public final class RedisLockStore implements LockStore {
     }
 
     private List<String> keys(List<String> names) {
-        List<String> all = new ArrayList<>(names.size() + 4);
+        List<String> all = new ArrayList<>(names.size() + 3);
         all.add(keys.ledger(names.get(0)));
-        all.add(keys.companion(names.get(0), "paused"));
         names.forEach(name -> all.add(keys.lock(name)));
         return all;
     }

@@ -6,7 +6,6 @@ import static io.github.indexercoordinator.testing.TestLinks.closedWith;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.within;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -27,7 +26,6 @@ import io.github.indexercoordinator.store.link.RedisServer;
 import io.github.indexercoordinator.testing.RedisProbe;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.JsonObject;
 import io.vertx.redis.client.Command;
 import io.vertx.redis.client.Redis;
 import io.vertx.redis.client.RedisConnection;
@@ -281,27 +279,6 @@ abstract class RedisLockStoreContract extends LockStoreContract {
     }
 
     @Test
-    void newPauseKeyRefusesAnAcquisition() throws Exception {
-        redisCommand("set", keys.companion("price", "paused"), "deployment", "EX", "600");
-
-        View reply = hold(NAMES, "", "{}", "a", TTL);
-
-        assertThat(reply.applied()).isFalse();
-        assertThat(reply.ledgerText()).contains("deployment");
-        assertThat(owners(readView("price", "group.catalog"))).containsOnly("");
-    }
-
-    @Test
-    void pauseEndsWhenItsKeyExpires() throws Exception {
-        long expiryMillis = serverMicros() / 1000 + 600_000;
-        redisCommand("set", keys.companion("price", "paused"), "deployment", "PXAT", expiryMillis);
-
-        long untilMicros = new JsonObject(readView("price").ledgerText()).getLong("pausedUntil");
-
-        assertThat(untilMicros / 1000).isCloseTo(expiryMillis, within(30_000L));
-    }
-
-    @Test
     void outOfMemoryServerAcceptsAReleaseThatKeepsTheLedger() throws Exception {
         hold(NAMES, "", "{}", "a", TTL);
         redisCommand("config", "set", "maxmemory", "1");
@@ -326,16 +303,6 @@ abstract class RedisLockStoreContract extends LockStoreContract {
         }
 
         assertThat(requireNonNull(probe).calls("publish")).isEqualTo(published + 1);
-    }
-
-    @Test
-    void newPauseKeyDoesNotRefuseTheHolderButIsShownToOthers() throws Exception {
-        hold(NAMES, "", "{}", "a", TTL);
-        redisCommand("set", keys.companion("price", "paused"), "deployment", "EX", "600");
-
-        assertThat(hold(NAMES, "{}", "{}", "a", TTL).applied()).isTrue();
-
-        assertThat(readView("price").ledgerText()).contains("deployment");
     }
 
     @Test
