@@ -20,7 +20,6 @@ import io.github.indexercoordinator.monitor.rules.HealthReport;
 import io.github.indexercoordinator.monitor.rules.SkippedRecordRule;
 import io.github.indexercoordinator.node.doctor.CommandChecks;
 import io.github.indexercoordinator.node.doctor.Finding;
-import io.github.indexercoordinator.store.StoreAddresses;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
@@ -66,7 +65,6 @@ final class NodeMonitoring {
                 Version.current(),
                 HostName.current(),
                 localProblems,
-                role -> new StoreAddresses(live.current()).clientName(role),
                 job -> vertx.executeBlocking(() -> live.redactor().redact(startFault(job)), false),
                 retiring,
                 () -> HandlerHost.availableIn(host.launcher()),

@@ -112,15 +112,8 @@ public record StoreAddresses(Configuration configuration) {
                 .orElseThrow();
     }
 
-    /** The name under which a server lists a connection. It identifies the node, its version and its configuration. */
-    public String clientName(String role) {
-        return String.join(
-                "/",
-                "indexer-coordinator",
-                Version.current(),
-                configuration.node(),
-                configuration.hash(),
-                configuration.names(),
-                role);
+    /** The name under which a server lists a connection. */
+    private String clientName(String role) {
+        return String.join("/", "indexer-coordinator", Version.current(), configuration.node(), role);
     }
 }

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.github.indexercoordinator.testing.RespConnection;
 import io.vertx.core.json.JsonObject;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,7 +52,7 @@ final class DoctorIT extends TwoStores {
     @CsvSource({"/bin/true, 69", "/missing, 78"})
     void deadPeerExitsWith69UnlessTheSetupIsAlsoWrong(String command, int exitCode) throws Exception {
         try (OperationsSite shop = with("defaults: { command: [" + command + "], directory: / }")) {
-            shop.probe.command("hset", "indexer:history:nodes", "web2", System.currentTimeMillis() - 200_000);
+            shop.heartbeat("web2", Duration.ofSeconds(200));
 
             CommandResult doctor = shop.run("doctor --json");
 
@@ -70,23 +70,19 @@ final class DoctorIT extends TwoStores {
 
     @Test
     void doctorAndStatusReportAnotherShopInTheSameNamespace() throws Exception {
-        String node = "indexer-coordinator/0.1.0/%s/" + site.configurationHash() + "/"
-                + site.configuration().names() + "/looks%s";
-        try (RespConnection same = new RespConnection(site.redis.port());
-                RespConnection other = new RespConnection(site.redis.port())) {
-            same.command("CLIENT", "SETNAME", node.formatted("web2", ""));
-            other.command("CLIENT", "SETNAME", node.formatted("web3", "/0815cafe"));
-            CommandResult doctor = site.run("doctor");
-            assertEquals(78, doctor.exitCode(), doctor.out());
-            assertTrue(
-                    doctor.out().matches("(?s).*warning +nodes +web2 \\([^)]*\\) is more than one minor.*"),
-                    doctor.out());
-            for (CommandResult result : List.of(doctor, site.run("status"))) {
-                assertThat(result.out())
-                        .containsIgnoringWhitespaces(
-                                "web3 (127.0.0.1) uses the same namespace but a different MySQL database",
-                                "give each shop a namespace of its own");
-            }
+        site.heartbeat("web2", "0.9.0", site.configurationHash(), "", Duration.ZERO);
+        site.heartbeat("web3", "1.2.0", site.configurationHash(), "0815cafe", Duration.ZERO);
+
+        CommandResult doctor = site.run("doctor");
+
+        assertEquals(78, doctor.exitCode(), doctor.out());
+        assertTrue(
+                doctor.out().matches("(?s).*warning +nodes +web2 \\([^)]*\\) is more than one minor.*"), doctor.out());
+        for (CommandResult result : List.of(doctor, site.run("status"))) {
+            assertThat(result.out())
+                    .containsIgnoringWhitespaces(
+                            "web3 (127.0.0.1) uses the same namespace but a different MySQL database",
+                            "give each shop a namespace of its own");
         }
     }
 

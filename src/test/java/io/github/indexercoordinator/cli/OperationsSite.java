@@ -5,16 +5,22 @@ import static io.github.indexercoordinator.testing.Eventually.answer;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationException;
 import io.github.indexercoordinator.config.ConfigurationLoader;
+import io.github.indexercoordinator.config.host.Version;
+import io.github.indexercoordinator.monitor.fleet.JsonFields;
+import io.github.indexercoordinator.monitor.fleet.members.Membership;
+import io.github.indexercoordinator.monitor.fleet.members.NodeReport;
 import io.github.indexercoordinator.testing.Ports;
 import io.github.indexercoordinator.testing.RedisProbe;
 import io.github.indexercoordinator.testing.RedisProcess;
 import io.github.indexercoordinator.testing.ScriptedLauncher;
 import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonObject;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -109,6 +115,34 @@ final class OperationsSite implements AutoCloseable {
     private CommandLine commandLine() {
         CliEnvironment host = new CliEnvironment(() -> Duration.ofNanos(System.nanoTime()), Map.of(), () -> launcher);
         return CommandLines.create(named -> configuration(), configuration -> 0, host);
+    }
+
+    /** Stores the heartbeat that a node with this configuration hash and MySQL database sent {@code age} ago. */
+    void heartbeat(String node, String version, String hash, String database, Duration age) throws Exception {
+        Instant at = Instant.now().minus(age);
+        JsonObject heartbeat = NodeReport.fromJson(new JsonFields(JsonObject.of(
+                        "instance",
+                        node,
+                        "state",
+                        "ready",
+                        "startedAt",
+                        "2026-01-01T00:00:00Z",
+                        "configuredAt",
+                        "2026-01-01T00:00:00Z")))
+                .toJson()
+                .put("version", version)
+                .put("host", "127.0.0.1")
+                .put("configuration", hash)
+                .put("database", database)
+                .put("at", at.toString());
+        JsonObject envelope = JsonObject.of("ttlMs", Membership.REMEMBERED.toMillis(), "value", heartbeat);
+        long expiry = at.plus(Membership.REMEMBERED).toEpochMilli();
+        probe.command("hset", "indexer:history:records:node", node, "1 " + expiry + " " + envelope);
+    }
+
+    /** Stores the heartbeat that a node of this version and configuration sent {@code age} ago. */
+    void heartbeat(String node, Duration age) throws Exception {
+        heartbeat(node, Version.current(), configurationHash(), "", age);
     }
 
     /** The hash that a node with the same configuration has. */

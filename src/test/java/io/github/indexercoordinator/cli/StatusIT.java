@@ -1,7 +1,6 @@
 package io.github.indexercoordinator.cli;
 
 import static io.github.indexercoordinator.testing.StatusPages.unwrapped;
-import static io.github.indexercoordinator.testing.TestLinks.closedWith;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -12,9 +11,6 @@ import io.github.indexercoordinator.cli.client.ExitCode;
 import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.lock.Deployment;
 import io.github.indexercoordinator.lock.OwnerToken;
-import io.github.indexercoordinator.store.link.LinkListener;
-import io.github.indexercoordinator.store.link.RedisAddress;
-import io.github.indexercoordinator.store.link.RedisLink;
 import io.github.indexercoordinator.testing.Eventually;
 import io.github.indexercoordinator.testing.RedisProcess;
 import io.vertx.core.json.JsonObject;
@@ -22,7 +18,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
-import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -63,7 +58,7 @@ final class StatusIT extends OneRedis {
 
     @Test
     void anUnreadableHeartbeatIsShownUntilItsNodeIsForgotten() throws Exception {
-        connect("web3", site.configurationHash());
+        site.heartbeat("web3", Duration.ZERO);
         site.probe.command("hset", "indexer:history:records:node", "web9", "garbage");
 
         assertThat(done("status"))
@@ -82,7 +77,7 @@ final class StatusIT extends OneRedis {
 
     @Test
     void externalLockWithoutExpiryIsReportedWithTheReleaseCommand() throws Exception {
-        connect("web3", site.configurationHash());
+        site.heartbeat("web3", Duration.ZERO);
         site.probe.command("set", "indexer_lock:price", "legacy-reindex.sh");
         String text = done("status");
         assertTrue(text.startsWith("""
@@ -111,7 +106,7 @@ final class StatusIT extends OneRedis {
 
     @Test
     void failingJobIsListedFirstWithItsError() throws Exception {
-        connect("web3", site.configurationHash());
+        site.heartbeat("web3", Duration.ZERO);
         storeStartedRun(Duration.ofMinutes(5));
         ended("failed", Duration.ofMinutes(3));
         JsonObject last = site.probe.ledger("price").getJsonObject("last");
@@ -145,7 +140,7 @@ final class StatusIT extends OneRedis {
 
     @Test
     void failingNodeIsNamedWhileAnotherNodeRunsTheJob() throws Exception {
-        connect("web3", site.configurationHash());
+        site.heartbeat("web3", Duration.ZERO);
         JsonObject run = run(Duration.ofSeconds(5)).put("failures", 7).put("failingSince", 1);
         writeLedger(1, run.put("failingNode", "web3").put("failingRun", "fedcba9876543210"));
         lock("price", OWNER);
@@ -158,7 +153,7 @@ final class StatusIT extends OneRedis {
 
     @Test
     void nodeOnWhichAJobAlwaysFailsIsNamed() throws Exception {
-        connect("web3", site.configurationHash());
+        site.heartbeat("web3", Duration.ZERO);
         released("web3", "failed", "The directory /var/www/html does not exist");
         released("web1", "succeeded", "");
         released("web3", "failed", "The directory /var/www/html does not exist");
@@ -172,7 +167,7 @@ final class StatusIT extends OneRedis {
 
     @Test
     void statusShowsWhetherConsecutiveFailuresWereAllOnOneNode() throws Exception {
-        connect("web3", site.configurationHash());
+        site.heartbeat("web3", Duration.ZERO);
         released("web1", "succeeded", "");
         released("web3", "failed", "The directory does not exist");
         released("web3", "failed", "The directory does not exist");
@@ -189,7 +184,7 @@ final class StatusIT extends OneRedis {
 
     @Test
     void hangingRunIsReportedWithTheCancelCommand() throws Exception {
-        connect("web3", site.configurationHash());
+        site.heartbeat("web3", Duration.ZERO);
         released("web1", "succeeded", "");
         storeStartedRun(Duration.ofMinutes(30));
         lock("price", OWNER);
@@ -200,7 +195,7 @@ final class StatusIT extends OneRedis {
 
     @Test
     void firstRunIsReportedAsLongOnlyAfterHalfItsTimeout() throws Exception {
-        connect("web3", site.configurationHash());
+        site.heartbeat("web3", Duration.ZERO);
         storeStartedRun(Duration.ofHours(5));
         lock("price", OWNER);
         assertTrue(done("status").startsWith("No problems.\n"), done("status"));
@@ -211,7 +206,7 @@ final class StatusIT extends OneRedis {
 
     @Test
     void runMissedDuringAnOutageIsReportedUntilTheJobRuns() throws Exception {
-        connect("web3", site.configurationHash());
+        site.heartbeat("web3", Duration.ZERO);
         JsonObject skip = new JsonObject()
                 .put("event", "skipped")
                 .put("indexer", "price")
@@ -265,7 +260,7 @@ final class StatusIT extends OneRedis {
 
     @Test
     void pauseLongerThanADayIsReportedAsAProblem() throws Exception {
-        connect("web3", site.configurationHash());
+        site.heartbeat("web3", Duration.ZERO);
         assertEquals(0, site.run("pause price --for 2d --reason import").exitCode());
         assertTrue(done("status").startsWith("No problems.\n"), done("status"));
         site.probe.setLedger("price", site.probe.ledger("price").put("pausedSince", millis(Duration.ofHours(25))));
@@ -289,19 +284,19 @@ final class StatusIT extends OneRedis {
 
     @Test
     void nodeWithADifferentConfigurationIsFlagged() throws Exception {
-        connect("web1", site.configurationHash());
-        connect("web2", "00000000");
+        site.heartbeat("web1", "1.2.0", site.configurationHash(), "", Duration.ZERO);
+        site.heartbeat("web2", "1.2.0", "00000000", "", Duration.ZERO);
         String text = done("status");
-        assertTrue(text.matches("(?s).*web1  0.1.0    [0-9a-f]{8}\n.*"), text);
-        assertTrue(text.contains("web2  0.1.0    00000000, which differs from " + site.configurationHash()), text);
+        assertTrue(text.matches("(?s).*web1  1.2.0    [0-9a-f]{8}\n.*"), text);
+        assertTrue(text.contains("web2  1.2.0    00000000, which differs from " + site.configurationHash()), text);
         assertThat(text)
                 .startsWith("web2 has a different configuration than web1")
-                .contains("on web2: systemctl restart");
+                .contains("on web2: systemctl reload");
     }
 
     @Test
     void statusReportsARedisThatIsOutOfMemory() throws Exception {
-        connect("web3", site.configurationHash());
+        site.heartbeat("web3", Duration.ZERO);
         site.probe.command("config", "set", "maxmemory", 1);
         try {
             assertTrue(
@@ -314,39 +309,14 @@ final class StatusIT extends OneRedis {
     }
 
     @Test
-    void duplicateNodeNamesAreReported() throws Exception {
-        connect("web2", "cafebabe");
-        connect("web2", "cafebabe");
-        assertTrue(done("status").startsWith("2 nodes are called web2: "), done("status"));
-    }
-
-    @Test
     void statusReportsAMissingNodeFirst() throws Exception {
-        connect("web1", site.configurationHash());
-        site.probe.command("hset", "indexer:history:nodes", "web1", System.currentTimeMillis());
-        site.probe.command("hset", "indexer:history:nodes", "web2", millis(Duration.ofSeconds(200)));
-        site.probe.command("hset", "indexer:history:nodes", "web3", millis(Duration.ofHours(25)));
+        site.heartbeat("web1", Duration.ZERO);
+        site.heartbeat("web2", Duration.ofSeconds(200));
+        site.heartbeat("web3", Duration.ofHours(25));
         String text = done("status");
         assertTrue(text.startsWith("web2 is gone"), text);
         assertFalse(text.contains("web1 is gone") || text.contains("web3"), text);
         assertTrue(site.run("doctor").out().contains("web2 is gone"), text);
-    }
-
-    @Test
-    void statusOmitsTheNodesOfAnotherShop() throws Exception {
-        connect("web1", site.configurationHash());
-        connect("shop2", "00000000", "00000000");
-        String text = done("status");
-        assertTrue(text.contains("web1  0.1.0"), text);
-        assertFalse(text.contains("shop2"), text);
-    }
-
-    @Test
-    void statusListsNodesWithoutPermissionToListClients() throws Exception {
-        site.probe.command("acl", "setuser", "default", "-client");
-        site.probe.command("hset", "indexer:history:nodes", "web1", millis(Duration.ofSeconds(50)));
-        site.probe.command("hset", "indexer:history:nodes", "web2", millis(Duration.ofMinutes(10)));
-        assertThat(done("status")).startsWith("web2 is gone").containsPattern("web1 +0.1 +unknown");
     }
 
     @Test
@@ -361,7 +331,7 @@ final class StatusIT extends OneRedis {
     @Test
     void statusCheckUsesNagiosExitCodes() throws Exception {
         assertThat(site.run("status --check").exitCode()).isEqualTo(2);
-        connect("web1", site.configurationHash());
+        site.heartbeat("web1", Duration.ZERO);
         assertThat(done("status --check")).isEqualTo("OK: no problems\n");
         site.probe.command("set", "indexer_lock:price", "script");
         assertThat(site.run("status --check").exitCode()).isEqualTo(1);
@@ -507,20 +477,6 @@ final class StatusIT extends OneRedis {
     private void skipped(Instant at, String field, int times) throws Exception {
         String hour = at.toString().substring(0, "2026-11-30T16".length());
         site.probe.command("hset", "indexer:history:skips:" + hour + "Z", field, times);
-    }
-
-    private void connect(String node, String hash) throws Exception {
-        connect(node, hash, site.configuration().names());
-    }
-
-    private void connect(String node, String hash, String names) throws Exception {
-        RedisAddress options = RedisAddress.of(
-                site.redis.uri(),
-                Duration.ofSeconds(5),
-                "indexer-coordinator/0.1.0/" + node + "/" + hash + "/" + names + "/looks");
-        RedisLink link = closedWith(
-                site.vertx, new RedisLink(site.vertx, options, new Random(1), LinkListener.NONE), RedisLink::close);
-        Eventually.eventually("connected", link::isUp);
     }
 
     private JsonObject status(String indexer) {

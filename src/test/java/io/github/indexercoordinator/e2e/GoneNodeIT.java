@@ -1,7 +1,7 @@
 package io.github.indexercoordinator.e2e;
 
 import static io.github.indexercoordinator.testing.Eventually.eventually;
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.testing.RedisProcess;
 import org.junit.jupiter.api.AfterEach;
@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** The fleet remembers a node that has died, and forgets one that was stopped. */
 @Tag("gate")
 final class GoneNodeIT {
-    private static final String NODES = "indexer:history:nodes";
+    private static final String NODES = "indexer:history:records:node";
 
     private final RedisProcess redis = new RedisProcess();
     private Fleet fleet = new Fleet(redis);
@@ -35,14 +35,11 @@ final class GoneNodeIT {
     void deadNodeIsReportedAsGoneButAStoppedNodeIsNot() throws Exception {
         fleet.stop(fleet.node("web3"));
         fleet.cut(fleet.node("web2"));
-        assertEquals("2", fleet.probe().command("hlen", NODES));
 
         // A record's age follows from its remaining lifetime, so this dates web2's last heartbeat back by a minute.
-        String[] record = fleet.probe()
-                .command("hget", "indexer:history:records:node", "web2")
-                .split(" ", 3);
+        String[] record = fleet.probe().command("hget", NODES, "web2").split(" ", 3);
         record[1] = Long.toString(Long.parseLong(record[1]) - 60_000);
-        fleet.probe().command("hset", "indexer:history:records:node", "web2", String.join(" ", record));
+        fleet.probe().command("hset", NODES, "web2", String.join(" ", record));
         Node fresh = fleet.deploy("web4", Fleet.settings("30s", "price"));
         eventually(
                 "it is missed on the dashboard",
@@ -50,5 +47,6 @@ final class GoneNodeIT {
         eventually(
                 "it is missed in the metrics",
                 () -> fresh.http("GET", "/metrics").body().contains("indexer_nodes_gone 1.0"));
+        assertThat(fresh.http("GET", "/api/locks").body()).doesNotContain("web3");
     }
 }

@@ -87,7 +87,6 @@ public final class VirtualMonitor {
                 "test",
                 live.current().node(),
                 new LocalProblems(live.redactor()),
-                role -> role,
                 job -> Future.succeededFuture(""),
                 List::of,
                 Set::of,
@@ -106,7 +105,7 @@ public final class VirtualMonitor {
         live.replace(next);
     }
 
-    String lastMail() {
+    public String lastMail() {
         return lastMail;
     }
 

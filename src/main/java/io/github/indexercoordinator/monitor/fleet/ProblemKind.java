@@ -26,7 +26,6 @@ public enum ProblemKind {
     NODE_CRASHED,
     TOO_FEW_NODES,
     NO_NODES,
-    OLD_NODE,
     DUPLICATE_NODE,
     DATABASE_MISMATCH,
     MAGENTO_SETUP,

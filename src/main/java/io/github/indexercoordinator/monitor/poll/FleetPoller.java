@@ -186,8 +186,7 @@ final class FleetPoller {
                         return Future.succeededFuture(); // A slow round must not register a stopped node again.
                     }
                     Member heartbeat = self.heartbeat(configuration, database);
-                    String connection = node.connectionName().apply(database.isEmpty() ? "looks" : "looks/" + database);
-                    return registry.publish(heartbeat, connection).onSuccess(written -> self.published(heartbeat));
+                    return registry.publish(heartbeat).onSuccess(written -> self.published(heartbeat));
                 });
     }
 
@@ -226,7 +225,7 @@ final class FleetPoller {
     }
 
     private Future<?> readNodes(Configuration configuration) {
-        return registry.read(configuration, MemberRegistry.ClientList.IF_LEGACY_NODES_REGISTERED, stores.now())
+        return registry.read(stores.now())
                 .compose(found -> settings.addTo(found, configuration))
                 .andThen(read -> setNodes(Optional.ofNullable(read.result())))
                 .compose(read -> new Silences(sources.records()).read())

@@ -121,7 +121,7 @@ public final class FleetReader {
             // A read-only store would still respond, but would show every heartbeat as stale.
             return Future.succeededFuture(Optional.empty());
         }
-        return registry.read(configuration, MemberRegistry.ClientList.ALWAYS, stores.now())
+        return registry.read(stores.now())
                 .compose(nodes -> new SettingsExchange(sources.records()).addTo(nodes, configuration))
                 .map(Optional::of)
                 .otherwise(Optional.empty());

@@ -9,12 +9,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 
 /**
  * What the monitor needs to know about the node that it runs on.
  *
- * @param connectionName gives the Redis client name for a connection's role, under the current configuration
  * @param startFault checks why a job's command cannot start on this host; yields an empty string if it can
  * @param retiring the jobs that a reload has removed, but that are still running or have triggers to handle
  * @param handlers the jobs whose Java handler the node can call now
@@ -23,7 +21,6 @@ public record LocalNode(
         String version,
         String host,
         LocalProblems problems,
-        UnaryOperator<String> connectionName,
         Function<IndexerSettings, Future<String>> startFault,
         Supplier<List<RemovedJob>> retiring,
         Supplier<Set<String>> handlers,

@@ -5,11 +5,12 @@ import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.Timetable;
 import io.github.indexercoordinator.event.CoordinatorEvent.Skipped;
 import io.github.indexercoordinator.monitor.fleet.Problem;
+import io.github.indexercoordinator.monitor.fleet.ProblemKind;
+import io.github.indexercoordinator.monitor.fleet.RestartAdvice;
 import io.github.indexercoordinator.monitor.fleet.members.Member;
 import io.github.indexercoordinator.monitor.fleet.members.Membership;
 import io.github.indexercoordinator.monitor.fleet.members.NodeReport;
 import io.github.indexercoordinator.monitor.fleet.snapshot.JobStatus;
-import io.github.indexercoordinator.monitor.rules.DuplicateNodeRule;
 import io.github.indexercoordinator.monitor.rules.MissedRunRule;
 import io.github.indexercoordinator.monitor.rules.StoreDownRule;
 import io.vertx.core.Future;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +27,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.BinaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -181,14 +185,29 @@ final class SelfReport {
         });
     }
 
+    /** Nodes that share a name overwrite each other's heartbeat, so only they can detect it. */
+    private List<Problem> duplicateName(Instant now) {
+        return namesake
+                .filter(other -> other.seenAt().plus(Membership.GONE_AFTER).isAfter(now))
+                .stream()
+                .map(other -> Problem.critical(
+                        ProblemKind.DUPLICATE_NODE,
+                        name,
+                        "2 nodes are called " + name + ": "
+                                + Stream.of(node.host(), other.host()).sorted().collect(Collectors.joining(", ")),
+                        "Give each node its own name with the key node or COORDINATOR_NODE, then restart it. "
+                                + RestartAdvice.DRAIN))
+                .toList();
+    }
+
     /** The heartbeat to publish now. */
     Member heartbeat(Configuration configuration, String database) {
         Instant now = stores.now();
         List<Problem> problems =
                 new ArrayList<>(StoreDownRule.seenFrom(name, stores.stores(), nodesWithAllStores, now));
-        namesake.filter(other -> other.seenAt().plus(Membership.GONE_AFTER).isAfter(now))
-                .ifPresent(other -> problems.add(DuplicateNodeRule.problem(name, List.of(node.host(), other.host()))));
-        Map<String, Optional<List<Problem>>> local = node.problems().poll();
+        Map<String, Optional<List<Problem>>> local =
+                new LinkedHashMap<>(node.problems().poll());
+        local.put(ProblemKind.DUPLICATE_NODE.label(), Optional.of(duplicateName(now)));
         Set<String> unknown = new TreeSet<>();
         local.forEach((kind, found) -> found.ifPresentOrElse(problems::addAll, () -> unknown.add(kind)));
 

@@ -112,7 +112,7 @@ final class ConfigMismatchRule extends NodeRule {
         if (node.isEmbedded()) {
             return "restart the application on " + node.name();
         }
-        return "on " + node.name() + ": " + ServiceAdvice.of(node.legacy() ? "restart" : "reload");
+        return "on " + node.name() + ": " + ServiceAdvice.of("reload");
     }
 
     private static Optional<SettingDigests.Difference> difference(Member node, String hash, Membership nodes) {

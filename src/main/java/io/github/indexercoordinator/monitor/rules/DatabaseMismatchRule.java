@@ -28,7 +28,7 @@ public final class DatabaseMismatchRule extends NodeRule {
                 "redis:namespace",
                 "A node or command in Redis database " + foreign + " uses the same channels as this fleet in database "
                         + own
-                        + ". Its messages are ignored, but a plain PUBLISH or an older release can start jobs in both",
+                        + ". Its messages are ignored, but a plain PUBLISH can start jobs in both",
                 "For separate installations, give each a namespace of its own. For one installation, use the same"
                         + " database number in redis.uris on every server. " + RestartAdvice.STOP_ALL);
     }

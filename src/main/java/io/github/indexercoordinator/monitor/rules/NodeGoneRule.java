@@ -23,9 +23,6 @@ final class NodeGoneRule extends NodeRule {
             return;
         }
         for (Member node : nodes.gone()) {
-            // A version 0.1 node counts as gone as soon as its connection drops. It may just be reconnecting, so the
-            // notification waits.
-            boolean recent = node.seenAt().plus(Membership.GONE_AFTER).isAfter(fleet.at());
             String check = node.isEmbedded()
                     ? "Check the Java application on " + node.name()
                     : "On " + node.name() + ": " + ServiceAdvice.of("status");
@@ -35,8 +32,7 @@ final class NodeGoneRule extends NodeRule {
                             node.name() + " is gone: it stopped sending heartbeats",
                             check + ". If it was retired: indexer-coordinator forget " + node.name())
                     .withSince(node.seenAt())
-                    .withExpiry(node.seenAt().plus(Membership.REMEMBERED))
-                    .withQuiet(recent));
+                    .withExpiry(node.seenAt().plus(Membership.REMEMBERED)));
         }
     }
 }

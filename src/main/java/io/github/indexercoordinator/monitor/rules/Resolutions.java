@@ -76,7 +76,7 @@ record Resolutions(FleetSnapshot fleet, List<Problem> current) {
             // These kinds are checked again in each round, but only while their subject exists.
             case LONG_PAUSE, RESTORED_RUN, MAGENTO_SETUP, INDEX_INVALID, VIEW_STUCK, SEARCH_REJECTED ->
                 recoveredOrRemoved(isConfigured(subject));
-            case NODE_GONE, OLD_NODE, DUPLICATE_NODE, CONFIG_MISMATCH, RELOAD_FAILED, RESTART_REQUIRED ->
+            case NODE_GONE, DUPLICATE_NODE, CONFIG_MISMATCH, RELOAD_FAILED, RESTART_REQUIRED ->
                 recoveredOrRemoved(isLive(subject));
             case DATABASE_MISMATCH -> recoveredOrRemoved(isLive(subject) || isUp(subject));
             case UNREADABLE_STATE ->

@@ -39,7 +39,7 @@ final class TooFewNodesRule extends NodeRule {
         boolean brief =
                 since.filter(start -> start.plus(TOLERATED).isAfter(fleet.at())).isPresent();
         // A fleet without any node is reported as no-nodes.
-        if (brief || nodes.live().isEmpty() || nodes.uncertain().size() >= missing || !nodes.complete()) {
+        if (brief || nodes.live().isEmpty() || nodes.uncertain().size() >= missing) {
             findings.unknown(Subjects.FLEET);
             return;
         }

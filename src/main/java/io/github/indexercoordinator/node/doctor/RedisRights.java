@@ -79,7 +79,7 @@ final class RedisRights {
                 "HEXISTS " + key + ":2026-11-30T16Z x",
                 "EXPIRE " + key + ":2026-11-30T16Z 1",
                 "HGETALL " + key + ":2026-11-30T16Z",
-                "HSET " + key + ":nodes x 1",
-                "HDEL " + key + ":nodes x");
+                "HSET " + key + ":completeness x 1",
+                "HDEL " + key + ":completeness x");
     }
 }

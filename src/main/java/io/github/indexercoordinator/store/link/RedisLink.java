@@ -144,16 +144,6 @@ public final class RedisLink {
         return link.use(session -> session.askWhileSubscribed(request));
     }
 
-    /** Sends a command that is not essential. If the ACL denies it, the future fails but nothing is logged. */
-    public Future<@Nullable Response> sendOptional(Request request) {
-        return link.use(session -> session.send(request)
-                .recover(cause -> Future.failedFuture(
-                        cause instanceof LinkFailure failure && failure.code().equals("NOPERM")
-                                ? new LinkFailure(
-                                        LinkFailure.Kind.REFUSED, failure.code(), String.valueOf(failure.getMessage()))
-                                : cause)));
-    }
-
     /** Runs a Lua script by its digest, and sends its text if the server does not have it. */
     public Future<@Nullable Response> run(RedisScript script, List<String> keys, List<String> arguments) {
         return link.use(session -> scripts(session).run(script, keys, arguments));

@@ -59,11 +59,6 @@ public record EventNames(String channelPrefix, String stream, DatabaseTag tag) {
         return stream + ":completeness";
     }
 
-    /** The hash in which nodes record when they were last alive, for compatibility with version 0.1. */
-    public String nodes() {
-        return stream + ":nodes";
-    }
-
     /**
      * The hash that counts the skips in the UTC hour of {@code at}, such as
      * {@code indexer:history:skips:2026-11-30T16Z}.

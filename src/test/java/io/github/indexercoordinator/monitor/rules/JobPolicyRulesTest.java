@@ -13,7 +13,6 @@ import io.github.indexercoordinator.lock.LockObservation;
 import io.github.indexercoordinator.lock.Pause;
 import io.github.indexercoordinator.monitor.fleet.JsonFields;
 import io.github.indexercoordinator.monitor.fleet.Problem;
-import io.github.indexercoordinator.monitor.fleet.members.Member;
 import io.github.indexercoordinator.monitor.fleet.members.Membership;
 import io.github.indexercoordinator.monitor.fleet.members.NodeReport;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
@@ -22,10 +21,8 @@ import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -128,32 +125,6 @@ final class JobPolicyRulesTest {
     private static JsonObject startedSecondsAgo(int seconds) {
         return JsonObject.of(
                 "startedAt", SnapshotBuilder.NOW.minusSeconds(seconds).toString());
-    }
-
-    @Test
-    void oldNodeIsCriticalOnlyWithSettingsThatItIgnores() throws Exception {
-        Member old = new Member("web1", "0.1.0", "", "", "", SnapshotBuilder.NOW, Optional.empty());
-        Membership members = Membership.of(List.of(new Membership.Sighting(old, true)), SnapshotBuilder.NOW, true);
-
-        assertThat(problems("", nodes -> members)).map(Problem::kind).doesNotContain("old-node");
-        for (String setting : List.of("onInterrupt: fail", "nodes: [web1]")) {
-            assertThat(problems(setting, nodes -> members))
-                    .filteredOn(problem -> problem.severity() == Problem.Severity.CRITICAL)
-                    .map(Problem::key)
-                    .containsExactly(new Problem.Key("old-node", "web1"));
-        }
-    }
-
-    @Test
-    void oldNodesWithTheSameNameAreReportedAsDuplicates() throws Exception {
-        List<Membership.Sighting> twins = Stream.of("host1", "host2")
-                .map(host -> new Member("web1", "0.1.0", host, "", "", SnapshotBuilder.NOW, Optional.empty()))
-                .map(node -> new Membership.Sighting(node, true))
-                .toList();
-
-        assertThat(problems("", nodes -> Membership.of(twins, SnapshotBuilder.NOW, true)))
-                .map(Problem::key)
-                .contains(new Problem.Key("duplicate-node", "web1"));
     }
 
     private static List<Problem> problems(String jobSettings, UnaryOperator<Membership> change) throws Exception {

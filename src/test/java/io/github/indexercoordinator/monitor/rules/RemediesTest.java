@@ -9,7 +9,6 @@ import io.github.indexercoordinator.testing.ObservedFleet;
 import io.github.indexercoordinator.testing.VirtualFleet;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -160,12 +159,6 @@ final class RemediesTest {
                 .containsSubsequence(
                         "pause --all --keep-longer --for 4h --reason 'failed deployment'",
                         "resume --all --reason 'failed deployment'");
-    }
-
-    @Test
-    void remedyForADuplicateNodeWarnsOfInterruptedRuns() {
-        assertThat(DuplicateNodeRule.problem("web1", List.of("a", "b")).remedy())
-                .contains("interrupts", "stop.wait");
     }
 
     @Test

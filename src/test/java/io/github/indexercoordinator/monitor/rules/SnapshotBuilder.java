@@ -154,7 +154,7 @@ final class SnapshotBuilder {
                 "price", ledger, NOW.toEpochMilli() * 1000, Map.of("redis", holder), Map.of(), unreadStores);
         JobStatus status = new JobStatus(
                 job, lock, runs, DueTime.of(job, runs, ledger, expectation), Optional.empty(), Optional.empty());
-        Membership members = Membership.of(List.copyOf(nodes.values()), NOW, true)
+        Membership members = Membership.of(List.copyOf(nodes.values()), NOW)
                 .withSettings(settings)
                 .withStopped(stopped);
         return new FleetSnapshot(

@@ -151,7 +151,6 @@ final class Node {
                 "simulated",
                 host.name,
                 new LocalProblems(live.redactor()),
-                role -> role,
                 job -> Future.succeededFuture(""),
                 List::of,
                 Set::of,

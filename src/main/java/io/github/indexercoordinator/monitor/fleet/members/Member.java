@@ -11,7 +11,7 @@ import java.util.Set;
  * @param configuration the hash of its shared settings, which should be the same on all nodes
  * @param database identifies the MySQL database that it uses
  * @param seenAt the time of its last heartbeat, by a store's clock
- * @param report empty for a version 0.1 node, whose heartbeat is only a timestamp, and if the heartbeat is unreadable
+ * @param report empty if the heartbeat is unreadable
  */
 public record Member(
         String name,
@@ -21,11 +21,6 @@ public record Member(
         String database,
         Instant seenAt,
         Optional<NodeReport> report) {
-    /** Whether the node runs version 0.1. Also true if its heartbeat is unreadable. */
-    public boolean legacy() {
-        return report.isEmpty();
-    }
-
     /**
      * Whether the node has Java handlers, which means that it is part of an application and not the packaged service.
      */
@@ -33,7 +28,7 @@ public record Member(
         return !profile().handlers().isEmpty();
     }
 
-    /** Whether the node is draining. False if its version does not report its state. */
+    /** Whether the node is draining. */
     public boolean isDraining() {
         return state() == NodeState.DRAINING;
     }

@@ -1,6 +1,5 @@
 package io.github.indexercoordinator.monitor.fleet.members;
 
-import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.monitor.fleet.FleetSources;
 import io.github.indexercoordinator.monitor.fleet.JsonFields;
 import io.github.indexercoordinator.store.records.SharedRecord;
@@ -18,15 +17,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/**
- * Writes and reads the nodes' heartbeats, which are shared records in the lock stores. Also finds version 0.1
- * ("legacy") nodes, which write only a timestamp to Redis. Confined to one context.
- */
+/** Writes and reads the nodes' heartbeats, which are shared records in the lock stores. Confined to one context. */
 public final class MemberRegistry {
     public static final String KIND = "node";
 
     private final SharedRecords records;
-    private final LegacyRegistry legacy;
 
     /** The last heartbeat read for each node that has not left. It is still available if a store loses its data. */
     private final Map<String, Member> remembered = new HashMap<>();
@@ -42,15 +37,11 @@ public final class MemberRegistry {
 
     public MemberRegistry(FleetSources sources) {
         records = sources.records();
-        legacy = new LegacyRegistry(sources);
         records.validate(KIND, MemberRegistry::isValid);
     }
 
-    /**
-     * Writes a node's heartbeat record, and then its legacy timestamp. A timestamp that was newer than the record would
-     * be mistaken for a downgrade to version 0.1.
-     */
-    public Future<?> publish(Member node, String connectionName) {
+    /** Writes a node's heartbeat. */
+    public Future<?> publish(Member node) {
         JsonObject json = node.report()
                 .orElseThrow()
                 .toJson()
@@ -59,8 +50,7 @@ public final class MemberRegistry {
                 .put("configuration", node.configuration())
                 .put("database", node.database())
                 .put("at", node.seenAt().toString());
-        return records.put(KIND, node.name(), json, Membership.REMEMBERED)
-                .compose(written -> legacy.register(node.name(), connectionName, node.seenAt()));
+        return records.put(KIND, node.name(), json, Membership.REMEMBERED);
     }
 
     /**
@@ -77,42 +67,22 @@ public final class MemberRegistry {
                         hasLeft(record) ? Optional.empty() : Optional.of(member(record)), record.age())));
     }
 
-    /**
-     * Replaces a node's heartbeat with a record that says that the node has left. That record also overrides a legacy
-     * timestamp that could not be removed.
-     */
+    /** Replaces a node's heartbeat with a record that says that the node has left. */
     public Future<?> remove(String name, Instant now) {
         JsonObject mark = JsonObject.of("left", true, "at", now.toString());
-        return legacy.remove(name).compose(removed -> records.put(KIND, name, mark, Membership.REMEMBERED));
-    }
-
-    /** When to run CLIENT LIST, which is slow on a server with many clients. */
-    public enum ClientList {
-        ALWAYS,
-        IF_LEGACY_NODES_REGISTERED
+        return records.put(KIND, name, mark, Membership.REMEMBERED);
     }
 
     /** Reads the fleet's membership. Fails if no store responds. */
-    public Future<Membership> read(Configuration configuration, ClientList clientList, Instant now) {
-        return legacy.timestamps()
-                .transform(timestamps -> records.contents(KIND).compose(contents -> {
-                    List<SharedRecord> heartbeats = newestOf(contents.records(), now);
-                    Map<String, Instant> legacyOnly =
-                            new HashMap<>(timestamps.succeeded() ? timestamps.result() : Map.of());
-                    contents.unreadable().forEach(legacyOnly::remove);
-                    List<Membership.Sighting> all = sightings(heartbeats, legacyOnly);
-                    all.addAll(lostHeartbeats(contents, legacyOnly.keySet(), now));
-                    Future<List<Membership.Sighting>> older = clientList == ClientList.ALWAYS || !legacyOnly.isEmpty()
-                            ? legacy.nodes(legacyOnly, configuration.names(), now)
-                            : Future.succeededFuture(List.of());
-                    return older.eventually(() -> removeExpired(legacyOnly, now))
-                            .map(found -> {
-                                all.addAll(found);
-                                return Membership.of(all, now, timestamps.succeeded())
-                                        .withStopped(stopped(heartbeats, now))
-                                        .withUnreadable(contents.unreadable(), now);
-                            });
-                }));
+    public Future<Membership> read(Instant now) {
+        return records.contents(KIND).map(contents -> {
+            List<SharedRecord> heartbeats = newestOf(contents.records(), now);
+            List<Membership.Sighting> all = sightings(heartbeats);
+            all.addAll(lostHeartbeats(contents, now));
+            return Membership.of(all, now)
+                    .withStopped(stopped(heartbeats, now))
+                    .withUnreadable(contents.unreadable(), now);
+        });
     }
 
     /**
@@ -133,20 +103,12 @@ public final class MemberRegistry {
         return current;
     }
 
-    /**
-     * The nodes with a heartbeat record. Also removes them from {@code legacyOnly}. A node whose legacy timestamp is
-     * newer than its record was downgraded to version 0.1, so it stays there and is not returned.
-     */
-    private List<Membership.Sighting> sightings(List<SharedRecord> heartbeats, Map<String, Instant> legacyOnly) {
+    /** The nodes with a heartbeat record. */
+    private List<Membership.Sighting> sightings(List<SharedRecord> heartbeats) {
         List<Membership.Sighting> found = new ArrayList<>();
         for (SharedRecord heartbeat : heartbeats) {
             Member node = member(heartbeat);
-            boolean downgraded =
-                    legacyOnly.getOrDefault(node.name(), Instant.EPOCH).isAfter(node.seenAt());
-            if (!downgraded) {
-                legacyOnly.remove(node.name());
-            }
-            if (downgraded || hasLeft(heartbeat)) {
+            if (hasLeft(heartbeat)) {
                 remembered.remove(node.name());
             } else {
                 remembered.put(node.name(), node);
@@ -160,10 +122,8 @@ public final class MemberRegistry {
      * The remembered nodes whose record has disappeared. They stay listed, because a node that stops cleanly leaves a
      * record that says so: a missing record only means that a store lost it.
      */
-    private List<Membership.Sighting> lostHeartbeats(
-            SharedRecords.Contents stored, Set<String> legacyNodes, Instant now) {
-        Set<String> listed = new HashSet<>(legacyNodes);
-        listed.addAll(stored.unreadable());
+    private List<Membership.Sighting> lostHeartbeats(SharedRecords.Contents stored, Instant now) {
+        Set<String> listed = new HashSet<>(stored.unreadable());
         stored.records().forEach(heartbeat -> listed.add(heartbeat.name()));
         remembered
                 .values()
@@ -173,13 +133,6 @@ public final class MemberRegistry {
                 .map(node -> new Membership.Sighting(
                         node, node.seenAt().plus(Membership.GONE_AFTER).isAfter(now)))
                 .toList();
-    }
-
-    private Future<?> removeExpired(Map<String, Instant> timestamps, Instant now) {
-        return Future.join(timestamps.entrySet().stream()
-                .filter(entry -> entry.getValue().plus(Membership.REMEMBERED).isBefore(now))
-                .map(entry -> legacy.remove(entry.getKey()))
-                .toList());
     }
 
     private static Map<String, Instant> stopped(List<SharedRecord> heartbeats, Instant now) {

@@ -17,7 +17,6 @@ import java.util.stream.Stream;
  * @param gone nodes whose heartbeats have stopped
  * @param uncertain nodes that have not had time to send a heartbeat since a store outage, or whose heartbeat is
  *     unreadable
- * @param complete false if nodes may be missing because Redis, where version 0.1 nodes register, is down
  * @param settings the digests of the shared settings, by configuration hash; only read when the nodes' hashes differ
  * @param stopped by node name, when the node stopped cleanly or was forgotten
  */
@@ -25,7 +24,6 @@ public record Membership(
         List<Member> live,
         List<Member> gone,
         List<Member> uncertain,
-        boolean complete,
         Map<String, SettingDigests> settings,
         Map<String, Instant> stopped) {
     /** How often a node publishes its heartbeat. */
@@ -41,7 +39,7 @@ public record Membership(
     public record Sighting(Member node, boolean live) {}
 
     /** Classifies the nodes as live, gone or uncertain. */
-    public static Membership of(List<Sighting> sightings, Instant now, boolean complete) {
+    public static Membership of(List<Sighting> sightings, Instant now) {
         Map<Boolean, List<Member>> byLiveness = sightings.stream()
                 .filter(seen -> seen.live() || seen.node().seenAt().isAfter(now.minus(REMEMBERED)))
                 .sorted(Comparator.comparing(seen -> seen.node().name()))
@@ -49,19 +47,19 @@ public record Membership(
                         Sighting::live, Collectors.mapping(Sighting::node, Collectors.toList())));
         List<Member> live = byLiveness.getOrDefault(true, List.of());
         List<Member> late = byLiveness.getOrDefault(false, List.of());
-        Membership settled = new Membership(live, late, List.of(), complete, Map.of(), Map.of());
+        Membership settled = new Membership(live, late, List.of(), Map.of(), Map.of());
         boolean justRecovered = settled.recoveredAt()
                 .filter(at -> now.isBefore(at.plus(GONE_AFTER)))
                 .isPresent();
-        return justRecovered ? new Membership(live, List.of(), late, complete, Map.of(), Map.of()) : settled;
+        return justRecovered ? new Membership(live, List.of(), late, Map.of(), Map.of()) : settled;
     }
 
     public Membership withSettings(Map<String, SettingDigests> known) {
-        return new Membership(live, gone, uncertain, complete, Map.copyOf(known), stopped);
+        return new Membership(live, gone, uncertain, Map.copyOf(known), stopped);
     }
 
     public Membership withStopped(Map<String, Instant> times) {
-        return new Membership(live, gone, uncertain, complete, settings, times);
+        return new Membership(live, gone, uncertain, settings, times);
     }
 
     /** The nodes that stopped cleanly within the last {@link #GONE_AFTER}, and so may be restarting. */
@@ -91,7 +89,7 @@ public record Membership(
         List<Member> all = Stream.concat(uncertain.stream(), unreadable)
                 .sorted(Comparator.comparing(Member::name))
                 .toList();
-        return new Membership(live, gone, all, complete, settings, stopped);
+        return new Membership(live, gone, all, settings, stopped);
     }
 
     /** Whether a node that started after the named one could start the job now. False if the named one is not live. */

@@ -5,7 +5,7 @@ import java.util.stream.Stream;
 
 /** Whether a node can take work, as its heartbeat reports it. */
 public enum NodeState {
-    /** The node's version does not report its state. */
+    /** The heartbeat is unreadable, or has no state that this version knows. */
     UNKNOWN,
     /** The node fails its readiness check, for example because a required lock store is down. */
     UNREADY,

@@ -66,7 +66,7 @@ public final class SettingsExchange {
         byHash.computeIfAbsent(own.hash(), hash -> SettingDigests.of(own));
         Future<?> fetched = Future.succeededFuture();
         for (Member node : nodes.live()) {
-            fetched = fetched.transform(previous -> node.legacy() || byHash.containsKey(node.configuration())
+            fetched = fetched.transform(previous -> byHash.containsKey(node.configuration())
                     ? Future.succeededFuture()
                     : fetch(node, 0, new StringBuilder()));
         }

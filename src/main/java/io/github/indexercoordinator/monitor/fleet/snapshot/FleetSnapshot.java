@@ -168,8 +168,7 @@ public record FleetSnapshot(
     }
 
     public boolean knowsAllNodes() {
-        return nodes.filter(Membership::complete).isPresent()
-                && skippedNames(MemberRegistry.KIND).isEmpty();
+        return nodes.isPresent() && skippedNames(MemberRegistry.KIND).isEmpty();
     }
 
     /** The responsibilities that the reading node hands over to newer nodes. */
