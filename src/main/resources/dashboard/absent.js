@@ -7,7 +7,7 @@ import { at } from "./times.js";
  * @property {string} indexer
  * @property {boolean} enabled
  * @property {string[]} after
- * @property {string | null} [firstDueAt] absent if a node of an earlier release has responded
+ * @property {string | null} firstDueAt
  */
 
 const MAX_OTHERS_NAMED = 10;

@@ -6,9 +6,9 @@ import { local } from "./times.js";
 const TONES = { change: "warn", look: "bad", normal: "normal" };
 const drawn = {};
 
-/** Takes the answer in; an older node has none. */
+/** Takes the answer in. */
 export function takeVerdicts(model, answer) {
-  for (const each of answer?.indexers ?? []) model.verdicts.set(each.indexer, each.verdicts ?? []);
+  for (const each of answer?.indexers ?? []) model.verdicts.set(each.indexer, each.verdicts);
 }
 
 /** Current failures are left to the node's list of problems. */

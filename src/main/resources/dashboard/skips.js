@@ -14,10 +14,10 @@ import { whySkipped } from "./words.js";
  */
 
 /**
- * @typedef {object} JobReport a node of an earlier release omits these fields
- * @property {Period[]} [skipPeriods] newest first
- * @property {number} [skipPeriodsOmitted]
- * @property {string | null} [skipPeriodsCompleteSince]
+ * @typedef {object} JobReport
+ * @property {Period[]} skipPeriods newest first
+ * @property {number} skipPeriodsOmitted
+ * @property {string | null} skipPeriodsCompleteSince
  */
 
 /** @typedef {{since: string, until: string, partial: string[], indexers: JobReport[]}} Report /api/contention for one job */
@@ -140,8 +140,8 @@ function timeText({ from, to, approximate }) {
  * @param {Job} job
  */
 function noteText({ since, until, partial, indexers }, job) {
-  const { skipPeriods, skipPeriodsOmitted, skipPeriodsCompleteSince } = indexers[0] ?? {};
-  if (!skipPeriods) return "The node that responded does not report past skips of this job.";
+  if (indexers.length === 0) return "The node that responded does not report past skips of this job.";
+  const { skipPeriods, skipPeriodsOmitted, skipPeriodsCompleteSince } = indexers[0];
   const sentences = [];
   if (job.reportOutdatedAt > at(until)) {
     sentences.push(updatingText(job, at(until)));

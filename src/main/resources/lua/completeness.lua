@@ -61,9 +61,8 @@ local function store(marker, field, value)
   return type(redis.pcall('HSET', marker.key, field, marker.fields[field])) == 'number'
 end
 
--- The ACL of early releases lacks HDEL.
 local function remove(marker, field)
-  if type(redis.pcall('HDEL', marker.key, field)) ~= 'number' then store(marker, field, '') end
+  redis.pcall('HDEL', marker.key, field)
   marker.fields[field] = nil
 end
 

@@ -18,7 +18,7 @@ local function unexpired(field, stored)
     return {field:sub(1, NAME_BYTES), '-1', '', 0}
   end
   if tonumber(expiry) > now then return {field:sub(1, NAME_BYTES), version, text, expiry - now} end
-  -- pcall: reading must also work for a user without HDEL.
+  -- pcall: reading must also work on a server that refuses writes.
   redis.pcall('HDEL', hash, field)
   return nil
 end

@@ -1,8 +1,6 @@
 package io.github.indexercoordinator.cli;
 
-import io.github.indexercoordinator.cli.client.CommandFailure;
 import io.github.indexercoordinator.cli.client.CommandLoop;
-import io.github.indexercoordinator.cli.client.ExitCode;
 import io.github.indexercoordinator.cli.client.NodeClient;
 import io.github.indexercoordinator.cli.client.NodeTarget;
 import io.github.indexercoordinator.config.Configuration;
@@ -63,13 +61,6 @@ record NodeActions(Subcommand command, Configuration configuration) {
         try (CommandLoop loop = new CommandLoop()) {
             NodeClient node = loop.await(
                     () -> Future.succeededFuture(new NodeClient(loop.vertx(), target, configuration.fleet())));
-            // An older node would ignore keepLonger and the reason of a resume, and could end a pause that should
-            // remain.
-            if (!loop.await(() -> node.get("/api/openapi.json")).encode().contains("\"keepLonger\"")) {
-                throw new CommandFailure(
-                        ExitCode.UNAVAILABLE,
-                        "the node at " + target.url() + " is too old for this command; upgrade and restart it");
-            }
             for (String job : jobs) {
                 results.accept(new JsonFields(loop.await(() -> node.ask(method, path.apply(job), body))));
             }

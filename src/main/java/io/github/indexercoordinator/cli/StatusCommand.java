@@ -153,7 +153,7 @@ final class StatusCommand extends Subcommand implements Callable<Integer> {
         try (CommandLoop loop = new CommandLoop()) {
             NodeClient client = loop.await(
                     () -> Future.succeededFuture(new NodeClient(loop.vertx(), target, configuration.fleet())));
-            RemoteStatus remote = new RemoteStatus(configuration, client::find);
+            RemoteStatus remote = new RemoteStatus(client::get);
             String why =
                     own.flatMap(StatusReport::partial).orElse(RemoteStatus.NO_STORES + ", so the node must be running");
             StatusReport report;

@@ -116,10 +116,7 @@ final class LossReporters {
         return Optional.ofNullable(links.get(store)).map(this::of);
     }
 
-    /**
-     * Records Redis outages from the fleet's heartbeats. This covers outages that affect only other nodes, including
-     * nodes of earlier releases.
-     */
+    /** Records Redis outages from the fleet's heartbeats. This covers outages that affect only other nodes. */
     void observeFleet(Membership nodes) {
         links.forEach((store, link) -> of(link).observeFleet(nodes.anyLacks(store)));
     }

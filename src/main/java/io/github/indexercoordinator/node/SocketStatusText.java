@@ -54,7 +54,7 @@ record SocketStatusText(NodeStatus node, Redactor redactor, Vertx vertx) impleme
         });
     }
 
-    /** Masks secrets again, because the job may have run on an older node that masks fewer of them. */
+    /** Masks secrets again, because the job may have run on a node that knows fewer of them. */
     private OutputPart masked(OutputPart part) {
         return new OutputPart(
                 part.from(),

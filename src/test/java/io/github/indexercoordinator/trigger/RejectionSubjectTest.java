@@ -15,12 +15,6 @@ final class RejectionSubjectTest {
         assertThat(subject).isEqualTo(new RejectionSubject(Optional.empty(), Optional.of("prize")));
     }
 
-    @Test
-    void slotIsReadFromTheErrorOfAnOlderNode() {
-        RejectionSubject subject = decode("\"id\" names a time to come, 2026-11-30T02:10Z, which no clock shows");
-        assertThat(subject).isEqualTo(new RejectionSubject(Optional.of("2026-11-30T02:10Z"), Optional.empty()));
-    }
-
     private static RejectionSubject decode(String error) {
         return RejectionSubject.decode(
                 new TriggerRejected(Optional.empty(), Instant.EPOCH, Optional.empty(), "redis", error));

@@ -6,10 +6,7 @@ import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.Optional;
 
-/**
- * A node's HTTP response that gives the reason why the node has not confirmed a trigger. Nodes before 1.2 give the
- * reason only as text, which results in a {@link CommandFailure} instead.
- */
+/** A node's HTTP response that gives the reason why the node has not confirmed a trigger. */
 public final class TriggerRefusal extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -8,8 +8,6 @@ import io.github.indexercoordinator.event.SkipReason;
 import io.github.indexercoordinator.monitor.history.FleetHistory;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Interprets the failure of a trigger that was sent to one node over HTTP.
@@ -17,13 +15,6 @@ import java.util.regex.Pattern;
  * @param whyOverHttp why the trigger was sent over HTTP instead of only through Redis
  */
 record HttpFailure(String whyOverHttp, Throwable cause) {
-    /**
-     * Extracts the cause from a node's refusal, without the advice for HTTP clients. Nodes before 1.2 send the cause
-     * only as text.
-     */
-    private static final Pattern NOT_STARTED =
-            Pattern.compile("The job (?:was not started|has not started yet): (.+?)\\.(?: See /api|$)");
-
     /** How much longer the trigger waits on that node for a lock store; empty if it does not wait. */
     Optional<Duration> remainingWait() {
         return cause instanceof TriggerRefusal refusal ? refusal.remainingWait() : Optional.empty();
@@ -63,12 +54,7 @@ record HttpFailure(String whyOverHttp, Throwable cause) {
         if (cause instanceof TriggerRefusal refusal && refusal.is(SkipReason.NOT_ELIGIBLE)) {
             return "not started: " + NodeProfile.NO_ELIGIBLE_NODE;
         }
-        Matcher ofOldNode = NOT_STARTED.matcher(String.valueOf(cause.getMessage()));
-        if (!ofOldNode.find()) {
-            return whyOverHttp + "; " + cause.getMessage();
-        }
-        String text = ofOldNode.group(1);
-        return text.contains("lock stores") ? storesUnavailable(answers) : "not started: " + text;
+        return whyOverHttp + "; " + cause.getMessage();
     }
 
     private String storesUnavailable(TriggerAnswers answers) {

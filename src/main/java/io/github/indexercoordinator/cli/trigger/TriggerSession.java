@@ -22,7 +22,6 @@ import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -34,7 +33,6 @@ import java.util.stream.Stream;
 
 /** One call of {@code trigger}, from connecting to the exit code. Used on the command's event loop. */
 public final class TriggerSession {
-    private static final Duration RECOVERY_MARGIN = Duration.ofSeconds(2);
 
     private final Configuration configuration;
     private final TriggerRequest request;
@@ -250,16 +248,6 @@ public final class TriggerSession {
             report.waitsForStore(job);
             // Disconnect, because minutes of login attempts on a hung MySQL server could exceed its max_connect_errors.
             var unused = transport.close();
-        }
-
-        @Override
-        public Duration recovery() {
-            Duration once = requireNonNull(configuration.indexers().get(job))
-                    .heartbeat()
-                    .plus(configuration.redis().commandTimeout());
-            // An older node may wait this long twice before it answers. Allow for both waits only if the caller waits
-            // for the run anyway.
-            return once.multipliedBy(request.waits() ? 2 : 1).plus(RECOVERY_MARGIN);
         }
     }
 }

@@ -63,9 +63,6 @@ final class TriggerWait {
 
         /** Reports that the node keeps the trigger until a lock store responds. Only that node is asked meanwhile. */
         default void waitsForStore() {}
-
-        /** How long an older node may keep a trigger without answering after a lock store has lost its data. */
-        Duration recovery();
     }
 
     private final String job;
@@ -340,7 +337,7 @@ final class TriggerWait {
      */
     private void evaluate(Optional<TriggerState> state) {
         if (!confirmed()) {
-            evaluateUnconfirmed(state);
+            evaluateUnconfirmed();
         } else if (!request.waits() || run.verdict().isPresent()) {
             evaluateAnswers();
         } else if (state.flatMap(TriggerState::cancelledBy).isPresent()) {
@@ -378,23 +375,19 @@ final class TriggerWait {
         return answers.skip().or(() -> state.filter(TriggerState::skipped).map(skipped -> COVERED));
     }
 
-    private void evaluateUnconfirmed(Optional<TriggerState> state) {
-        boolean mayHaveLostData = state.filter(known -> known.last().isEmpty()).isPresent();
-        Duration limit = mayHaveLostData && source.recovery().compareTo(PROGRESS_TIMEOUT) > 0
-                ? source.recovery()
-                : PROGRESS_TIMEOUT;
-        if (!answers.complete() && !silentFor(limit)) {
+    private void evaluateUnconfirmed() {
+        if (!answers.complete() && !silentFor(PROGRESS_TIMEOUT)) {
             return;
         }
         Optional<Verdict> refusal = answers.refusal();
         if (whyNodeWasAsked == null && request.waitsForStore() && answers.skippedAs(SkipReason.UNAVAILABLE)) {
-            // An older node never lets a call wait for a store, but the local node may.
+            // The local node may keep the call waiting, although another node has refused it.
             askNode("a lock store is unavailable");
         } else if (refusal.isPresent() || whyNodeWasAsked != null) {
-            decide(refusal.orElseGet(
-                    () -> Verdict.refusal(ExitCode.UNAVAILABLE, unanswered(limit) + "; the job may not run")));
+            decide(refusal.orElseGet(() ->
+                    Verdict.refusal(ExitCode.UNAVAILABLE, unanswered(PROGRESS_TIMEOUT) + "; the job may not run")));
         } else {
-            askNode(unanswered(limit));
+            askNode(unanswered(PROGRESS_TIMEOUT));
         }
     }
 

@@ -28,8 +28,9 @@ public record NodeApiHistory(Function<String, Future<JsonObject>> get) implement
         }
         return get.apply(runPath(query.runId().get(), "", query.indexer().orElse("")))
                 .map(answer -> page(query, answer))
-                // Earlier releases lack this route.
-                .recover(cause -> cause instanceof MissingOutput ? list(query) : Future.failedFuture(cause));
+                .recover(cause -> cause instanceof MissingOutput
+                        ? Future.succeededFuture(Page.of(query, List.of(), Optional.empty()))
+                        : Future.failedFuture(cause));
     }
 
     private Future<Page> list(Query query) {
@@ -61,20 +62,19 @@ public record NodeApiHistory(Function<String, Future<JsonObject>> get) implement
                         // output is missing.
                         ? get.apply(path).<OutputPart>compose(late -> Future.failedFuture(MissingOutput.notHere()))
                         : Future.succeededFuture(OutputPart.read(part)))
-                .recover(cause -> Future.failedFuture(explain(run, cause, "it is not in the node's memory")));
+                .recover(cause -> Future.failedFuture(explain(run, cause)));
     }
 
     @Override
     public Future<OutputChunk> chunk(RunReference run, long offset) {
         return get.apply(runPath(run.id(), "/full-output", run.job()) + "&offset=" + offset)
                 .map(OutputChunk::read)
-                .recover(cause -> Future.failedFuture(
-                        explain(run, cause, "the node runs an earlier release, which keeps only the last lines")));
+                .recover(cause -> Future.failedFuture(explain(run, cause)));
     }
 
-    private static Throwable explain(RunReference run, Throwable cause, String ofEarlierRelease) {
+    private static Throwable explain(RunReference run, Throwable cause) {
         if (cause instanceof MissingOutput notFound) {
-            String reason = MissingOutput.reasonIn(notFound.reason(), run.id()).orElse(ofEarlierRelease);
+            String reason = MissingOutput.reasonIn(notFound.reason(), run.id()).orElse(notFound.reason());
             return reason.equals(MissingOutput.notHere().reason())
                     ? MissingOutput.notHere()
                     : MissingOutput.gone(reason);

@@ -22,19 +22,13 @@ import java.util.UUID;
  */
 final class SenderElection {
     private static final String KIND = "notify-sender";
-    /**
-     * A field that identifies a sender of release 1.2 or later. Earlier senders do not notify the runs that were missed
-     * in a store outage.
-     */
+    /** Without this field in the sender's record, a follower of release 1.2 notifies even a short store outage. */
     private static final String NOTIFIES_MISSED_RUNS = "notifiesMissedRuns";
 
     private static final Duration TTL = Duration.ofSeconds(30);
     private static final Duration RENEWAL_AGE = TTL.dividedBy(3);
 
-    /**
-     * The TTL of a resigned sender's record, long enough for the other nodes to read it. Nodes of earlier releases take
-     * over only once it has expired.
-     */
+    /** The TTL of a resigned sender's record, long enough for the other nodes to read it. */
     private static final Duration TTL_AFTER_RESIGNING = Duration.ofSeconds(6);
 
     private final SharedRecords records;
@@ -46,8 +40,6 @@ final class SenderElection {
      * When the record of a different sender would expire. If the record is missing before then, the store has lost it.
      */
     private Instant otherExpiresAt = Instant.EPOCH;
-
-    private boolean followsOlderSender;
 
     enum Role {
         FOLLOWER,
@@ -80,7 +72,6 @@ final class SenderElection {
 
     Future<Result> elect(Candidate self, Instant now) {
         return records.read(KIND, targetId).compose(found -> {
-            found.ifPresent(sender -> followsOlderSender = !sender.value().containsKey(NOTIFIES_MISSED_RUNS));
             if (found.isEmpty()) {
                 // The last sender remembers the incidents that the store has lost, so give it time to return.
                 return now.isBefore(otherExpiresAt)
@@ -96,11 +87,6 @@ final class SenderElection {
         if (until.isAfter(otherExpiresAt)) {
             otherExpiresAt = until;
         }
-    }
-
-    /** Whether the most recently read sender runs a release before 1.2. */
-    boolean followsOlderSender() {
-        return followsOlderSender;
     }
 
     private Future<Result> renew(SharedRecord own, Candidate self) {

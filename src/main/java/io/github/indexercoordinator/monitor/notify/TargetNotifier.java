@@ -115,8 +115,7 @@ final class TargetNotifier {
             prepareElectionAfterOutage(latest, now);
         }
         quorumLost = latest.quorumLost();
-        HealthReport delayed = outageDelay.apply(latest, now);
-        HealthReport report = reportsOutageAtOnce() ? latest : delayed;
+        HealthReport report = outageDelay.apply(latest, now);
         if (sender) {
             outages.observeAsSender(report, wanted, now);
         } else {
@@ -130,14 +129,6 @@ final class TargetNotifier {
             cycle = sendDue(report, wanted, remind)
                     .onFailure(cause -> LOG.debug("the notification state is unavailable", cause));
         }
-    }
-
-    /**
-     * Whether this follower reports a store outage without waiting. A sender before release 1.2 does not notify the
-     * runs missed in an outage, and relies on each node to report its own outage.
-     */
-    private boolean reportsOutageAtOnce() {
-        return quorumLost && !sender && election.followsOlderSender();
     }
 
     /**
@@ -155,7 +146,7 @@ final class TargetNotifier {
         if (!report.quorumLost()) {
             return sendForRemovedJobs(report, wanted).compose(sent -> sendForFleet(report, remind));
         }
-        if (sender || reportsOutageAtOnce() || outages.hasWaitedForSender(clock.instant())) {
+        if (sender || outages.hasWaitedForSender(clock.instant())) {
             return sendNext(outages.incidents(), remind);
         }
         return Future.succeededFuture();

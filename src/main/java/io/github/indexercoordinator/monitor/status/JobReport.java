@@ -18,7 +18,7 @@ record JobReport(JsonFields fields) {
         return fields.millis("ageMs").isPresent();
     }
 
-    /** Whether the job is disabled. False if the field is missing, as in an older node's report. */
+    /** Whether the job is disabled. */
     boolean isDisabled() {
         return Boolean.FALSE.equals(fields.json().getValue("enabled"));
     }

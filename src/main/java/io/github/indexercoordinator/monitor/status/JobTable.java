@@ -92,10 +92,7 @@ final class JobTable {
             return "unknown"; // The node cannot release the lock of its last run while the stores are down.
         }
         if (!outlook.isDeploying(job)) {
-            // An older node sets "stopping" only for a cancelled run, so the other cases are derived here.
-            boolean stopping =
-                    job.fields().flag("stopping") || job.maintenanceSession().isPresent() || job.isLeftToExpire();
-            return stopping ? "stopping" : job.fields().text("state");
+            return job.fields().flag("stopping") ? "stopping" : job.fields().text("state");
         }
         if (job.fields().object("paused").isPresent()) {
             return "paused";

@@ -102,11 +102,7 @@ public final class RedisChecks {
         if (refused.isEmpty()) {
             return Finding.ok(REDIS, "the user has all required permissions");
         }
-        String denied = "the user may not " + String.join(", ", refused);
-        // HDEL only removes expired entries, and the ACL of the first release lacks it.
-        return refused.stream().allMatch(command -> command.startsWith("HDEL "))
-                ? Finding.warning(REDIS, denied, LinkAdvice.GRANT)
-                : Finding.problem(REDIS, denied, LinkAdvice.GRANT);
+        return Finding.problem(REDIS, "the user may not " + String.join(", ", refused), LinkAdvice.GRANT);
     }
 
     private static Optional<Finding> sharedDatabase(RedisFacts facts) {

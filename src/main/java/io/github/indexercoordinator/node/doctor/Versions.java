@@ -9,7 +9,7 @@ final class Versions {
     private static final Pattern MAJOR_MINOR = Pattern.compile("(\\d{1,6})\\.(\\d{1,6})(?:\\D.*)?");
 
     /** The last minor version of one major version, and the first of the next. */
-    private static final List<String> MAJOR_STEP = List.of("0.9", "1.0");
+    private static final List<String> MAJOR_STEP = List.of("1.2", "2.0");
 
     private Versions() {}
 

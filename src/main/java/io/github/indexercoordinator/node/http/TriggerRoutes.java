@@ -143,9 +143,6 @@ public record TriggerRoutes(
                         + trigger.id().orElseThrow() + ").");
     }
 
-    /**
-     * Keep the wording of the detail stable: released versions of the trigger command match it, and ignore the reason.
-     */
     private static JsonObject error(SkipReason reason, String detail) {
         return JsonObject.of("detail", detail, "reason", reason.label());
     }

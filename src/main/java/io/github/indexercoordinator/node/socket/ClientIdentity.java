@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  * @param lifeline for a process that is not visible, the name of its file in {@link Lifelines}; otherwise empty
  */
 record ClientIdentity(long pid, String connection, long start, String user, String lifeline) {
-    /** No process has this start time, so a node of version 0.1 does not mistake another process for the client. */
+    /** No process has this start time. */
     static final long NOT_VISIBLE = -1;
 
     private static final Pattern WITH_NAMESPACE = Pattern.compile("\\S+ pidns=(\\d+)");

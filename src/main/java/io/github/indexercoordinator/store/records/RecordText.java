@@ -13,8 +13,7 @@ import java.util.function.Predicate;
 /**
  * The stored form of a shared record: a JSON envelope with the value and {@code ttlMs}, the time for which it is
  * stored. If the record's own TTL is shorter, the envelope has that TTL in {@code lifeMs}, and counts as a tombstone
- * afterwards. Version 0.3 ignores {@code lifeMs}, so the value of such a record must itself show that it has ended, as
- * the value of a notification silence does.
+ * afterwards.
  */
 final class RecordText {
     static final String TOMBSTONE = "{}";

@@ -7,8 +7,7 @@ import java.util.regex.Pattern;
 
 /**
  * The Redis database number in each message that a node or CLI command publishes. All databases of a server share its
- * channels, so only this field distinguishes two installations that use the same channel names. Earlier releases ignore
- * the field.
+ * channels, so only this field distinguishes two installations that use the same channel names.
  */
 public record DatabaseTag(int database) {
     private static final String FIELD = "redisDatabase";

@@ -45,7 +45,7 @@ public final class RedisPublisher implements EventPublisher {
     private static final RedisScript PUBLISH_RUN = RedisScript.ofResource("/lua/publish-run.lua");
     /**
      * Replaces the node and the holder in a job's fallback skip counter, which is used when an hour has too many
-     * detailed counters. Earlier releases read it as a node's name.
+     * detailed counters.
      */
     private static final String OTHER = "(other)";
 

@@ -60,11 +60,6 @@ final class TriggerWaitTest implements TriggerWait.Source {
         return httpAnswer;
     }
 
-    @Override
-    public Duration recovery() {
-        return Duration.ofSeconds(24);
-    }
-
     @ParameterizedTest
     @CsvSource({
         "lock-won,trigger,DONE",
@@ -87,27 +82,13 @@ final class TriggerWaitTest implements TriggerWait.Source {
         assertThat(code()).isEqualTo(expected);
     }
 
-    @Test
-    void triggerRefusedOverHttpReportsOnlyTheNodesReason() {
-        httpAnswer = Future.failedFuture(
-                "the node at URL refused the request: The job was not started: no live node may run it.");
-        wait.askNode("Redis is unavailable: refused");
-        assertThat(wait.verdict().result())
-                .isEqualTo(Verdict.refusal(ExitCode.UNAVAILABLE, "not started: no live node may run it"));
-    }
-
-    /** Older nodes use the wording in the first row. */
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            value = {
-                "Redis is unavailable: refused | was not started     | Redis is unavailable",
-                "Redis is unavailable: refused | has not started yet | Redis is unavailable",
-                "no node is subscribed         | has not started yet | its lock stores are unavailable"
-            })
-    void storeOutageReportedOverHttpNamesTheTriggerIdForARetry(String reason, String wording, String cause) {
-        httpAnswer = Future.failedFuture("the node at URL refused the request: The job " + wording
-                + ": its lock stores are unavailable. See /api/status.");
+    @CsvSource({
+        "Redis is unavailable: refused, Redis is unavailable",
+        "no node is subscribed, its lock stores are unavailable"
+    })
+    void storeOutageReportedOverHttpNamesTheTriggerIdForARetry(String reason, String cause) {
+        httpAnswer = refusedAs("unavailable", null);
         wait.askNode(reason);
         String message =
                 "not started yet: " + cause + "; the job may still run, so retry with the same id (" + ID + ")";
@@ -281,25 +262,6 @@ final class TriggerWaitTest implements TriggerWait.Source {
         httpAnswer = Future.succeededFuture(Optional.empty());
         wait.askNode("no Redis");
         assertThat(codeAfter(10)).isEqualTo(ExitCode.UNAVAILABLE);
-    }
-
-    @Test
-    void olderNodesRejectionOfAFutureSlotIsRecognized() {
-        wait.published(1);
-        receive(event("trigger-rejected")
-                .putNull("indexer")
-                .putNull("triggerId")
-                .put("error", "\"id\" names a time to come, t1, whose own trigger"));
-        assertThat(code()).isEqualTo(ExitCode.USAGE);
-    }
-
-    @Test
-    void olderNodeIsGivenTimeAfterDataLoss() {
-        state = Future.succeededFuture(stateOf(Optional.empty(), false, Optional.empty(), false, false));
-        wait.published(1);
-        assertWaitsFor(19);
-        receive(released(FENCE, "succeeded"));
-        assertThat(code()).isEqualTo(ExitCode.DONE);
     }
 
     @Test

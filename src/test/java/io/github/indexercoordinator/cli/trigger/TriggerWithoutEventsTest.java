@@ -73,11 +73,6 @@ final class TriggerWithoutEventsTest implements TriggerWait.Source {
         return decision.future().map(Optional::of);
     }
 
-    @Override
-    public Duration recovery() {
-        return Duration.ofSeconds(24);
-    }
-
     @ParameterizedTest
     @CsvSource({"0,DONE", "1,RUN_FAILED"})
     void outcomeIsReadAfterTheNextRunHasStarted(int exit, ExitCode expected) throws Exception {

@@ -1,21 +1,16 @@
 package io.github.indexercoordinator.monitor.notify;
 
-import static io.github.indexercoordinator.testing.Eventually.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.monitor.fleet.Problem;
-import io.github.indexercoordinator.store.records.SharedRecords;
-import io.vertx.core.json.JsonObject;
-import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Tests store outages of under 30 seconds. Such an outage causes no notification, unless it recurs, it splits the
- * fleet, or the sender runs a release before 1.2.
+ * Tests store outages of under 30 seconds. Such an outage causes no notification, unless it recurs or splits the
+ * fleet.
  */
 @Tag("gate")
 final class ShortOutageTest extends OutageFixture {
@@ -100,25 +95,6 @@ final class ShortOutageTest extends OutageFixture {
         restore("redis mysql");
         pass(120);
         assertThat(openAtReceiver()).isEmpty();
-    }
-
-    /** A sender of a release before 1.2 would not report the runs that were missed during the outage. */
-    @Test
-    void followerReportsItsShortOutageIfTheSenderRunsAnEarlierRelease() throws Exception {
-        use(Setup.REDIS);
-        SharedRecords records = new SharedRecords(List.copyOf(stores.values()), 1);
-        for (String target : List.of("mail", "hook")) {
-            answer(records.put("notify-sender", target, JsonObject.of("instance", "old"), Duration.ofHours(1)));
-        }
-        startNodes();
-        pass(20);
-
-        nodes.get(1).lose("redis");
-        pass(15);
-        nodes.get(1).regain("redis");
-        pass(120);
-
-        assertSent("redis", "opened", "resolved");
     }
 
     @ParameterizedTest

@@ -38,7 +38,8 @@ final class StatusTextTest {
 
     @Test
     void statusExplainsWhyAStoppedRunKeepsItsLock() {
-        JsonObject job = JsonObject.of("indexer", "tidy", "state", "running", "maintenanceSession", 42);
+        JsonObject job =
+                JsonObject.of("indexer", "tidy", "state", "running", "stopping", true, "maintenanceSession", 42);
 
         String text = String.join(" ", text(JsonObject.of("indexers", JsonArray.of(job))));
 
@@ -50,7 +51,7 @@ final class StatusTextTest {
     void endedRunWhoseLockIsLeftToExpireIsShownAsStopping() {
         JsonObject run = JsonObject.of("node", "web1", "outcome", "timed-out", "endedAt", "2026-01-01T00:00:00Z");
         JsonObject job = JsonObject.of("indexer", "tidy", "state", "running", "held", true, "lastRun", run)
-                .mergeIn(JsonObject.of("ageMs", 0, "intoRunMs", 45_000, "remainingMs", 18_000));
+                .mergeIn(JsonObject.of("stopping", true, "ageMs", 0, "intoRunMs", 45_000, "remainingMs", 18_000));
 
         String text = String.join(" ", text(JsonObject.of("indexers", JsonArray.of(job))));
 

@@ -248,21 +248,6 @@ final class SocketClientIT {
     }
 
     @Test
-    void olderNodeReceivesThePlainTriggerRequest() throws Exception {
-        Call call = converse("trigger -q --slot a", "error unknown request \"trigger-slot\"", "ok []");
-
-        assertThat(call).isEqualTo(new Call("trigger-slot 0 60 a\ntrigger 60 a", 0, ""));
-    }
-
-    @Test
-    void slotCallThroughAnOlderNodeDoesNotWaitForALockStore() throws Exception {
-        Call call = converse("exec -q --slot a -- x", NO_STORE, "error unknown request \"grace\"");
-
-        assertThat(call.output()).contains("no lock store responds").hasLineCount(1);
-        assertThat(call.exitCode()).isEqualTo(69);
-    }
-
-    @Test
     void lateCallReportsHowLongTheLockStoresHaveBeenUp() throws Exception {
         String reconnecting = "reconnecting a: the lock stores are back";
 

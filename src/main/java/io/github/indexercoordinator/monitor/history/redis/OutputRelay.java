@@ -32,7 +32,7 @@ public record OutputRelay(Vertx vertx, List<RedisLink> servers, EventNames names
         implements History {
     /**
      * The request field that holds the run's id is {@code TAIL}, {@code CHUNK} or {@code EVENTS}, depending on what is
-     * requested. Release 0.2 supports only {@code TAIL}.
+     * requested.
      */
     static final String TAIL = "output";
 
@@ -51,7 +51,7 @@ public record OutputRelay(Vertx vertx, List<RedisLink> servers, EventNames names
             return Future.succeededFuture(Page.of(query, List.of(), Optional.empty()));
         }
         RunReference run = RunReference.of(query.indexer().get(), query.runId().get());
-        return request(run, JsonObject.of(EVENTS, run.id()), "")
+        return request(run, JsonObject.of(EVENTS, run.id()))
                 .map(response -> response.getJsonArray("events").stream()
                         .map(JsonObject.class::cast)
                         .map(EventEntry::atItsOwnTime)
@@ -64,28 +64,22 @@ public record OutputRelay(Vertx vertx, List<RedisLink> servers, EventNames names
 
     @Override
     public Future<OutputPart> tail(RunReference run, long afterLine) {
-        return request(run, JsonObject.of(TAIL, run.id(), "after", afterLine), "it may be down")
-                .map(OutputPart::read);
+        return request(run, JsonObject.of(TAIL, run.id(), "after", afterLine)).map(OutputPart::read);
     }
 
     @Override
     public Future<OutputChunk> chunk(RunReference run, long offset) {
-        return request(
-                        run,
-                        JsonObject.of(CHUNK, run.id(), "offset", offset),
-                        "it is down, or runs an earlier release, which keeps no full output")
-                .map(OutputChunk::read);
+        return request(run, JsonObject.of(CHUNK, run.id(), "offset", offset)).map(OutputChunk::read);
     }
 
-    /** @param possibleCauses the possible reasons why a node does not respond */
-    private Future<JsonObject> request(RunReference run, JsonObject request, String possibleCauses) {
+    private Future<JsonObject> request(RunReference run, JsonObject request) {
         String id = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
         request.put("answer", id).put("job", run.job());
         run.node().ifPresent(node -> request.put("onNode", node));
         run.startedAt().ifPresent(start -> request.put("startedAt", start.toEpochMilli()));
         MissingOutput unanswered = run.node()
                 .map(node ->
-                        new MissingOutput(MissingOutput.Kind.UNREACHABLE, node + " did not respond: " + possibleCauses))
+                        new MissingOutput(MissingOutput.Kind.UNREACHABLE, node + " did not respond: it may be down"))
                 .orElseGet(MissingOutput::notHere);
         Exchange exchange = new Exchange(
                 names.tag().addTo(request.encode()),

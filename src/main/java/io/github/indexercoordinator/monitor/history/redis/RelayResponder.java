@@ -58,7 +58,7 @@ public final class RelayResponder {
         boolean addressed = node.equals(message.getValue("onNode"));
         if ((addressed || !message.containsKey("onNode")) && accept(id)) {
             respond(message)
-                    .recover(cause -> addressed || knowsWhy(message, cause)
+                    .recover(cause -> addressed || knowsWhy(cause)
                             ? Future.succeededFuture(JsonObject.of(OutputRelay.MISSING, cause.getMessage()))
                             : Future.failedFuture(cause))
                     .compose(response -> write(id, response.toBuffer()))
@@ -66,14 +66,9 @@ public final class RelayResponder {
         }
     }
 
-    /**
-     * Whether to explain why output is missing, although the request is not addressed to this node. Release 0.2, whose
-     * requests name no job, would mistake the explanation for an empty output.
-     */
-    private static boolean knowsWhy(JsonObject request, Throwable cause) {
-        return request.containsKey("job")
-                && cause instanceof MissingOutput missing
-                && missing.kind() == MissingOutput.Kind.GONE;
+    /** Whether to explain why output is missing, although the request is not addressed to this node. */
+    private static boolean knowsWhy(Throwable cause) {
+        return cause instanceof MissingOutput missing && missing.kind() == MissingOutput.Kind.GONE;
     }
 
     private synchronized boolean accept(String id) {
@@ -113,7 +108,6 @@ public final class RelayResponder {
                 : Future.succeededFuture(JsonObject.of("events", events));
     }
 
-    /** Release 0.2 does not name the job, so its requests are answered from memory only. */
     private RunReference run(JsonObject request, String id) {
         String job = request.getValue("job") instanceof String name ? name : "";
         Optional<Instant> start =

@@ -182,15 +182,6 @@ final class CompletenessRuleIT {
         assertOneGap(link, position);
     }
 
-    @Test
-    void cleanStopCausesNoGapWithoutTheHdelPermission() throws Exception {
-        server.command("ACL", "SETUSER", "coordinator", "-hdel");
-        answer(join("web1").leave());
-        join("web1");
-
-        assertThat(page(link, Instant.EPOCH).complete()).isTrue();
-    }
-
     private static void assertOneGap(RedisLink redis, EventId position) throws Exception {
         assertThat(read(redis, position).hasGap()).isTrue();
         History.Page page = page(redis, Instant.ofEpochMilli(position.epochMillis()));
