@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * @param environment variables in addition to the node's own
  * @param groups jobs that share a group never run at the same time
  * @param whenBusy what happens to a trigger during a run
- * @param schedules the items of {@code schedule}; empty if the job has none
+ * @param schedules when nodes start the job; may be empty
  * @param whenBehind the backlog above which a Magento index is rebuilt instead of updated; 0 for never
  * @param policy where the job runs, what follows its runs, and how it is monitored
  */
@@ -69,7 +69,7 @@ public record IndexerSettings(
         return hasSchedule() || !policy.retries().isEmpty() || !policy.after().isEmpty();
     }
 
-    /** {@return whether the job has a {@code schedule}} */
+    /** {@return whether the job has at least one schedule} */
     public boolean hasSchedule() {
         return !schedules.isEmpty();
     }

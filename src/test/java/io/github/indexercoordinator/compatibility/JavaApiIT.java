@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.compatibility;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.function.Predicate.not;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toMap;
@@ -152,7 +153,8 @@ final class JavaApiIT {
 
         List<JApiClass> broken = new ArrayList<>();
         for (JApiClass found : compared) {
-            SupportedType type = byName.get(found.getFullyQualifiedName().replaceFirst("\\$.*", ""));
+            SupportedType type =
+                    requireNonNull(byName.get(found.getFullyQualifiedName().replaceFirst("\\$.*", "")));
             if (type.isWhole() || type.name().equals(found.getFullyQualifiedName())) {
                 found.getMethods().removeIf(method -> !type.supports(method));
                 found.getConstructors().removeIf(constructor -> !type.supports(constructor));
