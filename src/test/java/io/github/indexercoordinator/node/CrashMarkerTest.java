@@ -6,18 +6,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.monitor.history.disk.DiskHistory;
+import io.github.indexercoordinator.testing.Recordings;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests how a starting node decides whether an existing crash marker belongs to a live process or is left over. */
 @EnabledOnOs(OS.LINUX)
@@ -42,12 +47,16 @@ final class CrashMarkerTest {
     }
 
     private boolean isLeftover(JsonObject found) throws Exception {
-        Files.writeString(file, found.encode());
+        return leftover(found.encode()).isPresent();
+    }
+
+    private Optional<CrashMarker.Leftover> leftover(String found) throws Exception {
+        Files.writeString(file, found);
         CompletableFuture<CrashMarker.Leftover> reported = new CompletableFuture<>();
         CrashMarker next = new CrashMarker(state, configuration, Instant.EPOCH);
         next.start(reported::complete);
         next.close().toCompletableFuture().get();
-        return reported.isDone();
+        return Optional.ofNullable(reported.getNow(null));
     }
 
     @Test
@@ -82,5 +91,25 @@ final class CrashMarkerTest {
         marker.fieldNames().retainAll(List.of("pid", "started", "since"));
         assertThat(isLeftover(marker)).isFalse();
         assertThat(isLeftover(marker.put("started", OTHER_TIME))).isTrue();
+    }
+
+    @Test
+    void markerOfVersion040DatesTheNodeByItsProcess() throws Exception {
+        String stored = "{\"pid\":4194303,\"started\":\"" + OTHER_TIME + "\",\"jobs\":[\"feed\"]}";
+
+        assertThat(leftover(stored).map(CrashMarker.Leftover::since)).contains(Instant.parse(OTHER_TIME));
+    }
+
+    static List<Path> recordedMarkers() throws IOException {
+        return Recordings.named("crash-marker.json");
+    }
+
+    @ParameterizedTest
+    @MethodSource("recordedMarkers")
+    void recordedMarkerOfAKilledNodeIsALeftover(Path recording) throws Exception {
+        String stored = Files.readString(recording);
+
+        assertThat(leftover(stored).map(CrashMarker.Leftover::since))
+                .contains(new JsonObject(stored).getInstant("since"));
     }
 }

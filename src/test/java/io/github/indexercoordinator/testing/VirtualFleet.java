@@ -56,6 +56,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * Nodes with the real job and follow-up logic on one in-memory store, under virtual time that starts at 01:00 UTC. They
@@ -252,6 +253,14 @@ public final class VirtualFleet {
 
     public Ledger ledger(String job) {
         return operations().status(job).result().ledger();
+    }
+
+    /** Changes the stored text of a job's ledger, as a node of a different release would. */
+    public void rewriteLedger(String job, UnaryOperator<String> change) {
+        String stored = store.read(List.of(job)).result().ledgerText();
+        // No lock has the token "-", so only the ledger changes.
+        Eventually.answer(store.write(new LockStore.Write(
+                List.of(job), stored, change.apply(stored), "-", "", Duration.ZERO, Optional.empty())));
     }
 
     private List<NodeProfile> profiles() {

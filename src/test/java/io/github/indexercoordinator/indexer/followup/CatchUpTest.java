@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.indexercoordinator.lock.Pause;
 import io.github.indexercoordinator.testing.Eventually;
 import io.github.indexercoordinator.testing.VirtualFleet;
+import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -92,6 +93,19 @@ final class CatchUpTest {
         Eventually.answer(fleet.operations().pause("a", new Pause.Order(Duration.ofMinutes(60), "test", "")));
         fleet.advanceSeconds(900);
         Eventually.answer(fleet.operations().resume("a"));
+        fleet.start(JOBS, "web1");
+        fleet.advanceSeconds(10);
+
+        assertThat(fleet.runs()).isEmpty();
+    }
+
+    @Test
+    void catchUpIgnoresSlotsBeforeAResumeByVersion01() throws Exception {
+        fleet.start(JOBS, "web1");
+        fleet.kill("web1");
+        fleet.advanceSeconds(900);
+        // That version stores a resume as a higher pause number, without a time.
+        fleet.rewriteLedger("a", text -> new JsonObject(text).put("pause", 2).encode());
         fleet.start(JOBS, "web1");
         fleet.advanceSeconds(10);
 

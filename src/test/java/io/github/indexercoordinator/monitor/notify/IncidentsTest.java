@@ -122,6 +122,21 @@ final class IncidentsTest extends NotifierFixture {
     }
 
     @Test
+    void incidentThatVersion02AnnouncedIsNotAnnouncedAgain() {
+        JsonObject stored = new JsonObject("""
+                {"problem":{"kind":"failing","severity":"critical","subject":"feed","since":"%s",
+                "summary":"feed failed on web1","remedy":"indexer-coordinator logs feed --run=cjdktgaog1ques8i",
+                "output":"no such file","failures":1,"quiet":false},"phase":"OPEN","phaseAt":%d,"flaps":0}""".formatted(now, now.toEpochMilli()));
+        answer(records.put("notify-abc", "failing:feed", stored, Duration.ofDays(1)));
+
+        pass(60, failing("feed", 1));
+        assertThat(messages()).isEmpty();
+
+        pass(60);
+        assertThat(messages()).containsExactly("resolved feed");
+    }
+
+    @Test
     void malformedSenderRecordDoesNotBlockNotifications() {
         answer(records.put("notify-sender", "abc", JsonObject.of("instance", 7), Duration.ofDays(1)));
 

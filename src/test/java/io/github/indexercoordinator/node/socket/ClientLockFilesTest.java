@@ -3,7 +3,9 @@ package io.github.indexercoordinator.node.socket;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
+import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.testing.LogCapture;
+import io.github.indexercoordinator.testing.Recordings;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +17,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class ClientLockFilesTest {
@@ -42,6 +45,26 @@ final class ClientLockFilesTest {
         assertThat(new JsonObject(Files.readString(file)).getMap())
                 .containsAllEntriesOf(stored.getMap())
                 .containsEntry("format", 2);
+    }
+
+    static List<Path> recordedHolds() throws IOException {
+        return Recordings.named("socket-hold.json");
+    }
+
+    @ParameterizedTest
+    @MethodSource("recordedHolds")
+    void recordedHoldIsReadWhole(Path recording) throws IOException {
+        JsonObject stored = new JsonObject(Files.readString(recording));
+        Files.copy(recording, directory.resolve(OwnerToken.runId(stored.getString("token"))));
+
+        assertThat(new ClientLockFiles(directory).load())
+                .containsExactly(new ClientLockFiles.Entry(
+                        List.of("report"),
+                        stored.getString("token"),
+                        Duration.ofMillis(stored.getLong("savedAt")),
+                        Duration.ofMillis(stored.getLong("until")),
+                        new ClientIdentity(
+                                stored.getLong("pid"), "", stored.getLong("start"), stored.getString("user"), "")));
     }
 
     @Test
