@@ -2,6 +2,7 @@
 # usage: prepare.sh DIRECTORY [PROCEDURE...]
 # The part of scripts/test-packages that needs the network. Creates $WORK/root, $WORK/dist and $WORK/previous.
 set -euo pipefail
+last_release=558bfb43 # 1.2.0
 procedures=("${@:2}")
 cache=${RELEASE_CACHE:-$PROJECT/target/releases}
 # shellcheck source=src/build/debian-root.sh
@@ -24,41 +25,34 @@ provide_current_release() {
   lintian --allow-root --fail-on error "$WORK"/dist/*.deb
 }
 
-# usage: provide_release VERSION COMMIT
-provide_release() {
-  local cached=$cache/$2.deb source=$WORK/source-$1
+needs_last_release() {
+  local procedure
+  for procedure in "${procedures[@]}"; do
+    ! grep -qF /previous/ "$PROJECT/src/test/packaging/procedures/$procedure.sh" || return 0
+  done
+  [ "${#procedures[@]}" = 0 ]
+}
+
+provide_last_release() {
+  local cached=$cache/$last_release.deb source=$WORK/source
+  mkdir "$WORK/previous"
+  needs_last_release || return 0
   if [ ! -f "$cached" ]; then
     mkdir "$source"
-    git -C "$PROJECT" archive "$2" | tar --extract --directory "$source"
+    git -C "$PROJECT" archive "$last_release" | tar --extract --directory "$source"
     # Static analysis takes most of the build time and does not change the classes.
     sed -i '/-Xplugin:ErrorProne/d; /-Werror/d' "$source/pom.xml"
     MAVEN_OPTS="${MAVEN_OPTS:-} -XX:TieredStopAtLevel=1" "$source/scripts/package"
     install -D -m 644 "$source"/target/dist/*.deb "$cached.${WORK##*.}"
     mv "$cached.${WORK##*.}" "$cached"
   fi
-  install -D -m 644 "$cached" "$WORK/previous/$1.deb"
-}
-
-# usage: is_needed VERSION
-is_needed() {
-  local procedure
-  for procedure in "${procedures[@]}"; do
-    ! grep -qF "$1" "$PROJECT/src/test/packaging/procedures/$procedure.sh" || return 0
-  done
-  [ "${#procedures[@]}" = 0 ]
-}
-
-provide_previous_releases() {
-  mkdir "$WORK/previous"
-  ! is_needed 0.3.0 || provide_release 0.3.0 27bf61d7
-  ! is_needed 1.0.0 || provide_release 1.0.0 ac0e0866
-  ! is_needed 1.1.0 || provide_release 1.1.0 9f80b0a9
+  install -m 644 "$cached" "$WORK/previous/last.deb"
 }
 
 export TMPDIR=$WORK
 chmod 711 "$WORK" # apt downloads as its own user
 declare -A steps
-for step in bootstrap_root provide_current_release provide_previous_releases; do
+for step in bootstrap_root provide_current_release provide_last_release; do
   "$step" "${1:-}" >"$WORK/$step.log" 2>&1 &
   steps[$step]=$!
 done

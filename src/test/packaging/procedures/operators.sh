@@ -25,4 +25,7 @@ mentions 'greet.*paused' member pause greet
 on web1 chgrp www-data "$CONFIGURATION"
 unit web1 restart
 exits 1 on web1 test -e /run/indexer-coordinator/door-token
-on web1 chgrp indexer-coordinator "$CONFIGURATION"
+
+# The manual's steps opt in to the operators' group.
+on web1 bash -ec "$(grep -B1 -A1 -h '^sudo chgrp' "$PROJECT/docs/reference/upgrading.md")"
+prints '660 indexer-coordinator\n640 indexer-coordinator' on web1 stat -c '%a %G' /run/indexer-coordinator/door{,-token}

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
-# An upgrade from 0.3.0 keeps the configuration, the running job and the history.
+# An upgrade from the last release keeps the configuration, the running job and the history.
 
 purge_package web1
-on web1 dpkg --install /previous/0.3.0.deb >/dev/null
+on web1 dpkg --install /previous/last.deb >/dev/null
 configure
 unit web1 start
 eventually is_ready web1
@@ -13,10 +13,11 @@ pid=$(node_pid web1)
 permissions() {
   on web1 stat -c '%a %U %G' "$CONFIGURATION" /run/indexer-coordinator/door
 }
-prints '640 root www-data\n660 www-data www-data' permissions
+prints '640 root indexer-coordinator\n660 www-data indexer-coordinator' permissions
 
+# Between releases, both packages have the same version.
 mentions 'was not restarted' on web1 sh -c \
-  'NEEDRESTART_MODE=a apt-get install --option Dpkg::Options::=--force-confold /dist/*.deb'
+  'NEEDRESTART_MODE=a apt-get install --reinstall --option Dpkg::Options::=--force-confold /dist/*.deb'
 prints "$pid" node_pid web1
 cmp "$WORK"/web{1,2}"$CONFIGURATION"
 # The old node still starts jobs, although its files were replaced.
@@ -29,11 +30,7 @@ wait "$waiting"
 prints web1 cat long
 
 unit web1 restart
-prints '640 root www-data\n660 www-data www-data' permissions
+prints '640 root indexer-coordinator\n660 www-data indexer-coordinator' permissions
 mentions succeeded coordinator web1 runs long
 prints 'OK.*' coordinator web1 status --check
-
-# The manual's steps opt in to the operators' group.
-on web1 bash -ec "$(grep -B1 -A1 -h '^sudo chgrp' "$PROJECT/docs/reference/upgrading.md")"
-prints '640 root indexer-coordinator\n660 www-data indexer-coordinator' permissions
 each_server journal --priority=warning
