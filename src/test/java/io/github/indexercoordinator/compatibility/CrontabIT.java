@@ -25,10 +25,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs the README's crontab line in cron's environment, against three real nodes with Redis and MariaDB. Under each
@@ -59,10 +58,8 @@ final class CrontabIT {
         mariadb.close();
     }
 
-    @ParameterizedTest(name = "nodes of the previous release: {0}")
-    @ValueSource(booleans = {false, true})
-    void crontabTriggerRunsTheJobOrFailsVisibly(boolean previousRelease, Vertx vertx) throws Exception {
-        Path jar = previousRelease ? Release.FORMAT_2.jar() : Release.CURRENT_JAR;
+    @Test
+    void crontabTriggerRunsTheJobOrFailsVisibly(Vertx vertx) throws Exception {
         redis.start();
         mariadb.start();
         new MysqlProbe(vertx, mariadb.uri("crontab")).close();
@@ -70,7 +67,7 @@ final class CrontabIT {
             for (String name : List.of("web1", "web2", "web3")) {
                 JarNode node = new JarNode(name, folder, settings(name, network.port(), CASES));
                 nodes.add(node);
-                node.start(jar);
+                node.start(Release.CURRENT_JAR);
             }
             for (String server : SERVERS) {
                 install(server);

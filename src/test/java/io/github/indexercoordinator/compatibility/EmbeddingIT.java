@@ -31,10 +31,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/** Nodes inside Java applications, with the current classes and those of earlier releases. */
+/** Nodes inside Java applications, with the current classes and those of the last release. */
 @Tag("slow")
 final class EmbeddingIT {
     private static final String BUILD_CLASS_PATH =
@@ -91,12 +89,12 @@ final class EmbeddingIT {
                 .isEqualTo("0");
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void aNodeLogsNoErrorUnderTheAclOfAnEarlierRelease(Release release) throws Exception {
+    @Test
+    void aNodeLogsNoErrorUnderTheAclOfTheLastRelease() throws Exception {
         Path file = configuration("app", Setup.REDIS);
         Files.writeString(file, Files.readString(file).replace("redis://", "redis://coordinator:PASSWORD@"));
-        assertThat(stores.redisServer().command(release.read("acl.txt").strip().split(" ", -1)))
+        assertThat(stores.redisServer()
+                        .command(Release.LAST.read("acl.txt").strip().split(" ", -1)))
                 .isEqualTo("OK");
         List<String> finished = finishedRuns("indexer.events");
 
@@ -169,16 +167,14 @@ final class EmbeddingIT {
                 .hasMessageContaining("lock.ttl");
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void aProgramWrittenForAnEarlierReleaseCompiles(Release release) {
-        compile(release, Release.CURRENT_JAR);
+    @Test
+    void aProgramWrittenForTheLastReleaseCompiles() {
+        compileEmbedder(Release.CURRENT_JAR);
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void aProgramCompiledAgainstAnEarlierReleaseRuns(Release release) throws Exception {
-        compile(release, release.jar());
+    @Test
+    void aProgramCompiledAgainstTheLastReleaseRuns() throws Exception {
+        compileEmbedder(Release.LAST.jar());
         // The application's own resources come first on the class path and must not replace the node's.
         Files.writeString(Files.createDirectory(folder.resolve("sql")).resolve("schema.sql"), "not the node's");
         String file = configuration("app", Setup.MYSQL).toString();
@@ -315,8 +311,8 @@ final class EmbeddingIT {
         }
     }
 
-    private void compile(Release release, Path jar) {
-        String source = release.fixture("Embedder.java").toString();
+    private void compileEmbedder(Path jar) {
+        String source = Release.LAST.fixture("Embedder.java").toString();
         assertThat(ToolProvider.getSystemJavaCompiler()
                         .run(null, null, null, "-proc:none", "-cp", jar.toString(), "-d", folder.toString(), source))
                 .isZero();

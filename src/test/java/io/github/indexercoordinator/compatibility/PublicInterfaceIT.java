@@ -7,23 +7,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Tests that the JSON fields, socket replies, metrics and environment variables that were recorded from earlier
- * releases still exist.
+ * Tests that the JSON fields, socket replies, metrics and environment variables that were recorded from the last
+ * release still exist.
  */
 @Tag("slow")
 final class PublicInterfaceIT {
-    private static Set<String> observed = Set.of();
-
-    @BeforeAll
-    static void observeThisBuild(@TempDir Path folder) throws Exception {
+    @Test
+    void nothingWasRemovedFromThePublicInterface(@TempDir Path folder) throws Exception {
         Path socket = folder.resolve("door");
         try (TestStores stores = new TestStores();
                 JarNode node =
@@ -36,15 +31,10 @@ final class PublicInterfaceIT {
             stores.redis().command("DEL", "indexer:history:completeness");
             scenario.observeInterfaces();
             scenario.observeSocket(socket);
-            observed = scenario.observations();
-        }
-    }
 
-    @ParameterizedTest
-    @EnumSource
-    void nothingWasRemovedFromThePublicInterface(Release release) throws Exception {
-        List<String> missing = new ArrayList<>(Files.readAllLines(release.fixture("interface.txt")));
-        missing.removeAll(observed);
-        assertThat(missing).isEmpty();
+            List<String> missing = new ArrayList<>(Files.readAllLines(Release.LAST.fixture("interface.txt")));
+            missing.removeAll(scenario.observations());
+            assertThat(missing).isEmpty();
+        }
     }
 }

@@ -7,16 +7,23 @@ import io.github.indexercoordinator.monitor.history.disk.DiskHistory;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Tests that a configuration with every key of an earlier release still loads and keeps its hash, so that a mixed fleet
- * reports no configuration mismatch.
+ * Tests that a configuration with every key of an earlier release still loads. It must also keep its hash, or a fleet
+ * would report a configuration mismatch during an upgrade.
  */
 final class ReleasedConfigurationTest {
     @ParameterizedTest
-    @CsvSource({"FORMAT_1, 97a0a55b", "FORMAT_2, 2625b8fa", "V0_2, b273eae6", "V0_3, d373a4ec"})
-    void configurationHashMatchesThatOfEarlierReleases(Release release, String hash) throws Exception {
+    @EnumSource
+    void configurationLoadsWithTheHashThatTheLastReleaseGivesIt(Release release) throws Exception {
+        String hash =
+                switch (release) {
+                    case FORMAT_1 -> "97a0a55b";
+                    case FORMAT_2 -> "2625b8fa";
+                    case V0_2 -> "b273eae6";
+                    case V0_3, V0_4, V0_5, V0_6, V0_7, V0_8, V0_9, V1_0, V1_1, V1_2 -> "d373a4ec";
+                };
         assertThat(TestStores.configuration(release.read("coordinator.yaml")).hash())
                 .isEqualTo(hash);
     }

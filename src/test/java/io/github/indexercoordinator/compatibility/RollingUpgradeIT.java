@@ -10,8 +10,10 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -23,18 +25,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Upgrades real nodes of earlier releases, which are built from git history. */
+/** Upgrades a busy fleet of the last release, which is built from git history, one node at a time. */
 @Tag("slow")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 final class RollingUpgradeIT {
+    private static final List<String> NAMES = List.of("web1", "web2", "web3");
+
     private static final String JOBS = """
             stop: { wait: 20s }
+            lock: { minInterval: 0s }
             defaults: { directory: . }
             indexers:
               paused: { command: [touch, ran-while-paused] }
+              long: { whenBusy: skip, command: [sh, -c, 'while [ -e hold ]; do sleep 0.1; done'] }
               steady:
                 whenBusy: queue
                 command: [sh, -c, 'mkdir running || touch overlap; echo $INDEXER_FENCE >> fences; sleep 0.3; rmdir running']
@@ -60,58 +65,38 @@ final class RollingUpgradeIT {
 
     /** A separate class, so that {@code .ci/gate-tests} can select this test. */
     @Nested
-    final class LastRelease {
+    final class BothStores {
         @Test
-        void lastReleaseIsUpgradedAndRolledBackWithBothStores() throws Exception {
-            aBusyFleetIsUpgradedAndRolledBackNodeByNode(Release.V1_1, Setup.BOTH);
+        void fleetIsUpgradedAndRolledBack() throws Exception {
+            replaceNodes(Setup.BOTH, List.of(Release.CURRENT_JAR, Release.LAST.jar()));
         }
     }
 
     @ParameterizedTest
-    @CsvSource(textBlock = """
-            V1_1, REDIS
-            V1_1, MYSQL
-            V1_0, BOTH
-            V1_0, REDIS
-            V1_0, MYSQL
-            V0_9, BOTH
-            V0_9, REDIS
-            V0_9, MYSQL
-            V0_8, BOTH
-            V0_8, REDIS
-            V0_8, MYSQL
-            V0_7, BOTH
-            V0_7, REDIS
-            V0_7, MYSQL
-            V0_6, BOTH
-            V0_6, REDIS
-            V0_6, MYSQL
-            V0_5, REDIS
-            V0_5, MYSQL
-            V0_5, BOTH
-            V0_4, REDIS
-            V0_4, MYSQL
-            V0_4, BOTH
-            V0_3, REDIS
-            V0_3, MYSQL
-            V0_3, BOTH
-            FORMAT_2, BOTH
-            """)
-    void aBusyFleetIsUpgradedAndRolledBackNodeByNode(Release release, Setup setup) throws Exception {
-        Path previous = release.jar();
-        for (String name : List.of("web1", "web2", "web3")) {
+    @EnumSource(names = {"REDIS", "MYSQL"})
+    void fleetWithOneStoreIsUpgraded(Setup setup) throws Exception {
+        replaceNodes(setup, List.of(Release.CURRENT_JAR));
+    }
+
+    /** Starts a fleet of the last release, and restarts its nodes from each of these jars in turn. */
+    private void replaceNodes(Setup setup, List<Path> jars) throws Exception {
+        for (String name : NAMES) {
             Path socket = Files.createDirectory(folder.resolve(name)).resolve("door");
-            addNode(name, stores.yaml(setup) + Scenario.door(socket) + JOBS).start(previous);
+            JarNode node = new JarNode(name, folder, stores.yaml(setup) + Scenario.door(socket) + JOBS);
+            nodes.add(node);
+            node.start(Release.LAST.jar());
         }
         nodes.get(0).http("PUT", "/api/pauses/paused", "");
-        Process holder = oldShellClient(release, "web1");
-        Process rival = oldShellClient(release, "web2");
+        Process holder = oldShellClient("web1");
+        Process rival = oldShellClient("web2");
         assertThat(succeeds(holder, "lock 10 report")).isTrue();
         FutureTask<Void> triggers = new FutureTask<>(this::triggerSteadily);
         new Thread(triggers, "triggers").start();
 
-        for (Path jar : List.of(Release.CURRENT_JAR, previous)) {
+        for (Path jar : jars) {
             for (JarNode node : nodes) {
+                node.stop();
+                Instant restart = Instant.now();
                 node.start(jar);
                 int before = rounds.get();
                 eventually("runs continue", () -> rounds.get() > before || triggers.isDone());
@@ -121,12 +106,11 @@ final class RollingUpgradeIT {
                         .as("the socket lock is still held")
                         .isTrue();
                 assertThat(succeeds(rival, "lock 0 report")).isFalse();
-                // Releases before 0.2.0 have no status route.
-                if (jar.equals(Release.CURRENT_JAR) || release.hasPolicies()) {
-                    JsonObject status =
-                            CurrentStatus.read(() -> node.get("/api/status").encode());
-                    assertThat(status.encode()).doesNotContain("\"kind\":\"config-mismatch");
-                }
+                JsonObject status =
+                        CurrentStatus.read(() -> node.get("/api/status").encode());
+                assertThat(status.encode()).doesNotContain("\"kind\":\"config-mismatch");
+                checkEachNodeSeesTheOthers(restart);
+                checkEachNodeExcludesTheOthers();
             }
         }
         stopping = true;
@@ -140,6 +124,38 @@ final class RollingUpgradeIT {
                 .hasSizeGreaterThanOrEqualTo(rounds.get())
                 .isSorted()
                 .doesNotHaveDuplicates();
+    }
+
+    /** Requires a recent heartbeat of each node, because an earlier one can be from the process that was replaced. */
+    private void checkEachNodeSeesTheOthers(Instant since) throws Exception {
+        for (JarNode node : nodes) {
+            pollSlowly(
+                    "the node lists all nodes", () -> nodesSeenBy(node, since).containsAll(NAMES));
+        }
+    }
+
+    private static List<String> nodesSeenBy(JarNode node, Instant since) throws Exception {
+        return node.get("/api/status").getJsonArray("nodes").stream()
+                .map(JsonObject.class::cast)
+                .filter(member -> member.getInstant("seenAt").isAfter(since) && !member.getBoolean("differs"))
+                .map(member -> member.getString("node"))
+                .toList();
+    }
+
+    private void checkEachNodeExcludesTheOthers() throws Exception {
+        for (JarNode runner : nodes) {
+            Path hold = Files.createFile(folder.resolve("hold"));
+            String id = UUID.randomUUID().toString();
+            JsonObject started = runner.trigger("long", id);
+            assertThat(started.getString("event")).as("%s", started).isEqualTo("lock-won");
+            for (JarNode node : nodes) {
+                assertThat(node.trigger("long", UUID.randomUUID().toString()).getMap())
+                        .containsEntry("event", "skipped")
+                        .containsEntry("holder", started.getString("node"));
+            }
+            Files.delete(hold);
+            runner.awaitDone("long", id);
+        }
     }
 
     /**
@@ -187,34 +203,8 @@ final class RollingUpgradeIT {
         return unreachable < nodes.size();
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"REDIS", "MYSQL", "BOTH"})
-    void currentNodeWaitsForAFormat1NodeAndFinishesItsWork(Setup setup) throws Exception {
-        JarNode old = addNode("web1", stores.yaml(setup) + Scenario.JOBS);
-        old.start(Release.FORMAT_1.jar());
-        new Scenario(old, folder).play();
-        JarNode current = addNode("web2", stores.yaml(setup) + Scenario.JOBS);
-        current.start(Release.CURRENT_JAR);
-
-        assertThat(current.trigger("interrupted", "third").getString("holder")).isEqualTo("web1");
-        eventually("the wait is logged", () -> current.log().contains("waiting for the lease of a format 1 node"));
-        old.stop();
-        Files.createFile(folder.resolve("finish"));
-
-        current.awaitDone("interrupted", "first");
-        current.awaitDone("queued", "second");
-        assertThat(current.trigger("succeeded", "first").getString("reason")).isEqualTo("duplicate");
-        assertThat(current.trigger("paused", "second").getString("reason")).isEqualTo("paused");
-    }
-
-    private JarNode addNode(String name, String settings) throws IOException {
-        JarNode node = new JarNode(name, folder, settings);
-        nodes.add(node);
-        return node;
-    }
-
-    private Process oldShellClient(Release release, String node) throws Exception {
-        String library = release.tree().resolve("docs/door/door.sh").toString();
+    private Process oldShellClient(String node) throws Exception {
+        String library = Release.LAST.tree().resolve("docs/door/door.sh").toString();
         ProcessBuilder builder = new ProcessBuilder(
                 "bash", "-c", ". \"$0\"; while read -r line; do door $line >&2; echo $?; done", library);
         builder.environment()

@@ -21,7 +21,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Drives a node of any release into a known state, and describes what programs can observe there. Each observation is
+ * Drives a node into a known state, and describes what programs can observe there. Each observation is
  * one line, such as {@code GET /api/locks .locks[].fence number}, so compatibility means that no line disappears.
  */
 final class Scenario {
@@ -89,7 +89,6 @@ final class Scenario {
         for (String path : List.of(
                 "/health/live",
                 "/health/ready",
-                "/api/indexers",
                 "/api/indexers/queued?triggerId=second",
                 "/api/locks",
                 "/api/overview",
@@ -97,6 +96,7 @@ final class Scenario {
                 "/api/history?skips=true")) {
             request("GET", path, "");
         }
+        observeWorkers();
         node.http("GET", "/metrics", "")
                 .body()
                 .lines()
@@ -104,6 +104,18 @@ final class Scenario {
                 .forEach(line -> observations.add("metric " + line.replaceAll("=\"[^\"]*\"| \\S+$", "")));
         Files.readAllLines(folder.resolve("environment"))
                 .forEach(line -> observations.add("variable " + line.substring(0, line.indexOf('='))));
+    }
+
+    /** Waits for the settled states, because a job is briefly {@code racing}, or {@code unknown} on a busy host. */
+    private void observeWorkers() throws Exception {
+        pollSlowly("each job is idle or running", () -> {
+            HttpResponse<String> response = node.http("GET", "/api/indexers", "");
+            if (response.body().matches("(?s).*\"state\":\"(racing|unknown)\".*")) {
+                return false;
+            }
+            observe("GET /api/indexers ", response);
+            return true;
+        });
     }
 
     void observeSocket(Path socket) throws IOException {
@@ -136,8 +148,10 @@ final class Scenario {
     }
 
     private void request(String method, String path, String body) throws Exception {
-        HttpResponse<String> response = node.http(method, path, body);
-        String route = method + " " + path.replaceAll("\\?.*", "") + " ";
+        observe(method + " " + path.replaceAll("\\?.*", "") + " ", node.http(method, path, body));
+    }
+
+    private void observe(String route, HttpResponse<String> response) {
         observations.add(route + response.statusCode());
         describe(route, Json.decodeValue(response.body()));
     }

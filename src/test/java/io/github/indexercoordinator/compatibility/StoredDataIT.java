@@ -5,27 +5,37 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import ch.qos.logback.classic.Level;
 import io.github.indexercoordinator.compatibility.TestStores.Setup;
+import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.LockStore;
 import io.github.indexercoordinator.lock.Pause;
+import io.github.indexercoordinator.monitor.fleet.FleetSources;
+import io.github.indexercoordinator.monitor.poll.FleetReader;
 import io.github.indexercoordinator.node.Servers;
 import io.github.indexercoordinator.store.migration.MigratingStore;
+import io.github.indexercoordinator.testing.LogCapture;
 import io.github.indexercoordinator.testing.MariadbProcess;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.lang.reflect.Method;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that the current version reads the data that real nodes of earlier releases stored, without loss. */
@@ -34,58 +44,99 @@ final class StoredDataIT {
     @AutoClose
     private final TestStores stores = new TestStores();
 
+    static Stream<Arguments> releasesAndStores() {
+        return Stream.of(Release.values())
+                .flatMap(release ->
+                        Stream.of(Setup.REDIS, Setup.MYSQL, Setup.BOTH).map(setup -> Arguments.of(release, setup)));
+    }
+
     @ParameterizedTest
-    @CsvSource({
-        "FORMAT_1,REDIS",
-        "FORMAT_1,MYSQL",
-        "FORMAT_1,BOTH",
-        "FORMAT_2,REDIS",
-        "FORMAT_2,MYSQL",
-        "FORMAT_2,BOTH",
-        "V0_2,REDIS",
-        "V0_2,MYSQL",
-        "V0_2,BOTH",
-        "V0_3,REDIS",
-        "V0_3,MYSQL",
-        "V0_3,BOTH",
-        "V0_4,REDIS",
-        "V0_4,MYSQL",
-        "V0_4,BOTH",
-        "V0_5,REDIS",
-        "V0_5,MYSQL",
-        "V0_5,BOTH",
-        "V0_6,REDIS",
-        "V0_6,MYSQL",
-        "V0_6,BOTH",
-        "V0_7,REDIS",
-        "V0_7,MYSQL",
-        "V0_7,BOTH",
-        "V0_8,REDIS",
-        "V0_8,MYSQL",
-        "V0_8,BOTH",
-        "V0_9,REDIS",
-        "V0_9,MYSQL",
-        "V0_9,BOTH",
-        "V1_0,REDIS",
-        "V1_0,MYSQL",
-        "V1_0,BOTH",
-        "V1_1,REDIS",
-        "V1_1,MYSQL",
-        "V1_1,BOTH"
-    })
+    @MethodSource("releasesAndStores")
     void everyJobStateThatAnEarlierReleaseStoredIsRead(Release release, Setup setup) throws Exception {
         StoredData.restore(release, stores, setup);
-        assertScenarioState(connect(setup));
+        LockOperations jobs = connect(setup);
+
+        assertScenarioState(jobs);
+        // Format 1 stores only the last outcome.
+        assertThat(answer(jobs.status("failed"))
+                        .ledger()
+                        .last()
+                        .info()
+                        .failures()
+                        .times())
+                .isEqualTo(release == Release.FORMAT_1 ? 1 : 2);
     }
 
     @ParameterizedTest
     @EnumSource
-    void documentedAclOfAnEarlierReleaseAllowsReadingItsData(Release release) throws Exception {
+    void documentedAclOfTheLastReleaseAllowsReadingTheDataOfEachRelease(Release release) throws Exception {
         StoredData.restore(release, stores, Setup.REDIS);
-        assertThat(stores.redisServer().command(release.read("acl.txt").strip().split(" ", -1)))
-                .isEqualTo("OK");
+        assertScenarioState(connectWithAcl(""));
+    }
+
+    @Test
+    void migrationWithoutScanFindsTheUsedTriggerIdsInTheHistory() throws Exception {
+        StoredData.restore(Release.FORMAT_1, stores, Setup.REDIS);
+        assertScenarioState(connectWithAcl("-scan"));
+    }
+
+    private LockOperations connectWithAcl(String furtherRules) throws Exception {
+        String command = Release.LAST.read("acl.txt").strip() + " " + furtherRules;
+        assertThat(stores.redisServer().command(command.strip().split(" ", -1))).isEqualTo("OK");
         String yaml = stores.yaml(Setup.REDIS).replace("redis://", "redis://coordinator:PASSWORD@");
-        assertScenarioState(stores.connect(yaml).stores().operations());
+        return stores.connect(yaml).stores().operations();
+    }
+
+    @Test
+    void runStatisticsOfVersion01AreReadFromItsHistory() throws Exception {
+        StoredData.restore(Release.FORMAT_2, stores, Setup.REDIS);
+        String yaml = stores.yaml(Setup.REDIS) + Scenario.JOBS;
+        Configuration configuration = TestStores.configuration(yaml);
+        FleetReader reader = new FleetReader(
+                configuration, FleetSources.of(stores.connect(yaml).stores()));
+
+        // The ledger has only the second run. The first one took 160 ms.
+        assertThat(answer(reader.read(configuration.indexers().values())).jobs())
+                .filteredOn(job -> job.name().equals("succeeded"))
+                .flatMap(job -> job.runs().durations())
+                .contains(Duration.ofMillis(160));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"REDIS", "MYSQL", "BOTH"})
+    @Tag("slow")
+    void nodeFinishesTheWorkThatAFormat1NodeHasLeft(Setup setup, @TempDir Path folder) throws Exception {
+        StoredData.restore(Release.FORMAT_1, stores, setup);
+        Files.createFile(folder.resolve("finish"));
+        try (JarNode node = new JarNode("web2", folder, stores.yaml(setup) + Scenario.JOBS)) {
+            node.start(Release.CURRENT_JAR);
+
+            node.awaitDone("interrupted", "first");
+            node.awaitDone("queued", "second");
+            assertThat(node.trigger("succeeded", "first").getString("reason")).isEqualTo("duplicate");
+            assertThat(node.trigger("paused", "second").getString("reason")).isEqualTo("paused");
+        }
+    }
+
+    @Test
+    void migrationImportsWhatAFormat1NodeStoresUntilItsLeaseEnds() throws Exception {
+        StoredData.restore(Release.FORMAT_1, stores, Setup.REDIS);
+        String pending = "{indexer_lock:queued}:pending";
+        stores.redis().command("RENAME", pending, "later");
+        String owner = stores.redis().command("HGET", "{indexer_lock:queued}:run", "owner");
+        stores.redis().command("SET", "indexer_lock:queued", owner, "PX", 600_000);
+        LockOperations jobs = connect(Setup.REDIS);
+        try (LogCapture log = new LogCapture(MigratingStore.class)) {
+            assertThat(answer(jobs.status("queued")).ledger().nextTrigger().triggerId())
+                    .isEmpty();
+            assertThat(log.messages(Level.WARN)).singleElement().asString().contains("lease of a format 1 node");
+        }
+
+        stores.redis().command("RENAME", "later", pending);
+        stores.redis().command("DEL", "indexer_lock:queued");
+
+        assertThat(answer(jobs.status("queued")).queuedTrigger().map(Ledger.Request::triggerId))
+                .contains("second");
     }
 
     @ParameterizedTest

@@ -40,7 +40,9 @@ final class StoredOperationsIT {
         "V1_0, REDIS",
         "V1_0, MYSQL",
         "V1_1, REDIS",
-        "V1_1, MYSQL"
+        "V1_1, MYSQL",
+        "V1_2, REDIS",
+        "V1_2, MYSQL"
     })
     void deploymentsSilencesAndRunsOnDiskSurviveTheUpgrade(Release release, Setup setup, @TempDir Path folder)
             throws Exception {

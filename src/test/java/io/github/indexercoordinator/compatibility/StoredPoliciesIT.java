@@ -20,18 +20,20 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class StoredPoliciesIT {
     @ParameterizedTest
     @CsvSource({
+        "V0_2, BOTH",
+        "V0_3, REDIS",
+        "V0_3, MYSQL",
+        "V0_3, BOTH",
+        "V0_4, BOTH",
+        "V0_5, BOTH",
+        "V0_6, BOTH",
         "V0_7, BOTH",
         "V0_8, BOTH",
         "V0_9, BOTH",
         "V1_0, BOTH",
         "V1_1, BOTH",
-        "V0_6, BOTH",
-        "V0_5, BOTH",
-        "V0_4, BOTH",
-        "V0_3, REDIS",
-        "V0_3, MYSQL",
-        "V0_3, BOTH",
-        "V0_2, BOTH"
+        "V1_2, MYSQL",
+        "V1_2, BOTH"
     })
     void pendingWorkAndOpenProblemsSurviveTheUpgrade(Release release, Setup setup, @TempDir Path folder)
             throws Exception {

@@ -1,6 +1,6 @@
 /**
- * Checks this build against earlier releases. Fast tests use the fixtures that {@link RecordFixtures} records from real
- * nodes; slow tests build the releases from git history.
+ * Checks this build against earlier releases. Their stored data comes from the fixtures that {@link RecordFixtures}
+ * records from real nodes. Only the last release is built from git history and run.
  */
 @NullMarked
 package io.github.indexercoordinator.compatibility;
