@@ -42,10 +42,10 @@ final class DoctorRedisIT extends OneRedis {
         for (String job : List.of("price", "stock")) {
             site.probe.command("set", "{indexer_lock:" + job + "}:paused", "{\"since\":\"2026-01-01T00:00:00Z\"}");
         }
-        site.run("status");
+        assertThat(site.run("status").out()).contains("paused");
         assertThat(site.run("doctor").out()).doesNotContain(":paused");
 
-        site.run("resume price");
+        assertThat(site.run("resume price").exitCode()).isZero();
         site.probe.command("del", "{indexer_lock:stock}:paused");
 
         assertThat(site.run("doctor").out())

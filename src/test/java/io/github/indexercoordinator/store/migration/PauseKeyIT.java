@@ -68,7 +68,7 @@ final class PauseKeyIT {
     void keyThatIsSetLaterIsIgnoredByTheNodeItsSocketAndCommands() throws Exception {
         StoreConnections node = startNode();
         StoreConnections socket = connected(node.openForSocket(stores.vertx(), SystemBootClock.ofThisHost()));
-        status(node);
+        assertThat(status(node).remainingPause()).isEmpty();
 
         stores.redis().command("SET", KEY, "deploy");
 
@@ -97,7 +97,7 @@ final class PauseKeyIT {
     @Test
     void deletingTheKeyDoesNotEndItsPause() throws Exception {
         stores.redis().command("SET", KEY, "deploy");
-        status(startNode());
+        assertThat(status(startNode()).remainingPause()).isPresent();
 
         stores.redis().command("DEL", KEY);
 
