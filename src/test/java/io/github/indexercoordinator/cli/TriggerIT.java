@@ -12,17 +12,23 @@ import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.ConfigurationSource;
 import io.github.indexercoordinator.lock.TriggerRequest;
 import io.github.indexercoordinator.testing.Ports;
+import io.github.indexercoordinator.testing.RedisCluster;
 import io.github.indexercoordinator.testing.RedisProbe;
 import io.github.indexercoordinator.testing.RedisProcess;
 import io.github.indexercoordinator.testing.ScriptedLauncher;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import io.vertx.redis.client.Command;
+import io.vertx.redis.client.Redis;
+import io.vertx.redis.client.RedisConnection;
+import io.vertx.redis.client.Request;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -132,6 +138,37 @@ final class TriggerIT {
         CommandResult result = trigger("price --wait --id r0");
         assertEquals(ExitCode.DONE.value(), result.exitCode());
         assertThat(result.out()).endsWith("price: succeeded\n");
+    }
+
+    /** Just after the slot has moved, the nodes are still subscribed on its previous server. */
+    @Test
+    void triggerWaitsForANodeOnAnotherServerOfTheCluster() throws Exception {
+        try (RedisCluster cluster = new RedisCluster()) {
+            cluster.start();
+            String channel = "{indexer}:indexer:trigger";
+            RedisProcess previous = cluster.owner(channel);
+            cluster.move(channel);
+            CompletableFuture<Void> subscribed = new CompletableFuture<>();
+            Redis client = Redis.createClient(vertx, previous.uri());
+            RedisConnection node = answer(client.connect());
+            node.handler(push -> {
+                if (subscribed.complete(null)) {
+                    return;
+                }
+                JsonObject won = event("lock-won")
+                        .put("indexer", "price")
+                        .put("node", "web2")
+                        .put("triggerId", "t1");
+                var unused = client.send(
+                        Request.cmd(Command.PUBLISH, "{indexer}:indexer:events:lock-won:price", won.encode()));
+            });
+            answer(node.send(Request.cmd(Command.SUBSCRIBE, channel)));
+            subscribed.get(30, TimeUnit.SECONDS);
+
+            CommandResult result = trigger("price --id t1", "topology: cluster, uris: " + cluster.uris());
+
+            assertThat(result.exitCode()).as(result.err()).isZero();
+        }
     }
 
     @Test

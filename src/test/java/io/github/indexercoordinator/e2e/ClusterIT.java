@@ -71,6 +71,18 @@ final class ClusterIT {
         assertAllRunsContinue();
     }
 
+    /** PUBLISH counts only the subscribers of its own server, and {@code trigger} waits for that many answers. */
+    @Test
+    void subscriptionsFollowTheHashSlot() throws Exception {
+        redis.move(LOCK);
+
+        eventually(
+                "the slot's new primary counts all nodes",
+                () -> redis.owner(LOCK)
+                        .command("PUBLISH", "{indexer}:indexer:trigger", "stock")
+                        .equals("3"));
+    }
+
     @Test
     void runsContinueWhenThePrimaryOfTheHashSlotIsKilled() throws Exception {
         RedisProcess primary = redis.owner(LOCK);

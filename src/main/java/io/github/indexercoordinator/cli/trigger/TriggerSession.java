@@ -161,10 +161,11 @@ public final class TriggerSession {
         if (subscribers.failed()) {
             return askNode(FleetHistory.redisUnavailable(subscribers.cause()));
         }
-        if (subscribers.result() == 0) {
+        // Just after a cluster's slot has moved, the nodes still receive the trigger, but on a different server.
+        if (subscribers.result() == 0 && configuration.redis().topology() != Topology.CLUSTER) {
             return askNode("no node is subscribed to " + transport.channel());
         }
-        waits.values().forEach(wait -> wait.published(subscribers.result()));
+        waits.values().forEach(wait -> wait.published(Math.max(1, subscribers.result())));
         return Future.succeededFuture();
     }
 

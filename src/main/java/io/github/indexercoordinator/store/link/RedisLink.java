@@ -68,7 +68,7 @@ public final class RedisLink {
         this(vertx, server, random, listener, setup, HealthCheck.none());
     }
 
-    private RedisLink(
+    RedisLink(
             Vertx vertx,
             RedisServer server,
             RandomGenerator random,

@@ -48,7 +48,18 @@ public final class RedisSubscription {
     public RedisSubscription(Vertx vertx, RedisServer server, RandomGenerator random, List<Channel> channels) {
         this.server = server;
         this.channels = List.copyOf(channels);
-        this.link = new RedisLink(vertx, server, random, listener(), this::subscribe);
+        this.link = new RedisLink(vertx, server, random, listener(), this::subscribe, HealthCheck.of(this::checkSlot));
+    }
+
+    /**
+     * Makes the subscription follow its cluster slot, because PUBLISH counts only the subscribers of its own server.
+     * The reply {@code MOVED} closes the connection. No reply is awaited, because messages can delay it.
+     */
+    private Future<?> checkSlot(RedisSession session) {
+        if (server instanceof ClusterSlot slot) {
+            var unused = session.askWhileSubscribed(Request.cmd(Command.PTTL).arg(slot.key()));
+        }
+        return Future.succeededFuture();
     }
 
     /** Whether the server has confirmed every channel on the current connection. */
