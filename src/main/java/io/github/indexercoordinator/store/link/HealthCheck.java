@@ -53,6 +53,11 @@ public record HealthCheck<S>(Function<S, Future<?>> routine, Function<S, Future<
                 session -> first.apply(session).compose(passed -> thorough.apply(session)));
     }
 
+    /** Adds a test to the end of the thorough check. */
+    public HealthCheck<S> withThoroughStep(Function<S, Future<?>> last) {
+        return new HealthCheck<>(routine, session -> thorough.apply(session).compose(passed -> last.apply(session)));
+    }
+
     <T> HealthCheck<T> through(Function<T, S> adapter) {
         return new HealthCheck<>(routine.compose(adapter), thorough.compose(adapter));
     }

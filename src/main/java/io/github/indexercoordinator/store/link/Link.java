@@ -239,6 +239,7 @@ final class Link<S extends Link.Session> {
                 S current = session;
                 if (current != null) {
                     check(current)
+                            .onSuccess(passed -> reportRefusal(server.failure().apply(cause)))
                             .onFailure(refusal -> current.lose(server.failure().apply(refusal)));
                 }
             }
@@ -382,12 +383,21 @@ final class Link<S extends Link.Session> {
 
     /** Logs a command's failure if an operator must fix it. Each distinct message is logged once per session. */
     private void reportFault(LinkFailure cause) {
-        if (cause.kind() == Kind.FAULT
-                && up
-                && faults.size() < MAX_LOGGED_FAULTS
-                && faults.add(String.valueOf(cause.getMessage()))) {
+        if (cause.kind() == Kind.FAULT && up && noteFault(cause)) {
             log(cause);
         }
+    }
+
+    /** Logs the error with which a healthy server has refused an operation, because no outage will report it. */
+    private void reportRefusal(LinkFailure cause) {
+        if (cause.kind() == Kind.REFUSED && noteFault(cause)) {
+            LOG.warn("{} refused a lock operation: {} ({})", server.title(), cause.getMessage(), server.name());
+        }
+    }
+
+    /** Returns whether the message is new in this session. */
+    private boolean noteFault(LinkFailure cause) {
+        return faults.size() < MAX_LOGGED_FAULTS && faults.add(String.valueOf(cause.getMessage()));
     }
 
     private void log(LinkFailure cause) {

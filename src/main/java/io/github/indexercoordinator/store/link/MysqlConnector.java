@@ -213,8 +213,9 @@ final class MysqlConnector implements LoginGate.Client {
     private String settings(String version) {
         long idleSeconds = Math.min(MAX_IDLE_SECONDS, address.idleSeconds());
         // lock_wait_timeout covers table and backup locks. Its default is a year on MySQL and a day on MariaDB.
-        String common = "SET SESSION autocommit = 1, lock_wait_timeout = 1, innodb_lock_wait_timeout = 1,"
-                + " wait_timeout = " + idleSeconds + ", net_write_timeout = " + MAX_IDLE_SECONDS;
+        String common = "SET SESSION autocommit = 1, sql_safe_updates = 0, lock_wait_timeout = 1,"
+                + " innodb_lock_wait_timeout = 1, wait_timeout = " + idleSeconds + ", net_write_timeout = "
+                + MAX_IDLE_SECONDS;
         if (version.contains("MariaDB")) {
             return common + ", max_statement_time = " + statementLimit.toMillis() / 1000.0;
         }

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
@@ -34,6 +35,9 @@ public final class MysqlLockStore implements LockStore {
 
     /** Lock wait timeout, deadlock, record changed since last read: these are conflicts, not outages. */
     private static final Set<String> CONTENTION = Set.of("1205", "1213", "1020");
+
+    /** The codes of MariaDB and MySQL for a statement that took too long. */
+    private static final Set<String> STATEMENT_TIMEOUT = Set.of("1969", "3024");
 
     private static final char REPLACEMENT_CHARACTER = 0xFFFD;
 
@@ -49,7 +53,11 @@ public final class MysqlLockStore implements LockStore {
     private final MysqlNames names;
     private final Statements statements;
     private final GetLocks getLocks;
+    private final WriteProbe probe;
     private final KnownLedgers knownLedgers = new KnownLedgers();
+
+    /** Repeats the statements of the last read that the server refused, for the health check. */
+    private volatile Function<MysqlSession, Future<?>> refusedRead = session -> Future.succeededFuture();
 
     /** The server's clock minus this JVM's monotonic clock at the last read, in microseconds. */
     private volatile long clockOffset = System.currentTimeMillis() * 1000 - monotonicMicros();
@@ -62,7 +70,7 @@ public final class MysqlLockStore implements LockStore {
         statements = new Statements(names.table());
         getLocks = new GetLocks(names, address.idleSeconds());
         SessionInitializer initializer = new SessionInitializer(names, statements);
-        WriteProbe probe = new WriteProbe(names.table());
+        probe = new WriteProbe(names, statements, this::apply);
         HealthCheck<MysqlSession> writable =
                 new HealthCheck<>(probe::withoutChange, probe::withCommit).after(MysqlSession::requireWritable);
         LinkPair health = new LinkPair(listener);
@@ -84,7 +92,8 @@ public final class MysqlLockStore implements LockStore {
                                 () -> writes.use(
                                         Priority.RENEWAL,
                                         session -> writable.routine().apply(session)))
-                        .after(initializer::checkTable));
+                        .after(initializer::checkTable)
+                        .withThoroughStep(session -> refusedRead.apply(session)));
     }
 
     @Override
@@ -118,12 +127,28 @@ public final class MysqlLockStore implements LockStore {
         Future<LockRows> read(MysqlSession session, List<String> wanted, List<String> getLockNames);
     }
 
-    /** Reads the locks. This needs only one statement, unless a session holds the GET_LOCK of a free row. */
     private Future<Observation> observe(List<String> wanted, RowReader reader) {
-        return reads.use(session -> reader.read(session, wanted, getLocks.namesIfEnabled(wanted))
-                        .compose(rows -> getLocks.externalHolders(session, rows.freeButInUse())
-                                .map(external -> new Observation(rows, external))))
-                .onFailure(reads::verify);
+        return reads.use(session -> observe(session, wanted, reader)).onFailure(cause -> {
+            if (isRefusal(cause)) {
+                refusedRead = session -> observe(session, WriteProbe.lockNames(wanted.size()), reader);
+            }
+            reads.verify(cause);
+        });
+    }
+
+    /** Reads the locks. This needs only one statement, unless a session holds the GET_LOCK of a free row. */
+    private Future<Observation> observe(MysqlSession session, List<String> wanted, RowReader reader) {
+        return reader.read(session, wanted, getLocks.namesIfEnabled(wanted))
+                .compose(rows -> getLocks.externalHolders(session, rows.freeButInUse())
+                        .map(external -> new Observation(rows, external)));
+    }
+
+    /** Whether the server has answered with an error that is not caused by other sessions or a time limit. */
+    private static boolean isRefusal(Throwable cause) {
+        return cause instanceof LinkFailure failure
+                && !failure.code().isEmpty()
+                && !CONTENTION.contains(failure.code())
+                && !STATEMENT_TIMEOUT.contains(failure.code());
     }
 
     @Override
@@ -135,7 +160,12 @@ public final class MysqlLockStore implements LockStore {
     }
 
     private Future<View> writeOnce(Write write) {
-        return writeWithin(write, writes.address().timeout().toNanos()).onFailure(writes::verify);
+        return writeWithin(write, writes.address().timeout().toNanos()).onFailure(cause -> {
+            if (isRefusal(cause)) {
+                probe.imitate(write);
+            }
+            writes.verify(cause);
+        });
     }
 
     private static boolean isRenewal(Write write) {

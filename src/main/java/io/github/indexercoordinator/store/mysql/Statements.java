@@ -188,6 +188,11 @@ final class Statements {
         return new Statement("INSERT IGNORE INTO " + table + " (name) VALUES " + values, Tuple.wrap(rows.toArray()));
     }
 
+    Statement delete(List<String> rows) {
+        String delete = "DELETE FROM " + table + " WHERE name IN ({names})";
+        return new Statement(withNamePlaceholders(delete, rows), Tuple.wrap(rows.toArray()));
+    }
+
     private static String withNamePlaceholders(String text, List<String> rows) {
         return text.replace("{names}", String.join(", ", Collections.nCopies(rows.size(), "?")));
     }

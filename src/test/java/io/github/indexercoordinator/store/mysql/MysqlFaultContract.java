@@ -7,6 +7,7 @@ import static io.github.indexercoordinator.testing.TestLinks.closedWith;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.config.TlsSettings;
 import io.github.indexercoordinator.lock.LockStore;
@@ -19,6 +20,7 @@ import io.github.indexercoordinator.store.link.PacedAccepts;
 import io.github.indexercoordinator.store.records.MysqlRecordStore;
 import io.github.indexercoordinator.store.records.RecordStore;
 import io.github.indexercoordinator.testing.FaultProxy;
+import io.github.indexercoordinator.testing.LogCapture;
 import io.github.indexercoordinator.testing.MariadbProcess;
 import io.github.indexercoordinator.testing.MysqlProbe;
 import io.github.indexercoordinator.testing.SqlProxy;
@@ -41,6 +43,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -48,6 +51,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests the MySQL lock store under backups, rejected writes, proxies and lost connections, with the default timeouts.
@@ -177,6 +182,66 @@ abstract class MysqlFaultContract {
             eventually("up again", () -> !isDown());
             assertThat(admin.query("SELECT COUNT(*) FROM indexer_lock")).isEqualTo("1");
         }
+    }
+
+    @Test
+    void safeUpdatesModeDoesNotAffectTheLocksOfAGroupOrAShopsUpdate() throws Exception {
+        admin.query("CREATE TABLE IF NOT EXISTS state (n INT); SET GLOBAL sql_safe_updates = 1");
+        try {
+            MysqlReads shop = closedWith(vertx, new MysqlReads(vertx, address(uri())), MysqlReads::close);
+
+            assertThat(answer(open(uri()).write(holdWithGroups(1))).applied()).isTrue();
+            assertThat(answer(shop.change("UPDATE state SET n = 1 WHERE n = 2")).rowCount())
+                    .isZero();
+        } finally {
+            admin.query("SET GLOBAL sql_safe_updates = 0");
+        }
+    }
+
+    /** The session has prepared only the statements for fewer locks when the server reaches its limit. */
+    @ParameterizedTest
+    @ValueSource(strings = {"read", "write"})
+    void refusedLockStatementKeepsTheStoreDownUntilTheServerAcceptsIt(String operation) throws Exception {
+        MysqlLockStore store = open(uri());
+        answer(store.write(hold("a")));
+        answer(store.write(holdWithGroups(1)));
+        Write write = holdWithGroups(2);
+        Supplier<Future<View>> refused =
+                () -> operation.equals("read") ? store.read(write.names()) : store.write(write);
+        admin.query("SET GLOBAL max_prepared_stmt_count = 0");
+        try {
+            assertThatThrownBy(() -> answer(refused.get())).hasMessageContaining("1461");
+
+            eventually("down", this::isDown);
+            assertThat(health.error("mysql").orElseThrow()).contains("max_prepared_stmt_count");
+        } finally {
+            admin.query("SET GLOBAL max_prepared_stmt_count = DEFAULT");
+        }
+        eventually("up again", () -> !isDown() && store.link().isUp());
+        assertThat(answer(refused.get()).locks()).hasSize(3);
+        assertThat(admin.query("SELECT COUNT(*) FROM indexer_lock WHERE name LIKE '%probe%'"))
+                .isEqualTo("0");
+    }
+
+    @Test
+    void refusalOfOneLockIsLoggedOnceAndLeavesTheStoreUp() throws Exception {
+        MysqlLockStore store = open(uri());
+        admin.query("ALTER TABLE indexer_lock ADD CONSTRAINT picky CHECK (owner <> 'refused')");
+        try (LogCapture log = new LogCapture("io.github.indexercoordinator.store.link.Link")) {
+            for (int i = 0; i < 3; i++) {
+                assertThatThrownBy(() -> answer(store.write(hold("refused")))).hasMessageContaining("picky");
+                eventually("logged", () -> !log.messages(Level.WARN).isEmpty());
+            }
+
+            assertThat(answer(store.write(hold("a"))).applied()).isTrue();
+            assertThat(isDown()).isFalse();
+            assertThat(log.messages(Level.WARN)).singleElement().asString().contains("picky");
+        }
+    }
+
+    private static Write holdWithGroups(int groups) {
+        List<String> names = List.of("price", "group.a", "group.b").subList(0, 1 + groups);
+        return new Write(names, "", "", "a", "a", TTL, Optional.empty());
     }
 
     @Test
