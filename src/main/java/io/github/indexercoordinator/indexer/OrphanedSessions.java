@@ -68,11 +68,12 @@ final class OrphanedSessions {
     }
 
     private void identified(Optional<Set<Session>> found) {
-        if (found.isEmpty() && connections.wereCutOff()) {
-            whyUnidentifiable = Optional.of(DatabaseSessions.UNIDENTIFIABLE);
-        } else {
+        if (found.isPresent() || !connections.wereCutOff()) {
             found.ifPresent(sessions::addAll);
             unidentified.clear();
+        } else if (refused.containsAll(sessions)) {
+            // Until the known sessions are killed, one of them may be the cause of the doubt.
+            whyUnidentifiable = Optional.of(DatabaseSessions.UNIDENTIFIABLE);
         }
     }
 

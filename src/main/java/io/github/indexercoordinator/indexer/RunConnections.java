@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -89,7 +90,9 @@ public final class RunConnections {
         return server.identify(open.stream().map(TcpConnection::local).collect(Collectors.toSet()))
                 .map(found -> {
                     found.ifPresent(this::remember);
-                    if (found.filter(all -> all.size() == open.size()).isPresent()) {
+                    // After a cut-off, the connections are looked up once more when they are closed.
+                    if (!cutOff
+                            && found.filter(all -> all.size() == open.size()).isPresent()) {
                         unidentified.removeAll(open);
                     }
                     lastExamined = open;
@@ -105,35 +108,36 @@ public final class RunConnections {
     }
 
     /**
-     * Records the command's connections before it is signaled. Completes, on any thread, when they are recorded or the
-     * timeout has passed. Never fails.
+     * Records and identifies the command's connections before it is signaled, because only an open connection
+     * identifies a session that is running another account's routine. Completes, on any thread, when that is done or
+     * the timeout has passed. Never fails.
      */
     Future<Void> recordBeforeInterrupt(GuardedProcess command, Duration timeout) {
         if (database.isEmpty()) {
             return Future.succeededFuture();
         }
-        Promise<Boolean> scanned = Promise.promise();
-        timers.after(timeout, () -> scanned.tryComplete(false));
+        Promise<Void> recorded = Promise.promise();
+        AtomicBoolean scanned = new AtomicBoolean();
+        timers.after(timeout, recorded::tryComplete);
         try {
             scan(command, database.get())
-                    .onFailure(cause -> scanned.tryComplete(false))
-                    .onSuccess(found -> {
+                    .compose(found -> {
                         if (!found.open().isEmpty()) {
-                            unidentified.addAll(found.open());
                             markCutOff();
+                            unidentified.addAll(found.open());
                         }
-                        scanned.tryComplete(found.complete());
-                    });
+                        scanned.set(found.complete());
+                        return identify(found.open(), database.get());
+                    })
+                    .onComplete(done -> recorded.tryComplete());
         } catch (RuntimeException | Error noThread) {
-            scanned.tryComplete(false); // The command must be stopped even without a scan.
+            recorded.tryComplete(); // The command must be stopped even without a scan.
         }
-        return scanned.future()
-                .andThen(complete -> {
-                    if (!complete.result()) {
-                        incomplete = true;
-                    }
-                })
-                .mapEmpty();
+        return recorded.future().andThen(done -> {
+            if (!scanned.get()) {
+                incomplete = true;
+            }
+        });
     }
 
     /** Declares that the command was cut off, that is, stopped or killed before it could wait for its statements. */

@@ -45,6 +45,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @SuppressWarnings("NullAway.Init") // each test starts its own server
 final class StoppedRunSessionsIT {
     private static final String SLEEP = "DO SLEEP(600)";
+    private static final String ENDLESS = "DO BENCHMARK(1000000000000, 1)";
     private static final String OPTIMIZE = "OPTIMIZE TABLE busy";
     private static final String LOCK = " FROM indexer_lock WHERE name = 'indexer_lock:work'";
 
@@ -203,6 +204,41 @@ final class StoppedRunSessionsIT {
         assertThat(table.isRebuilding()).isFalse();
         table.assertIntact();
         awaitLog(cause.equals("timeout") ? "timed-out" : "lock-lost");
+    }
+
+    /** While the routine runs, the process list shows its definer's user and host instead of the job's. */
+    private void createRoutinesOfAnotherAccount() throws Exception {
+        mysql.query("CREATE USER admin@'%'; GRANT ALL ON shop.* TO admin@'%'");
+        mysql.query("CREATE TABLE stock (n INT); INSERT INTO stock VALUES (1)");
+        mysql.query("CREATE DEFINER = admin@'%' PROCEDURE work() " + ENDLESS);
+        mysql.query("CREATE DEFINER = admin@'%' TRIGGER log AFTER UPDATE ON stock FOR EACH ROW " + ENDLESS);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MariaDB, CALL work()", "MySQL, CALL work()", "MariaDB, UPDATE stock SET n = 2"})
+    void sessionInAnotherAccountsRoutineIsKilledBeforeTheRelease(String product, String statement) throws Exception {
+        startServer(product);
+        createRoutinesOfAnotherAccount();
+        run(statement, "10m", "1h");
+        eventually("the routine runs", () -> mysql.runs(ENDLESS));
+
+        request("POST", "cancellations/work");
+
+        eventually("the lock is released", () -> !isLocked());
+        assertThat(mysql.runs(ENDLESS)).isFalse();
+    }
+
+    @Test
+    void restartedNodeKillsTheSessionInAnotherAccountsRoutine() throws Exception {
+        startServer("MariaDB");
+        createRoutinesOfAnotherAccount();
+        run("CALL work()", "10m", "1h");
+        eventually("the routine runs", () -> mysql.runs(ENDLESS));
+
+        crashOnceRecorded("client");
+
+        eventually("the run is repeated", () -> Files.exists(folder.resolve("second")));
+        assertThat(mysql.runs(ENDLESS)).isFalse();
     }
 
     @Test

@@ -22,6 +22,7 @@ public class FakeSessions implements DatabaseSessions {
     public final Set<Session> killed = new HashSet<>();
     public final Set<Session> inMaintenance = new HashSet<>();
     public final List<Leftovers> killedLater = new ArrayList<>();
+    public boolean hasForeignRoutines;
     public boolean hasProcessPrivilege = true;
     public boolean behindProxy;
     public boolean refusesKills;
@@ -63,6 +64,11 @@ public class FakeSessions implements DatabaseSessions {
     @Override
     public Future<Boolean> seesAllUsers() {
         return Future.succeededFuture(hasProcessPrivilege);
+    }
+
+    @Override
+    public Future<Boolean> seesOwnUser() {
+        return Future.succeededFuture(hasProcessPrivilege || !hasForeignRoutines);
     }
 
     @Override

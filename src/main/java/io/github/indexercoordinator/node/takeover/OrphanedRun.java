@@ -157,8 +157,10 @@ final class OrphanedRun {
         if (!remaining.isEmpty()) {
             return Future.succeededFuture();
         }
-        return database.seesAllUsers().compose(complete -> {
-            statementsEnded = complete || node.usesNodesAccount().test(run.job());
+        Future<Boolean> visible =
+                node.usesNodesAccount().test(run.job()) ? database.seesOwnUser() : database.seesAllUsers();
+        return visible.compose(complete -> {
+            statementsEnded = complete;
             return statementsEnded
                     ? free()
                     : leaveToExpire("the MySQL user needs the PROCESS privilege to check for its statements");

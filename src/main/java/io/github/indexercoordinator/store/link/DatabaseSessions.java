@@ -37,11 +37,32 @@ public interface DatabaseSessions {
     }
 
     /**
-     * One session. The id distinguishes it from a later connection that reuses the client's port.
+     * One session. The id distinguishes it from a later connection that reuses the client's port. The host is no part
+     * of its identity: while a routine or trigger of another account runs, the server lists that account's host.
      *
      * @param client the client's host and port, as shown in the process list
      */
-    record Session(long id, String client) {}
+    record Session(long id, String client) {
+        /** The client's port; empty for a Unix socket. */
+        String port() {
+            int colon = client.lastIndexOf(':');
+            return colon < 0 ? "" : client.substring(colon + 1);
+        }
+
+        boolean hasPortOf(InetSocketAddress address) {
+            return port().equals(Integer.toString(address.getPort()));
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Session session && id == session.id && port().equals(session.port());
+        }
+
+        @Override
+        public int hashCode() {
+            return Long.hashCode(id);
+        }
+    }
 
     /**
      * The sessions of open connections with these local addresses, as far as this node's user may see them.
@@ -54,6 +75,7 @@ public interface DatabaseSessions {
     /**
      * As {@link #identify}, for the connections of processes that have exited. Ignores a connection that another
      * process has opened again. Fails with a {@link #isRefusal refusal} if this node's user may not see all sessions.
+     * The result is also empty if a statement in another account's routine may come from one of these connections.
      */
     Future<Optional<Set<Session>>> identifyClosed(Set<TcpConnection> connections);
 
@@ -72,10 +94,16 @@ public interface DatabaseSessions {
     Future<Boolean> seesAllUsers();
 
     /**
+     * Whether the sessions of this node's own user are always visible. Without {@link #seesAllUsers}, a session is
+     * hidden while it runs a routine or trigger of another account.
+     */
+    Future<Boolean> seesOwnUser();
+
+    /**
      * The sessions that the server still listed when {@link #kill} was called.
      *
      * @param inMaintenance a session whose statement must finish, because an interruption would damage a table
-     * @param refused the sessions that this node's user may not kill
+     * @param refused the sessions that this node's user may not kill, or may not see
      */
     record Remaining(Set<Session> sessions, Optional<Session> inMaintenance, Set<Session> refused) {
         public static final Remaining NONE = new Remaining(Set.of(), Optional.empty(), Set.of());

@@ -41,6 +41,12 @@ public final class MysqlSessions implements DatabaseSessions {
     /** Fails without the PROCESS privilege, whereas the process list would silently omit other users' sessions. */
     private static final String REQUIRE_PROCESS = "SELECT 1 FROM information_schema.INNODB_TRX LIMIT 1";
 
+    /** Finds a routine or trigger that this user can see, and that runs as another account. */
+    private static final String FOREIGN_ROUTINE =
+            """
+            SELECT 1 FROM information_schema.ROUTINES WHERE SECURITY_TYPE = 'DEFINER' AND ROUTINE_SCHEMA <> 'sys' AND %1$s
+            UNION ALL SELECT 1 FROM information_schema.TRIGGERS WHERE TRIGGER_SCHEMA <> 'sys' AND %1$s LIMIT 1""".formatted("CAST(DEFINER AS BINARY) <> CAST(CURRENT_USER() AS BINARY)");
+
     /** The process list counts whole seconds, by the server's clock. */
     private static final Duration TIME_TOLERANCE = Duration.ofSeconds(2);
 
@@ -91,13 +97,32 @@ public final class MysqlSessions implements DatabaseSessions {
 
     @Override
     public Future<Optional<Set<Session>>> identify(Set<InetSocketAddress> clients) {
-        return match(() -> clients);
+        return match(() -> clients).compose(found -> {
+            if (found.isEmpty() || found.get().byPortAlone().isEmpty()) {
+                return Future.succeededFuture(found.map(Matches::byAddress));
+            }
+            // In an incomplete list, the only session with a port can be that of an external client.
+            return seesAllUsers().map(complete -> found.map(complete ? Matches::all : Matches::byAddress));
+        });
     }
 
     @Override
     public Future<Optional<Set<Session>>> identifyClosed(Set<TcpConnection> connections) {
-        Future<?> visible = sameUser ? Future.succeededFuture() : requireProcess();
-        return visible.compose(allowed -> match(() -> stillClosed(connections))).onFailure(this::logKillFailure);
+        Future<?> visible = sameUser ? requireOwnUserVisible() : requireProcess();
+        return visible.compose(allowed -> match(() -> stillClosed(connections)))
+                .map(found -> found.filter(matches -> !matches.doubtful()).map(Matches::byAddress))
+                .onFailure(this::logKillFailure);
+    }
+
+    /** Fails like {@link #requireProcess}, but only if another account's routine or trigger could hide a session. */
+    private Future<?> requireOwnUserVisible() {
+        return requireProcess().<Void>mapEmpty().recover(cause -> {
+            if (!isRefusal(cause)) {
+                return Future.failedFuture(cause);
+            }
+            return link.query(FOREIGN_ROUTINE)
+                    .compose(found -> found.size() == 0 ? Future.succeededFuture() : Future.failedFuture(cause));
+        });
     }
 
     /**
@@ -121,11 +146,24 @@ public final class MysqlSessions implements DatabaseSessions {
     private record Listing(List<Entry> rows, Optional<InetSocketAddress> local) {}
 
     /**
+     * The sessions of some local addresses.
+     *
+     * @param byPortAlone the sessions that are listed under another host, as in another account's routine. Each is the
+     *     only one with the port of a connection that is still open.
+     * @param doubtful whether a statement that is listed under another host has the port of an unmatched address
+     */
+    private record Matches(Set<Session> byAddress, Set<Session> byPortAlone, boolean doubtful) {
+        Set<Session> all() {
+            return Stream.concat(byAddress.stream(), byPortAlone.stream()).collect(Collectors.toSet());
+        }
+    }
+
+    /**
      * Finds the sessions of these local addresses in the process list.
      *
      * @param clients called after the process list was read, on a thread that may block
      */
-    private Future<Optional<Set<Session>>> match(Supplier<Set<InetSocketAddress>> clients) {
+    private Future<Optional<Matches>> match(Supplier<Set<InetSocketAddress>> clients) {
         return readListing()
                 .compose(list -> vertx.executeBlocking(
                         () -> directRoute(list).map(route -> sessionsOf(clients.get(), route, list.rows())),
@@ -149,11 +187,38 @@ public final class MysqlSessions implements DatabaseSessions {
                 .filter(route -> route.isDirect(tcp::all));
     }
 
-    private static Set<Session> sessionsOf(Set<InetSocketAddress> clients, ClientRoute route, List<Entry> rows) {
-        return rows.stream()
-                .map(Entry::session)
-                .filter(session -> clients.stream().anyMatch(client -> route.shows(session.client(), client)))
-                .collect(Collectors.toSet());
+    private Matches sessionsOf(Set<InetSocketAddress> clients, ClientRoute route, List<Entry> rows) {
+        Set<Session> byAddress = new HashSet<>();
+        Set<Session> byPortAlone = new HashSet<>();
+        boolean doubtful = false;
+        for (InetSocketAddress client : clients) {
+            List<Entry> samePort =
+                    rows.stream().filter(row -> row.session().hasPortOf(client)).toList();
+            List<Session> shown = samePort.stream()
+                    .map(Entry::session)
+                    .filter(session -> route.shows(session.client(), client))
+                    .toList();
+            byAddress.addAll(shown);
+            if (shown.isEmpty() && samePort.stream().anyMatch(Entry::busy)) {
+                doubtful = true;
+                if (samePort.size() == 1 && isConnected(client)) {
+                    byPortAlone.add(samePort.get(0).session());
+                }
+            }
+        }
+        return new Matches(byAddress, byPortAlone, doubtful);
+    }
+
+    private boolean isConnected(InetSocketAddress client) {
+        return openConnections().stream().anyMatch(open -> open.local().equals(client));
+    }
+
+    /** The server's address is ignored, because a failover may have changed it. */
+    private List<TcpConnection> openConnections() {
+        return tcp.all().stream()
+                .filter(connection ->
+                        connection.remote().getPort() == link.address().port())
+                .toList();
     }
 
     @Override
@@ -170,7 +235,25 @@ public final class MysqlSessions implements DatabaseSessions {
                                 .filter(row -> sessions.contains(row.session()))
                                 .toList())
                         .compose(rows -> kill(own, rows)))
+                .compose(listed -> withHidden(sessions, listed))
                 .onFailure(this::logKillFailure);
+    }
+
+    /** Adds the sessions that are not listed, unless their absence proves that they have ended. */
+    private Future<Remaining> withHidden(Set<Session> sessions, Remaining listed) {
+        if (listed.sessions().containsAll(sessions)) {
+            return Future.succeededFuture(listed);
+        }
+        return isAllowed(requireOwnUserVisible().onFailure(this::logKillFailure))
+                .map(visible -> {
+                    if (visible) {
+                        return listed;
+                    }
+                    Set<Session> refused = new HashSet<>(sessions);
+                    refused.removeAll(listed.sessions());
+                    refused.addAll(listed.refused());
+                    return new Remaining(sessions, listed.inMaintenance(), refused);
+                });
     }
 
     private Future<Remaining> kill(MysqlSession own, List<Entry> rows) {
@@ -238,11 +321,7 @@ public final class MysqlSessions implements DatabaseSessions {
     }
 
     private Set<Session> orphansOf(Leftovers run, Duration age, ClientRoute route, List<Entry> rows) {
-        // The server's address is ignored, because a failover may have changed it.
-        List<TcpConnection> open = tcp.all().stream()
-                .filter(connection ->
-                        connection.remote().getPort() == link.address().port())
-                .toList();
+        List<TcpConnection> open = openConnections();
         Set<Session> orphans = new HashSet<>();
         for (Entry row : rows) {
             Session session = row.session();
@@ -250,7 +329,7 @@ public final class MysqlSessions implements DatabaseSessions {
             boolean predatesExit = row.seconds() >= age.minus(TIME_TOLERANCE).toSeconds();
             boolean identified = run.sessions().contains(session);
             boolean mayBeOwn = identified || isAmong(session, run.unidentified(), route);
-            if (!mayBeOwn || isAmong(session, open, route)) {
+            if (!mayBeOwn || open.stream().map(TcpConnection::local).anyMatch(session::hasPortOf)) {
                 continue;
             }
             if (identified || predatesExit) {
@@ -283,8 +362,16 @@ public final class MysqlSessions implements DatabaseSessions {
 
     @Override
     public Future<Boolean> seesAllUsers() {
-        return requireProcess()
-                .map(true)
+        return isAllowed(requireProcess());
+    }
+
+    @Override
+    public Future<Boolean> seesOwnUser() {
+        return isAllowed(requireOwnUserVisible());
+    }
+
+    private static Future<Boolean> isAllowed(Future<?> attempt) {
+        return attempt.map(true)
                 .recover(cause -> isRefusal(cause) ? Future.succeededFuture(false) : Future.failedFuture(cause));
     }
 

@@ -45,6 +45,7 @@ final class OrphanedRunTest {
     private final Path proc;
     private final Path state;
     private boolean allowed = true;
+    private boolean usesNodesAccount;
 
     OrphanedRunTest(@TempDir Path proc, @TempDir Path state) {
         this.proc = proc;
@@ -75,7 +76,7 @@ final class OrphanedRunTest {
                         Optional.of(database),
                         time,
                         job -> allowed,
-                        job -> false,
+                        job -> usesNodesAccount,
                         announced::add));
     }
 
@@ -190,6 +191,18 @@ final class OrphanedRunTest {
     void earlyTakeoverNeedsTheProcessPrivilege() {
         database.hasProcessPrivilege = false;
         assertThat(frees(orphan(""))).isFalse();
+    }
+
+    @Test
+    void nodesOwnAccountNeedsTheProcessPrivilegeOnlyIfAnotherAccountsRoutineCanHideASession() {
+        database.hasProcessPrivilege = false;
+        usesNodesAccount = true;
+
+        database.hasForeignRoutines = true;
+        assertThat(frees(orphan(""))).isFalse();
+
+        database.hasForeignRoutines = false;
+        assertThat(frees(orphan(""))).isTrue();
     }
 
     @Test

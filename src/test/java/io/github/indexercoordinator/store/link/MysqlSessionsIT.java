@@ -134,6 +134,56 @@ final class MysqlSessionsIT {
         }
     }
 
+    /** Calls a procedure of the administrator as the user {@code poor}, until the returned session is killed. */
+    private Session callAdministratorsProcedure(String uri, MysqlProbe admin) throws Exception {
+        admin.query("CREATE USER IF NOT EXISTS definer@'%'; GRANT ALL ON shop.* TO definer@'%'");
+        admin.query("CREATE OR REPLACE DEFINER = definer@'%' PROCEDURE endless() DO SLEEP(601)");
+        MysqlProbe client = new MysqlProbe(vertx, uri);
+        Session session = sessionOf(client);
+        var unused = vertx.executeBlocking(() -> client.query("CALL endless()"), false);
+        eventually("the procedure runs", () -> admin.runs("SLEEP(601)"));
+        return session;
+    }
+
+    @Test
+    void portIdentifiesASessionInAnotherAccountsRoutineOnlyWhileItsConnectionIsOpen() throws Exception {
+        MariadbProcess server = MariadbProcess.shared();
+        MysqlProbe admin = new MysqlProbe(vertx, server.uri("shop"));
+        Session session = callAdministratorsProcedure(uriOfUserWith("ALL ON shop.*", server), admin);
+        MysqlSessions sessions = sessions(server.uri("shop"), "");
+        try {
+            assertThat(answer(sessions.identify(Set.of(addressOf(session))))).contains(Set.of(session));
+            assertThat(answer(sessions.identifyClosed(closed(session)))).isEmpty();
+
+            // A client on another address has no connection with this port, so the session is not its own.
+            InetSocketAddress other = new InetSocketAddress(
+                    InetAddress.getByName("127.0.0.2"), addressOf(session).getPort());
+            assertThat(answer(sessions.identify(Set.of(other)))).contains(Set.of());
+
+            assertThat(answer(sessions.kill(Set.of(session))).sessions()).containsExactly(session);
+            eventually("it is killed", () -> !admin.runs("SLEEP(601)"));
+        } finally {
+            admin.query("DROP PROCEDURE endless");
+        }
+    }
+
+    @Test
+    void withoutTheProcessPrivilegeAnotherAccountsRoutineLeavesTheEndOfASessionInDoubt() throws Exception {
+        MariadbProcess server = MariadbProcess.shared();
+        MysqlProbe admin = new MysqlProbe(vertx, server.uri("shop"));
+        String uri = uriOfUserWith("ALL ON shop.*", server);
+        Session session = callAdministratorsProcedure(uri, admin);
+        MysqlSessions sameUser = sessions(uri, "poor");
+        try {
+            assertThatThrownBy(() -> answer(sameUser.identifyClosed(closed(session))))
+                    .hasMessageContaining("PROCESS");
+            assertThat(answer(sameUser.kill(Set.of(session))).refused()).containsExactly(session);
+            assertThat(answer(sameUser.seesOwnUser())).isFalse();
+        } finally {
+            admin.query("KILL " + session.id() + "; DROP PROCEDURE endless");
+        }
+    }
+
     /** Starts a statement and kills its client. */
     private Session leaveRunning(String statement, MariadbProcess server) throws Exception {
         MysqlProbe admin = new MysqlProbe(vertx, server.uri("shop"));
