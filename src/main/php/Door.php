@@ -28,8 +28,7 @@ class Door
     private float $silentUntil = 0;
     private bool $warnedOfRestarts = false;
 
-    /** The logger is optional so that DI configuration compiled for an older version of the module still works. */
-    public function __construct(private Settings $settings, private ?LoggerInterface $logger = null)
+    public function __construct(private Settings $settings, private LoggerInterface $logger)
     {
     }
 
@@ -148,12 +147,7 @@ class Door
 
     private function warn(string $text): void
     {
-        $message = "indexer-coordinator: $text";
-        if ($this->logger === null) {
-            error_log($message);
-        } else {
-            $this->logger->warning($message);
-        }
+        $this->logger->warning("indexer-coordinator: $text");
     }
 
     /** The coordinator takes printable names without blanks; others go by their MD5 sum. */

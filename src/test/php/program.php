@@ -54,14 +54,23 @@ namespace Magento\Framework\App {
     }
 }
 
+namespace Psr\Log {
+    class LoggerInterface
+    {
+        public function warning(string $message): void
+        {
+            file_put_contents($GLOBALS['argv'][1] . '.log', "$message\n", FILE_APPEND);
+        }
+    }
+}
+
 namespace {
     use IndexerCoordinator\Locks\{Door, Locks, Settings};
 
     spl_autoload_register(fn ($class) => require __DIR__ . '/../../main/php/' . basename(strtr($class, '\\', '/')) . '.php');
     $env = new Magento\Framework\App\DeploymentConfig();
     $settings = new Settings($env);
-    $door = new Door($settings);
-    ini_set('error_log', $argv[1] . '.log');
+    $door = new Door($settings, new Psr\Log\LoggerInterface());
     $own = new Magento\Framework\Lock\Proxy();
     $locks = new Locks($own, $settings, $door);
 
