@@ -25,7 +25,7 @@ final class ViewRecord
     /** The error of a postponed view whose retries have kept failing. */
     public ?string $lastingError = null;
 
-    /** For SoldOutProducts: when the stock index was last rebuilt. Version 0.5 drops this field, as it should. */
+    /** For SoldOutProducts: when the stock index was last rebuilt. */
     public ?string $soldOutSince = null;
 
     /** For BacklogLimits: the row in indexer_state at the view's last turn. */

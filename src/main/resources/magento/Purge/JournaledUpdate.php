@@ -9,7 +9,7 @@ final class JournaledUpdate
 {
     /**
      * @param int $version the view's version before the update
-     * @param int $head the changelog's head before the update; 0 if an earlier release has begun it
+     * @param int $head the changelog's head before the update; 0 in a record of version 0.7 or older
      * @param list<int>|null $slice the entities of the update, unless it takes all pending ones
      * @param list<string> $predicted tags to purge if the update is interrupted
      */

@@ -13,7 +13,7 @@ use Throwable;
 /**
  * Makes sure that each rebuild is purged. A rebuild does not hold index_cron's lock, so it cannot write the journal.
  * During a search outage, or if the purge throws, it leaves its tags in its own record, and index_cron moves them to
- * the journal. An earlier release takes that record for an interrupted rebuild, and repeats it.
+ * the journal.
  */
 final class RebuildPurges
 {

@@ -34,7 +34,7 @@ final class DueRepair
         return $record ? new self($shop, $flag, $record['id'], new RepairCounts($record['counts'])) : null;
     }
 
-    /** A foreign process or an earlier release may have rebuilt the index instead. */
+    /** A foreign process may have rebuilt the index instead. */
     public static function discardObsolete(Shop $shop, RebuildPurges $purges): void
     {
         $isPending = fn (string $id): bool => !$shop->indexer($id)->isValid() || $purges->hasLostTags($id);

@@ -26,7 +26,7 @@ final class OutdatedRecord
     ) {
     }
 
-    /** @param array<string, mixed> $fields version 0.9 writes only "standing" and "certain", and keeps the others */
+    /** @param array<string, mixed> $fields a record of version 0.9 has only "standing" and "certain" */
     public static function parse(array $fields): self
     {
         return new self(

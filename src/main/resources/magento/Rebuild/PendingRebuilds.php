@@ -76,7 +76,7 @@ final class PendingRebuilds
                 continue;
             }
             if ($record['distrusted'] ?? false) {
-                // Only once, because a wrapper or an earlier release rebuilds without noting that it has begun.
+                // Only once, because a wrapper rebuilds without noting that it has begun.
                 (new RequiredRebuilds($this->shop))->add([$id], 'a manual reindex may have erased its invalidation');
                 $this->update($id, ['distrusted' => false]);
             } else {

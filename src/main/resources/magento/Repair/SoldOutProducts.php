@@ -25,7 +25,7 @@ final class SoldOutProducts
     }
 
     /**
-     * @param ViewRecord $view that of the stock view. A rebuild, or a run of version 0.5, outdates the stored products.
+     * @param ViewRecord $view that of the stock view. A rebuild outdates the stored products.
      * @param list<int> $products those that the stock view has indexed
      * @param callable(list<int>): void $queue receives the products before they count as handled
      */

@@ -113,7 +113,7 @@ final class FailedUpdates
         }
     }
 
-    /** Covers the rows that a node of an earlier release has acknowledged. */
+    /** Covers the rows that were acknowledged without that, as in a shop that was once rolled back to version 0.7. */
     public function coverVanishedRows(ViewQueue $queue): void
     {
         $entities = array_keys($this->covered[$queue->id]['rows'] ?? []);

@@ -19,7 +19,7 @@ use Throwable;
 final class OptionalRepairs
 {
     private const FLAG = 'skipped_repairs';
-    /** By repair, its own row. An older version retries every entry of its rows, and fails on an unknown repair. */
+    /** By repair, its own row. A new repair needs one too, because a node fails on an entry that it does not know. */
     private const OWN_FLAGS = [
         SalableAgain::NAME => 'skipped_salable_again',
         StockRules::NAME => 'skipped_stock_rules',

@@ -225,7 +225,7 @@ final class ViewsPass
         return $slices;
     }
 
-    /** A rebuild or an earlier release may also have taken the rows whose update has failed. */
+    /** A rebuild may also have taken the rows whose update has failed. */
     private function hasSearchRecovered(Slices $slices): bool
     {
         $search = $this->views->queues[Views::SEARCH] ?? null;

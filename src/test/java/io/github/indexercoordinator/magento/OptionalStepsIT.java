@@ -74,11 +74,8 @@ final class OptionalStepsIT extends PhpScriptFixture {
         assertThat(scheduledRun()).contains(name + " of " + view + ": completed");
     }
 
-    /**
-     * Version 1.0 retries each entry of the {@code skipped_repairs} flag, and fails on a name that it does not know.
-     */
     @Test
-    void skippedRepairUnknownToVersion1IsStoredInASeparateFlag() throws Exception {
+    void skippedRepairOfSalableProductsIsStoredInASeparateFlag() throws Exception {
         breakMethod("SalableAgain::watch");
         shop.change(PRICE, 7);
         failingWatchRun();

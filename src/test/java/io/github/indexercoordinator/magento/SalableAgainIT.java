@@ -475,7 +475,6 @@ final class SalableAgainIT extends PhpScriptFixture {
         assertThat(salabilityChecks()).isEmpty();
     }
 
-    /** Version 1.1 retries every entry in the flag rows that it knows, but has no repair for the rule view. */
     @Test
     void skippedRepairOfTheRuleViewIsStoredInASeparateFlag() throws Exception {
         addRule(true, STOCK_CONDITION);
