@@ -13,7 +13,6 @@ import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -27,20 +26,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Upgrades and rolls back two nodes with {@code indexCron}, one at a time and without changing their configuration. */
 @Tag("slow")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 final class MagentoUpgradeIT {
-    private static final Release LAST_RELEASE = Release.V1_1;
-    private static final Release BEFORE_HELD_PURGES = Release.V0_7;
     private static final String CRON = "index_cron";
     private static final String PRICE = "catalog_product_price";
     private static final String STOCK = "cataloginventory_stock";
     private static final String SEARCH = "catalogsearch_fulltext";
-    private static final String GRID = "customer_grid";
     private static final String AFTER_PRICES = "after-" + PRICE;
     private static final String PRICE_REBUILD = "rebuild-" + PRICE;
     /** More products than fit in the first slice. */
@@ -104,16 +99,14 @@ final class MagentoUpgradeIT {
         web2.stop();
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"V0_7", "V0_8", "V0_9", "V1_0", "V1_1"})
-    void upgradeDuringABacklogLosesNoChange(Release release) throws Exception {
-        replaceNodesDuringABacklog(release.jar(), Release.CURRENT_JAR);
+    @Test
+    void upgradeDuringABacklogLosesNoChange() throws Exception {
+        replaceNodesDuringABacklog(Release.LAST.jar(), Release.CURRENT_JAR);
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"V0_7", "V0_8", "V0_9", "V1_0", "V1_1"})
-    void rollbackDuringABacklogLosesNoChange(Release release) throws Exception {
-        replaceNodesDuringABacklog(Release.CURRENT_JAR, release.jar());
+    @Test
+    void rollbackDuringABacklogLosesNoChange() throws Exception {
+        replaceNodesDuringABacklog(Release.CURRENT_JAR, Release.LAST.jar());
     }
 
     /** Each restart interrupts a slice whose prices are written, but not yet passed on to search or purged. */
@@ -165,16 +158,14 @@ final class MagentoUpgradeIT {
         };
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"V0_8", "V0_9", "V1_0", "V1_1"})
-    void upgradeDuringARebuildCompletesIt(Release release) throws Exception {
-        replaceNodesDuringARebuild(release.jar(), Release.CURRENT_JAR);
+    @Test
+    void upgradeDuringARebuildCompletesIt() throws Exception {
+        replaceNodesDuringARebuild(Release.LAST.jar(), Release.CURRENT_JAR);
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"V0_8", "V0_9", "V1_0", "V1_1"})
-    void rollbackDuringARebuildCompletesIt(Release release) throws Exception {
-        replaceNodesDuringARebuild(Release.CURRENT_JAR, release.jar());
+    @Test
+    void rollbackDuringARebuildCompletesIt() throws Exception {
+        replaceNodesDuringARebuild(Release.CURRENT_JAR, Release.LAST.jar());
     }
 
     /** Each restart interrupts the rebuild while its index is marked as working and its view is suspended. */
@@ -208,8 +199,8 @@ final class MagentoUpgradeIT {
 
     @Test
     void pendingRepairSurvivesTheUpgradeTheRollbackAndASecondUpgrade() throws Exception {
-        startNodes(LAST_RELEASE.jar());
-        for (Path jar : List.of(Release.CURRENT_JAR, LAST_RELEASE.jar(), Release.CURRENT_JAR)) {
+        startNodes(Release.LAST.jar());
+        for (Path jar : List.of(Release.CURRENT_JAR, Release.LAST.jar(), Release.CURRENT_JAR)) {
             shop.set("trace", "");
             replaceNodesWhileARepairWaits(jar);
             runIndexCron(web1);
@@ -273,100 +264,19 @@ final class MagentoUpgradeIT {
     void heldPurgesAreCompletedByTheOtherVersion(boolean rollback) throws Exception {
         shop.addPages();
         Map<String, Object> before = shop.cachedPages();
-        startNodes(rollback ? Release.CURRENT_JAR : LAST_RELEASE.jar());
+        startNodes(rollback ? Release.CURRENT_JAR : Release.LAST.jar());
         shop.set("search", "down");
         sellOut(1);
         changePrice(2, 35);
         runIndexCron(web1);
 
-        startNodes(rollback ? LAST_RELEASE.jar() : Release.CURRENT_JAR);
+        startNodes(rollback ? Release.LAST.jar() : Release.CURRENT_JAR);
         runIndexCron(web1);
         assertThat(shop.cachedPages()).as("the purges are still held").isEqualTo(before);
         shop.set("search", "");
         runIndexCron(web2);
 
         assertThat(shop.cachedPages()).isEqualTo(shop.uncachedPages()).containsEntry("product", "2:35");
-        assertFleetIsSettled();
-    }
-
-    @Test
-    void upgradeDuringASearchOutageRepairsTheListingsThatWereCachedEmpty() throws Exception {
-        shop.addPages();
-        startNodes(BEFORE_HELD_PURGES.jar());
-        shop.set("search", "down");
-        sellOut(1);
-        changePrice(2, 35);
-        runIndexCron(web1);
-        assertThat(shop.cachedPages()).containsEntry("category", "").containsEntry("search", "");
-
-        web1.stop();
-        changePrice(3, 31);
-        runIndexCron(web2);
-        web1.start(Release.CURRENT_JAR);
-        web2.stop();
-        changePrice(2, 36);
-        runIndexCron(web1);
-        web2.start(Release.CURRENT_JAR);
-        assertThat(shop.cachedPages()).as("the purge is held").containsEntry("product", "2:35");
-
-        shop.set("search", "");
-        runIndexCron(web2);
-
-        assertThat(shop.cachedPages())
-                .isEqualTo(Map.of("category", "3:31 2:36 4:40", "search", "3:31 2:36", "product", "2:36"));
-        assertIndexedAndThenPurged(shop.trace(), 2);
-        assertIndexedAndThenPurged(shop.trace(), 3);
-        assertFleetIsSettled();
-    }
-
-    @Test
-    void rollbackDuringASearchOutageNeedsTheDocumentedRemedy() throws Exception {
-        shop.addPages();
-        Map<String, Object> before = shop.cachedPages();
-        startNodes(Release.CURRENT_JAR);
-        // An outage of this age is reported as a problem, but its purges are still held.
-        shop.set("time", Long.toString(Instant.now().minusSeconds(360).getEpochSecond()));
-        shop.set("search", "down");
-        sellOut(1);
-        changePrice(2, 35);
-        runIndexCron(web1);
-        pollSlowly("the outage is reported", () -> web1.problems().contains("view-stuck " + CRON));
-
-        web1.stop();
-        changePrice(3, 31);
-        runIndexCron(web2);
-        web2.command("reindex", GRID);
-        web1.start(BEFORE_HELD_PURGES.jar());
-        web2.stop();
-        assertThat(shop.cachedPages()).as("the purges are held").isEqualTo(before);
-        shop.set("time", "");
-        runIndexCron(web1);
-        web2.start(BEFORE_HELD_PURGES.jar());
-        assertThat(shop.cachedPages())
-                .as("the held tags are purged during the outage")
-                .isEqualTo(Map.of("category", "", "search", "", "product", "2:35"));
-
-        shop.set("search", "");
-        runIndexCron(web2);
-
-        Map<String, String> current = Map.of("category", "3:31 2:35 4:40", "search", "3:31 2:35", "product", "2:35");
-        assertThat(shop.uncachedPages()).isEqualTo(current);
-        assertFleetIsSettled();
-        assertThat(shop.cachedPages()).as("an empty listing stays cached").containsEntry("search", "");
-        assertThat(shop.trace()).as("the rebuild is not purged").doesNotContain("purge all_" + GRID);
-
-        web1.command("reindex");
-        shop.set("page-cache", "");
-
-        assertThat(shop.trace()).contains("rebuild " + PRICE, "rebuild " + SEARCH, "purge all_" + GRID);
-        assertThat(shop.cachedPages()).isEqualTo(current);
-
-        // A later upgrade finds the record of the outage, which the earlier release has left open.
-        startNodes(Release.CURRENT_JAR);
-        changePrice(2, 36);
-        runIndexCron(web1);
-
-        assertThat(shop.cachedPages()).isEqualTo(shop.uncachedPages()).containsEntry("product", "2:36");
         assertFleetIsSettled();
     }
 

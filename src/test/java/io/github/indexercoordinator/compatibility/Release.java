@@ -58,11 +58,6 @@ enum Release {
         return compareTo(V0_3) >= 0;
     }
 
-    /** Whether the release repairs the indexes whose rebuild has overlapped a manual reindex. */
-    boolean repairsOverlaps() {
-        return compareTo(V0_9) >= 0;
-    }
-
     Path fixture(String name) {
         return Path.of("src/test/releases", commit, name);
     }

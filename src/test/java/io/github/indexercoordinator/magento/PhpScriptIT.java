@@ -36,7 +36,8 @@ final class PhpScriptIT extends PhpScriptFixture {
             "a90a12a2",
             "cd60c2c9",
             "ac0e0866",
-            "9f80b0a9");
+            "9f80b0a9",
+            "558bfb43");
 
     @Test
     void magentosOwnJobRunsInTheEnvironmentOfCron() throws Exception {
