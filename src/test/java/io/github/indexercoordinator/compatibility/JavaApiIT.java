@@ -146,7 +146,7 @@ final class JavaApiIT {
         types.forEach(type -> options.getFilters().getIncludes().add(new JavaDocLikeClassFilter(type.name())));
         List<JApiClass> compared = new JarArchiveComparator(options)
                 .compare(
-                        new JApiCmpArchive(Release.V1_2.jar().toFile(), "released"),
+                        new JApiCmpArchive(Release.LAST.jar().toFile(), "released"),
                         new JApiCmpArchive(Release.CURRENT_JAR.toFile(), "current"));
         Map<String, SupportedType> byName = types.stream().collect(toMap(SupportedType::name, type -> type));
         assertThat(compared).extracting(JApiClass::getFullyQualifiedName).containsAll(byName.keySet());

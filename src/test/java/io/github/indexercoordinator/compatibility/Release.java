@@ -45,19 +45,6 @@ enum Release {
         this.commit = commit;
     }
 
-    /**
-     * Whether the release has job policies (such as retries), records that nodes share, problems, and rows in Magento's
-     * {@code flag} table.
-     */
-    boolean hasPolicies() {
-        return compareTo(V0_2) >= 0;
-    }
-
-    /** Whether the release stores deployments, silences and runs on disk. */
-    boolean storesOperations() {
-        return compareTo(V0_3) >= 0;
-    }
-
     Path fixture(String name) {
         return Path.of("src/test/releases", commit, name);
     }
@@ -68,6 +55,9 @@ enum Release {
 
     /** The release's built source tree, cached in {@code $RELEASE_CACHE} or {@code target/releases}. */
     Path tree() throws Exception {
+        if (this != LAST) {
+            throw new IllegalStateException(this + " is not the last release; test it from its recording");
+        }
         Path cache = Path.of(System.getenv().getOrDefault("RELEASE_CACHE", "target/releases"));
         return CachedDirectory.get(cache.resolve(commit), tree -> {
             Process lookup = new ProcessBuilder("bash", "-c", "git cat-file -e " + commit).start();
