@@ -161,11 +161,13 @@ public final class TriggerSession {
         if (subscribers.failed()) {
             return askNode(FleetHistory.redisUnavailable(subscribers.cause()));
         }
-        // Just after a cluster's slot has moved, the nodes still receive the trigger, but on a different server.
-        if (subscribers.result() == 0 && configuration.redis().topology() != Topology.CLUSTER) {
+        if (subscribers.result() == 0) {
+            if (configuration.redis().topology() == Topology.CLUSTER) {
+                waits.values().forEach(TriggerWait::allowForUncountedNodes);
+            }
             return askNode("no node is subscribed to " + transport.channel());
         }
-        waits.values().forEach(wait -> wait.published(Math.max(1, subscribers.result())));
+        waits.values().forEach(wait -> wait.published(subscribers.result()));
         return Future.succeededFuture();
     }
 

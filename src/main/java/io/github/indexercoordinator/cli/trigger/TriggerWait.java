@@ -81,6 +81,7 @@ final class TriggerWait {
     private @Nullable String whyNodeWasAsked;
 
     private boolean requestInFlight;
+    private boolean mayHaveUncountedNodes;
     /** Whether the ledger has shown the trigger. */
     private boolean stored;
     /**
@@ -130,6 +131,15 @@ final class TriggerWait {
         evaluateAnswers();
     }
 
+    /**
+     * Keeps waiting for an answer through Redis if no node can be reached over HTTP. A cluster counts only the
+     * subscribers of one server, and just after the slot has moved, the nodes are on a different one.
+     */
+    void allowForUncountedNodes() {
+        mayHaveUncountedNodes = true;
+        answers.expect(1);
+    }
+
     /** Sends the trigger over HTTP. It keeps its id, so it cannot cause a second run. */
     void askNode(String reason) {
         start();
@@ -159,7 +169,13 @@ final class TriggerWait {
         if (request.waitsForStore()) {
             failure.remainingWait().ifPresent(this::waitForStore);
         }
-        return !failure.isFinal() && storeWaitEnd != null && clock.now().compareTo(storeWaitEnd) < 0;
+        if (failure.isFinal()) {
+            return false;
+        }
+        if (storeWaitEnd == null) {
+            return mayHaveUncountedNodes;
+        }
+        return clock.now().compareTo(storeWaitEnd) < 0;
     }
 
     private void waitForStore(Duration remaining) {

@@ -122,6 +122,15 @@ final class TriggerWaitTest implements TriggerWait.Source {
     }
 
     @Test
+    void triggerOnAClusterWithoutAnyNodeFailsAfterWaitingForAnAnswer() {
+        wait.allowForUncountedNodes();
+        wait.askNode("no node is subscribed");
+
+        assertWaitsFor(8);
+        assertThat(codeAfter(4)).isEqualTo(ExitCode.UNAVAILABLE);
+    }
+
+    @Test
     void slotCallRetriesItsNodeUntilTheTriggerIsDecided() {
         startSlotCall();
         httpAnswer = refusedAs("unavailable", 300_000L);
