@@ -83,7 +83,7 @@ public final class RunConnections {
      * because another client may use the same port later.
      */
     private Future<?> identify(Set<TcpConnection> open, DatabaseSessions server) {
-        if (open.isEmpty() || open.equals(lastExamined)) {
+        if (!needsLookup(open)) {
             return Future.succeededFuture();
         }
         unidentified.addAll(open);
@@ -98,6 +98,10 @@ public final class RunConnections {
                     lastExamined = open;
                     return found;
                 });
+    }
+
+    private boolean needsLookup(Set<TcpConnection> open) {
+        return !open.isEmpty() && !open.equals(lastExamined);
     }
 
     private synchronized void remember(Set<Session> open) {
@@ -117,18 +121,23 @@ public final class RunConnections {
             return Future.succeededFuture();
         }
         Promise<Void> recorded = Promise.promise();
+        Promise<Void> lookupTimeout = Promise.promise();
         AtomicBoolean scanned = new AtomicBoolean();
         timers.after(timeout, recorded::tryComplete);
+        timers.after(timeout.dividedBy(2), lookupTimeout::tryComplete);
+        DatabaseSessions server = database.get();
         try {
-            scan(command, database.get())
+            scanBeforeInterrupt(command, server)
                     .compose(found -> {
-                        if (!found.open().isEmpty()) {
-                            markCutOff();
-                            unidentified.addAll(found.open());
+                        if (!needsLookup(found.open())) {
+                            return Future.succeededFuture(found);
                         }
-                        scanned.set(found.complete());
-                        return identify(found.open(), database.get());
+                        // The command can open further connections during the lookup.
+                        return Future.any(identify(found.open(), server).otherwiseEmpty(), lookupTimeout.future())
+                                .compose(done -> scanBeforeInterrupt(command, server));
                     })
+                    .andThen(last ->
+                            scanned.set(last.succeeded() && last.result().complete()))
                     .onComplete(done -> recorded.tryComplete());
         } catch (RuntimeException | Error noThread) {
             recorded.tryComplete(); // The command must be stopped even without a scan.
@@ -137,6 +146,16 @@ public final class RunConnections {
             if (!scanned.get()) {
                 incomplete = true;
             }
+        });
+    }
+
+    private Future<Scan> scanBeforeInterrupt(GuardedProcess command, DatabaseSessions server) {
+        return scan(command, server).map(found -> {
+            if (!found.open().isEmpty()) {
+                markCutOff();
+                unidentified.addAll(found.open());
+            }
+            return found;
         });
     }
 

@@ -84,6 +84,27 @@ final class RunConnectionsTest {
     }
 
     @Test
+    void connectionThatOpensDuringASlowLookupIsRecordedBeforeTheSignal() {
+        FakeSessions slow = new FakeSessions() {
+            @Override
+            public Future<Optional<Set<Session>>> identify(Set<InetSocketAddress> clients) {
+                return Promise.<Optional<Set<Session>>>promise().future();
+            }
+        };
+        RunConnections recorder = new RunConnections(Optional.of(slow), time);
+        InetSocketAddress later = new InetSocketAddress(LOOPBACK, 3);
+        Future<Void> recorded = recorder.recordBeforeInterrupt(command, Duration.ofSeconds(2));
+        command.completeScanWith(CLIENT, DATABASE);
+
+        time.advance(Duration.ofSeconds(1));
+        command.completeScanWith(later, DATABASE);
+
+        assertTrue(recorded.isComplete());
+        assertFalse(recorder.areIncomplete());
+        assertTrue(recorder.unidentified().contains(new TcpConnection(later, DATABASE)));
+    }
+
+    @Test
     void connectionThroughAProxyStaysUnidentified() {
         sessions.behindProxy = true;
         connections.record(command);

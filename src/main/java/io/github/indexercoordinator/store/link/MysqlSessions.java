@@ -41,11 +41,11 @@ public final class MysqlSessions implements DatabaseSessions {
     /** Fails without the PROCESS privilege, whereas the process list would silently omit other users' sessions. */
     private static final String REQUIRE_PROCESS = "SELECT 1 FROM information_schema.INNODB_TRX LIMIT 1";
 
-    /** Finds a routine or trigger that this user can see, and that runs as another account. */
+    /** Finds a routine or trigger that may run as another account. MariaDB lists a hidden definer as NULL. */
     private static final String FOREIGN_ROUTINE =
             """
             SELECT 1 FROM information_schema.ROUTINES WHERE SECURITY_TYPE = 'DEFINER' AND ROUTINE_SCHEMA <> 'sys' AND %1$s
-            UNION ALL SELECT 1 FROM information_schema.TRIGGERS WHERE TRIGGER_SCHEMA <> 'sys' AND %1$s LIMIT 1""".formatted("CAST(DEFINER AS BINARY) <> CAST(CURRENT_USER() AS BINARY)");
+            UNION ALL SELECT 1 FROM information_schema.TRIGGERS WHERE TRIGGER_SCHEMA <> 'sys' AND %1$s LIMIT 1""".formatted("NOT (CAST(DEFINER AS BINARY) <=> CAST(CURRENT_USER() AS BINARY))");
 
     /** The process list counts whole seconds, by the server's clock. */
     private static final Duration TIME_TOLERANCE = Duration.ofSeconds(2);

@@ -7,6 +7,7 @@ import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 
@@ -16,7 +17,9 @@ final class WriteProbe {
     private static final String TOKEN = "probe";
 
     private static final Duration TTL = Duration.ofSeconds(1);
-    private static final String DEADLOCK = "1213";
+
+    /** Deadlock, and record changed since last read. */
+    private static final Set<String> CONFLICTS = Set.of("1213", "1020");
 
     private final MysqlNames names;
     private final Statements statements;
@@ -68,6 +71,6 @@ final class WriteProbe {
     }
 
     private static boolean lostToAnotherProbe(Throwable cause) {
-        return cause instanceof LinkFailure failure && failure.code().equals(DEADLOCK);
+        return cause instanceof LinkFailure failure && CONFLICTS.contains(failure.code());
     }
 }

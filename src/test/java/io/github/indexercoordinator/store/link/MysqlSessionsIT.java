@@ -184,6 +184,20 @@ final class MysqlSessionsIT {
         }
     }
 
+    @Test
+    void triggerWhoseDefinerIsNotShownMayHideASession() throws Exception {
+        MariadbProcess server = MariadbProcess.shared();
+        MysqlProbe admin = new MysqlProbe(vertx, server.uri("shop"));
+        MysqlSessions sessions = sessions(uriOfUserWith("SELECT, UPDATE ON shop.*", server), "poor");
+        admin.query("CREATE TABLE audited (n INT); CREATE TRIGGER audit AFTER UPDATE ON audited FOR EACH ROW DO 0");
+        try {
+            assertThat(answer(sessions.seesOwnUser())).isFalse();
+        } finally {
+            admin.query("DROP TABLE audited");
+        }
+        assertThat(answer(sessions.seesOwnUser())).isTrue();
+    }
+
     /** Starts a statement and kills its client. */
     private Session leaveRunning(String statement, MariadbProcess server) throws Exception {
         MysqlProbe admin = new MysqlProbe(vertx, server.uri("shop"));
