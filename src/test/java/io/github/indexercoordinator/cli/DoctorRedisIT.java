@@ -31,7 +31,7 @@ final class DoctorRedisIT extends OneRedis {
     void doctorFailsOnAPauseKeyThatNoNodeHasImported() throws Exception {
         site.probe.command("set", "{indexer_lock:stock}:paused", "deploy", "EX", 600);
 
-        problem("{indexer_lock:stock}:paused is set, but a running node ignores it", "indexer-coordinator pause stock");
+        problem("{indexer_lock:stock}:paused is set, but it does not pause stock", "indexer-coordinator pause stock");
 
         assertThat(site.run("status stock").out()).doesNotContain("paused");
         assertThat(site.run("doctor").exitCode()).isEqualTo(78);

@@ -34,9 +34,7 @@ final class PauseKeyChecks {
         String replace = "delete the key, and make the script that sets it use " + commands;
         if (key.isNew()) {
             return Optional.of(Finding.problem(
-                    RedisLockStore.NAME,
-                    "the key " + name + " is set, but a running node ignores it, so it does not pause " + key.job(),
-                    replace));
+                    RedisLockStore.NAME, "the key " + name + " is set, but it does not pause " + key.job(), replace));
         }
         if (key.exists() && status.remainingPause().isEmpty()) {
             return Optional.of(Finding.warning(

@@ -23,7 +23,8 @@ record JournalPosition(long millis, List<Progress> streams) {
     /**
      * How far one stream has been read.
      *
-     * @param started whether the stream had an entry at or before this position; only earlier releases use it
+     * @param started whether the stream had an entry at or before this position. It is part of the ids that
+     *     subscribers have stored.
      * @param nextSequence the first unread sequence number within the millisecond
      */
     record Progress(boolean started, long nextSequence) {
