@@ -171,13 +171,13 @@ final class OperateFallbackIT extends TwoStores {
     }
 
     @Test
-    void statusWithoutRedisShowsLocksAndMarksTheRestUnknown() throws Exception {
+    void statusWithoutRedisShowsLocksAndNodesAndMarksTheRestUnknown() throws Exception {
         lockInMysql("customer", WEB2);
         site.redis.kill();
         String text = unwrapped(done("status customer"));
         assertThat(text).containsPattern("customer  running  .* on web2");
         assertTrue(text.contains("  redis is unavailable to this host, and jobs run without it: "), text);
-        assertThat(done("status --json")).contains("\"missing\":[\"nodes\"]");
+        assertThat(done("status --json")).contains("\"missing\":[]", "\"kind\":\"no-nodes\"");
         JsonObject status = status();
         assertNull(status.getValue("skipped24h"));
         assertNull(status.getJsonObject("stores").getJsonObject("redis").getValue("held"));

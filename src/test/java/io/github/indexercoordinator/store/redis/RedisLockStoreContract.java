@@ -121,20 +121,14 @@ abstract class RedisLockStoreContract extends LockStoreContract {
     }
 
     @Test
-    void batchShowsPausesAndLocksThatScriptsHaveSet() throws Exception {
-        redisCommand("set", keys.companion("price", "paused"), "deployment", "EX", "600");
+    void batchShowsEachLedgerAndTheLocksThatScriptsHaveSet() throws Exception {
+        redisCommand("hset", keys.ledger("price"), "ledger", "{}");
         redisCommand("hset", keys.lock("stock"), "not", "a string");
 
         List<View> views = readViews("feed", "price", "stock");
 
-        assertThat(views.get(0).ledgerText()).isEmpty();
-        assertThat(views.get(1).ledgerText())
-                .contains("deployment")
-                .isEqualTo(readView("price").ledgerText());
+        assertThat(views).map(View::ledgerText).containsExactly("", "{}", "");
         assertThat(views.get(2).locks()).containsExactly(new LockStore.Lock("(not a string)", Optional.empty()));
-
-        redisCommand("del", keys.companion("price", "paused"));
-        assertThat(readViews("feed", "price").get(1).ledgerText()).doesNotContain("deployment");
     }
 
     @Test
