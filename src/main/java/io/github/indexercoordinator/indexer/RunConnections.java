@@ -45,6 +45,9 @@ public final class RunConnections {
      */
     private volatile Set<TcpConnection> lastExamined = Set.of();
 
+    /** The connections of the last lookup that found a session for each. */
+    private volatile Set<TcpConnection> lastIdentified = Set.of();
+
     private volatile boolean cutOff;
     private volatile boolean incomplete;
     private volatile boolean hidden;
@@ -57,7 +60,7 @@ public final class RunConnections {
     /** Records the command's current connections in the background. */
     void record(GuardedProcess command) {
         database.ifPresent(server -> scan(command, server)
-                .compose(found -> identify(found.open(), server))
+                .compose(found -> identifyIfChanged(found.open(), server))
                 .onFailure(cause -> LOG.debug("cannot read the connections of a command", cause)));
     }
 
@@ -78,30 +81,29 @@ public final class RunConnections {
         });
     }
 
+    private Future<?> identifyIfChanged(Set<TcpConnection> open, DatabaseSessions server) {
+        if (open.isEmpty() || open.equals(lastExamined)) {
+            return Future.succeededFuture();
+        }
+        return identify(open, server);
+    }
+
     /**
      * Finds the database sessions of these connections by their ports. That works only while a connection is open,
      * because another client may use the same port later.
      */
     private Future<?> identify(Set<TcpConnection> open, DatabaseSessions server) {
-        if (!needsLookup(open)) {
-            return Future.succeededFuture();
-        }
         unidentified.addAll(open);
         return server.identify(open.stream().map(TcpConnection::local).collect(Collectors.toSet()))
                 .map(found -> {
                     found.ifPresent(this::remember);
-                    // After a cut-off, the connections are looked up once more when they are closed.
-                    if (!cutOff
-                            && found.filter(all -> all.size() == open.size()).isPresent()) {
+                    if (found.filter(all -> all.size() == open.size()).isPresent()) {
                         unidentified.removeAll(open);
+                        lastIdentified = open;
                     }
                     lastExamined = open;
                     return found;
                 });
-    }
-
-    private boolean needsLookup(Set<TcpConnection> open) {
-        return !open.isEmpty() && !open.equals(lastExamined);
     }
 
     private synchronized void remember(Set<Session> open) {
@@ -129,7 +131,7 @@ public final class RunConnections {
         try {
             scanBeforeInterrupt(command, server)
                     .compose(found -> {
-                        if (!needsLookup(found.open())) {
+                        if (lastIdentified.containsAll(found.open())) {
                             return Future.succeededFuture(found);
                         }
                         // The command can open further connections during the lookup.
@@ -153,6 +155,8 @@ public final class RunConnections {
         return scan(command, server).map(found -> {
             if (!found.open().isEmpty()) {
                 markCutOff();
+            }
+            if (!lastIdentified.containsAll(found.open())) {
                 unidentified.addAll(found.open());
             }
             return found;

@@ -100,10 +100,10 @@ public interface DatabaseSessions {
     Future<Boolean> seesOwnUser();
 
     /**
-     * The sessions that the server still listed when {@link #kill} was called.
+     * The sessions that the server still had when {@link #kill} was called.
      *
      * @param inMaintenance a session whose statement must finish, because an interruption would damage a table
-     * @param refused the sessions that this node's user may not kill, or may not see
+     * @param refused the sessions that this node's user may not kill
      */
     record Remaining(Set<Session> sessions, Optional<Session> inMaintenance, Set<Session> refused) {
         public static final Remaining NONE = new Remaining(Set.of(), Optional.empty(), Set.of());

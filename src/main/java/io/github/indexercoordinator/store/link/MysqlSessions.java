@@ -47,6 +47,11 @@ public final class MysqlSessions implements DatabaseSessions {
             SELECT 1 FROM information_schema.ROUTINES WHERE SECURITY_TYPE = 'DEFINER' AND ROUTINE_SCHEMA <> 'sys' AND %1$s
             UNION ALL SELECT 1 FROM information_schema.TRIGGERS WHERE TRIGGER_SCHEMA <> 'sys' AND %1$s LIMIT 1""".formatted("NOT (CAST(DEFINER AS BINARY) <=> CAST(CURRENT_USER() AS BINARY))");
 
+    /** MariaDB runs only the first comment, and MySQL only the second. */
+    private static final String EXPLAIN = "/*M! SHOW */ EXPLAIN FOR /*!50700 CONNECTION */ ";
+
+    private static final String UNKNOWN_SESSION = "1094";
+
     /** The process list counts whole seconds, by the server's clock. */
     private static final Duration TIME_TOLERANCE = Duration.ofSeconds(2);
 
@@ -108,19 +113,19 @@ public final class MysqlSessions implements DatabaseSessions {
 
     @Override
     public Future<Optional<Set<Session>>> identifyClosed(Set<TcpConnection> connections) {
-        Future<?> visible = sameUser ? requireOwnUserVisible() : requireProcess();
+        Future<?> visible = link.use(own -> sameUser ? requireOwnUserVisible(own) : requireProcess(own));
         return visible.compose(allowed -> match(() -> stillClosed(connections)))
                 .map(found -> found.filter(matches -> !matches.doubtful()).map(Matches::byAddress))
                 .onFailure(this::logKillFailure);
     }
 
     /** Fails like {@link #requireProcess}, but only if another account's routine or trigger could hide a session. */
-    private Future<?> requireOwnUserVisible() {
-        return requireProcess().<Void>mapEmpty().recover(cause -> {
+    private static Future<Void> requireOwnUserVisible(MysqlSession own) {
+        return requireProcess(own).recover(cause -> {
             if (!isRefusal(cause)) {
                 return Future.failedFuture(cause);
             }
-            return link.query(FOREIGN_ROUTINE)
+            return own.query(FOREIGN_ROUTINE)
                     .compose(found -> found.size() == 0 ? Future.succeededFuture() : Future.failedFuture(cause));
         });
     }
@@ -129,8 +134,9 @@ public final class MysqlSessions implements DatabaseSessions {
      * Fails without the PROCESS privilege. A character conversion error counts as success, because the server checks
      * the privilege before it converts any statement's text.
      */
-    private Future<?> requireProcess() {
-        return link.query(REQUIRE_PROCESS)
+    private static Future<Void> requireProcess(MysqlSession own) {
+        return own.query(REQUIRE_PROCESS)
+                .<Void>mapEmpty()
                 .recover(cause ->
                         ProcessList.isConversionError(cause) ? Future.succeededFuture() : Future.failedFuture(cause));
     }
@@ -234,26 +240,38 @@ public final class MysqlSessions implements DatabaseSessions {
                         .map(rows -> rows.stream()
                                 .filter(row -> sessions.contains(row.session()))
                                 .toList())
-                        .compose(rows -> kill(own, rows)))
-                .compose(listed -> withHidden(sessions, listed))
+                        .compose(rows -> kill(own, rows))
+                        .compose(listed -> withHidden(own, sessions, listed)))
                 .onFailure(this::logKillFailure);
     }
 
-    /** Adds the sessions that are not listed, unless their absence proves that they have ended. */
-    private Future<Remaining> withHidden(Set<Session> sessions, Remaining listed) {
+    /**
+     * Adds the sessions that exist although they are not listed. Without the PROCESS privilege, that applies to a
+     * session while it runs another account's routine or trigger. It cannot be killed until that has returned.
+     */
+    private static Future<Remaining> withHidden(MysqlSession own, Set<Session> sessions, Remaining listed) {
         if (listed.sessions().containsAll(sessions)) {
             return Future.succeededFuture(listed);
         }
-        return isAllowed(requireOwnUserVisible().onFailure(this::logKillFailure))
-                .map(visible -> {
-                    if (visible) {
-                        return listed;
-                    }
-                    Set<Session> refused = new HashSet<>(sessions);
-                    refused.removeAll(listed.sessions());
-                    refused.addAll(listed.refused());
-                    return new Remaining(sessions, listed.inMaintenance(), refused);
-                });
+        return isAllowed(requireProcess(own)).compose(complete -> {
+            Set<Session> remaining = new HashSet<>(listed.sessions());
+            Future<?> checked = Future.succeededFuture();
+            for (Session session : sessions) {
+                if (!complete && !listed.sessions().contains(session)) {
+                    checked = checked.compose(previous -> exists(own, session))
+                            .map(exists -> exists && remaining.add(session));
+                }
+            }
+            return checked.map(done -> new Remaining(remaining, listed.inMaintenance(), listed.refused()));
+        });
+    }
+
+    /** Asks for the session's query plan, because the server checks the id before the privileges. */
+    private static Future<Boolean> exists(MysqlSession own, Session session) {
+        return own.query(EXPLAIN + session.id())
+                .map(true)
+                .otherwise(cause ->
+                        !(cause instanceof LinkFailure failure && failure.code().equals(UNKNOWN_SESSION)));
     }
 
     private Future<Remaining> kill(MysqlSession own, List<Entry> rows) {
@@ -362,12 +380,12 @@ public final class MysqlSessions implements DatabaseSessions {
 
     @Override
     public Future<Boolean> seesAllUsers() {
-        return isAllowed(requireProcess());
+        return link.use(own -> isAllowed(requireProcess(own)));
     }
 
     @Override
     public Future<Boolean> seesOwnUser() {
-        return isAllowed(requireOwnUserVisible());
+        return link.use(own -> isAllowed(requireOwnUserVisible(own)));
     }
 
     private static Future<Boolean> isAllowed(Future<?> attempt) {

@@ -137,7 +137,7 @@ final class MysqlSessionsIT {
     /** Calls a procedure of the administrator as the user {@code poor}, until the returned session is killed. */
     private Session callAdministratorsProcedure(String uri, MysqlProbe admin) throws Exception {
         admin.query("CREATE USER IF NOT EXISTS definer@'%'; GRANT ALL ON shop.* TO definer@'%'");
-        admin.query("CREATE OR REPLACE DEFINER = definer@'%' PROCEDURE endless() DO SLEEP(601)");
+        admin.query("CREATE DEFINER = definer@'%' PROCEDURE endless() DO SLEEP(601)");
         MysqlProbe client = new MysqlProbe(vertx, uri);
         Session session = sessionOf(client);
         var unused = vertx.executeBlocking(() -> client.query("CALL endless()"), false);
@@ -168,8 +168,20 @@ final class MysqlSessionsIT {
     }
 
     @Test
-    void withoutTheProcessPrivilegeAnotherAccountsRoutineLeavesTheEndOfASessionInDoubt() throws Exception {
-        MariadbProcess server = MariadbProcess.shared();
+    void withoutTheProcessPrivilegeASessionInAnotherAccountsRoutineRemainsUntilItHasEnded() throws Exception {
+        assertHiddenSessionRemainsUntilItHasEnded(MariadbProcess.shared());
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @ValueSource(strings = {"MariaDB 10.2", "MySQL 8.0", "MySQL 8.4"})
+    void hiddenSessionIsFoundOnEveryServer(String product) throws Exception {
+        try (MariadbProcess server = server(product).start()) {
+            assertHiddenSessionRemainsUntilItHasEnded(server);
+        }
+    }
+
+    private void assertHiddenSessionRemainsUntilItHasEnded(MariadbProcess server) throws Exception {
         MysqlProbe admin = new MysqlProbe(vertx, server.uri("shop"));
         String uri = uriOfUserWith("ALL ON shop.*", server);
         Session session = callAdministratorsProcedure(uri, admin);
@@ -177,10 +189,16 @@ final class MysqlSessionsIT {
         try {
             assertThatThrownBy(() -> answer(sameUser.identifyClosed(closed(session))))
                     .hasMessageContaining("PROCESS");
-            assertThat(answer(sameUser.kill(Set.of(session))).refused()).containsExactly(session);
             assertThat(answer(sameUser.seesOwnUser())).isFalse();
+            assertThat(answer(sameUser.kill(Set.of(session))).sessions()).containsExactly(session);
+
+            admin.query("KILL " + session.id());
+
+            eventually(
+                    "it has ended",
+                    () -> answer(sameUser.kill(Set.of(session))).sessions().isEmpty());
         } finally {
-            admin.query("KILL " + session.id() + "; DROP PROCEDURE endless");
+            admin.query("DROP PROCEDURE endless");
         }
     }
 
