@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -115,40 +115,41 @@ public final class RunConnections {
 
     /**
      * Records and identifies the command's connections before it is signaled, because only an open connection
-     * identifies a session that is running another account's routine. Completes, on any thread, when that is done or
-     * the timeout has passed. Never fails.
+     * identifies a session that is running another account's routine. Completes on any thread, and never fails.
+     *
+     * @param timeout the limit for each scan, and for the lookup that a new connection needs
      */
     Future<Void> recordBeforeInterrupt(GuardedProcess command, Duration timeout) {
         if (database.isEmpty()) {
             return Future.succeededFuture();
         }
-        Promise<Void> recorded = Promise.promise();
-        Promise<Void> lookupTimeout = Promise.promise();
-        AtomicBoolean scanned = new AtomicBoolean();
-        timers.after(timeout, recorded::tryComplete);
-        timers.after(timeout.dividedBy(2), lookupTimeout::tryComplete);
         DatabaseSessions server = database.get();
+        return within(timeout, () -> scanBeforeInterrupt(command, server))
+                .compose(found -> {
+                    if (lastIdentified.containsAll(found.open())) {
+                        return Future.succeededFuture(found);
+                    }
+                    // The command can open further connections during the lookup.
+                    return within(timeout, () -> identify(found.open(), server))
+                            .transform(done -> within(timeout, () -> scanBeforeInterrupt(command, server)));
+                })
+                .transform(last -> {
+                    if (last.failed() || !last.result().complete()) {
+                        incomplete = true;
+                    }
+                    return Future.succeededFuture();
+                });
+    }
+
+    private <T> Future<T> within(Duration timeout, Supplier<Future<T>> step) {
+        Promise<T> result = Promise.promise();
+        timers.after(timeout, () -> result.tryFail("timed out"));
         try {
-            scanBeforeInterrupt(command, server)
-                    .compose(found -> {
-                        if (lastIdentified.containsAll(found.open())) {
-                            return Future.succeededFuture(found);
-                        }
-                        // The command can open further connections during the lookup.
-                        return Future.any(identify(found.open(), server).otherwiseEmpty(), lookupTimeout.future())
-                                .compose(done -> scanBeforeInterrupt(command, server));
-                    })
-                    .andThen(last ->
-                            scanned.set(last.succeeded() && last.result().complete()))
-                    .onComplete(done -> recorded.tryComplete());
+            step.get().onComplete(result::tryComplete, result::tryFail);
         } catch (RuntimeException | Error noThread) {
-            recorded.tryComplete(); // The command must be stopped even without a scan.
+            result.tryFail(noThread); // The command must be stopped even without a scan.
         }
-        return recorded.future().andThen(done -> {
-            if (!scanned.get()) {
-                incomplete = true;
-            }
-        });
+        return result.future();
     }
 
     private Future<Scan> scanBeforeInterrupt(GuardedProcess command, DatabaseSessions server) {

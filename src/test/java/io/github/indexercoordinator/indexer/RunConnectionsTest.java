@@ -96,7 +96,7 @@ final class RunConnectionsTest {
         Future<Void> recorded = recorder.recordBeforeInterrupt(command, Duration.ofSeconds(2));
         command.completeScanWith(CLIENT, DATABASE);
 
-        time.advance(Duration.ofSeconds(1));
+        time.advance(Duration.ofSeconds(3));
         command.completeScanWith(later, DATABASE);
 
         assertTrue(recorded.isComplete());
