@@ -77,6 +77,14 @@ public interface LockStore {
     }
 
     /**
+     * Asks the store for how long it has certainly kept all of its locks. In contrast to {@link #timeSinceDataLoss},
+     * this also notices a flush, and cannot tell one from a store that the fleet has only just begun to use.
+     */
+    default Future<Duration> dataAge() {
+        return Future.succeededFuture(timeSinceDataLoss());
+    }
+
+    /**
      * Lists the named socket locks that are held. A program takes such a lock through the local socket under a name of
      * its own choice, such as {@code app_lock:report}, so the configuration cannot list them. The result may include
      * locks that are no longer held.
