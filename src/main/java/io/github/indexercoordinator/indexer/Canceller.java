@@ -55,7 +55,7 @@ public record Canceller(LockOperations locks, Revoker revoker, Outages outages) 
     }
 
     /**
-     * Cancels the job's work. Fails if no store responds, or if the lock's holder keeps changing.
+     * Cancels the job's work. Fails if no store responds, if none confirms the revocation, or if the lock's holder keeps changing.
      *
      * @param by the operator, as shown in events and {@code status}
      */
@@ -94,9 +94,19 @@ public record Canceller(LockOperations locks, Revoker revoker, Outages outages) 
                 return Future.succeededFuture(result(dropped, Optional.empty(), now.holder()));
             }
             return revoker.revoke(now.holder().orElseThrow(), /* now= */ false, by)
-                    .compose(answer -> answer.revocation() instanceof Revocation.Revoked
-                            ? Future.succeededFuture(result(dropped, Optional.of(answer), Optional.empty()))
-                            : locks.dropPending(job, by).compose(again -> stopRun(dropped, by, attemptsLeft - 1)));
+                    .compose(answer -> {
+                        if (answer.revocation() instanceof Revocation.Revoked) {
+                            return Future.succeededFuture(result(dropped, Optional.of(answer), Optional.empty()));
+                        }
+                        if (!(answer.revocation() instanceof Revocation.Unconfirmed unconfirmed)) {
+                            return locks.dropPending(job, by).compose(again -> stopRun(dropped, by, attemptsLeft - 1));
+                        }
+                        // A store that refuses writes still shows the lock of a run whose end it has missed.
+                        if (now.ledger().last().info().endedAtMillis() > 0) {
+                            return Future.succeededFuture(result(dropped, Optional.empty(), Optional.empty()));
+                        }
+                        return Future.failedFuture(new LockOperations.UnconfirmedException(unconfirmed.explanation()));
+                    });
         });
     }
 

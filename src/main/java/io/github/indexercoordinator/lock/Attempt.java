@@ -100,12 +100,22 @@ final class Attempt {
         if (obstacles.heldBack()) {
             race.memory().stopPredicting();
         }
+        if (basis != Basis.PREDICTION) {
+            race.memory()
+                    .storeClock()
+                    .observe(
+                            reading.clock(),
+                            reading.ledger().fence(),
+                            readAt,
+                            race.clock().now());
+        }
         LockObservation locks = new LockObservation(
                 obstacles.jobTaken() || ownRunActive.getAsBoolean(),
                 obstacles.unrecorded(reading.ledger()) && !ownRunActive.getAsBoolean(),
                 obstacles.groupTaken(),
                 reading.clock(),
                 reading.earliestClock(),
+                race.memory().storeClock().undatedFence(),
                 readAt,
                 stores.namesExcept(writable));
         Answer answer = restoringLostState(decide(reading, locks), reading, locks);
@@ -379,7 +389,7 @@ final class Attempt {
                 .map(Copy::ledger)
                 .anyMatch(copy -> copy.settledFence() < settled.settledFence()
                         || SlotRun.newestFence(copy) < SlotRun.newestFence(settled));
-        if (answer.kind() != Kind.SETTLED || known.triggerIds().isEmpty() || !isLost) {
+        if (known.triggerIds().isEmpty() || !isLost) {
             return done(outcome);
         }
         return race.recovery()

@@ -336,13 +336,20 @@ public final class Decision {
         }
         long received = locks.clockMicros() - micros(locks.readAt().minus(trigger.receivedAt()));
         long fence = ledger.fence();
-        if ((received <= fence && fence <= locks.clockMicros()) || (running && !terms.queuesWhenBusy())) {
+        if (hasJobRunSince(received, ledger, locks) || (running && !terms.queuesWhenBusy())) {
             return fence; // The last run started after the trigger, or covers it under whenBusy: skip.
         }
         // Limit the arrival time to the earliest store clock, for two reasons. First, the arrival time is rounded up,
         // and a run whose fencing token is in the future would cover triggers that arrive after its start. Second, a
         // node that is starting a run for the same trigger may reach only the store whose clock is behind.
         return nextRunAfter(Math.min(received, locks.earliestClockMicros()), ledger);
+    }
+
+    /** Whether the last run is a job run that started at or after this time. An {@code exec} serves no trigger. */
+    private static boolean hasJobRunSince(long micros, Ledger ledger, LockObservation locks) {
+        long fence = ledger.fence();
+        boolean showsStartTime = locks.undatedFence() < fence && fence <= locks.clockMicros();
+        return ledger.last().info().kind() == RunKind.JOB && showsStartTime && micros <= fence;
     }
 
     private static long followUpWant(Ledger ledger, FollowUp followUp, LockObservation locks) {

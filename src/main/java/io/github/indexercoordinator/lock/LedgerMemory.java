@@ -29,6 +29,7 @@ public final class LedgerMemory {
 
     private final Map<LockStore, Reply> replies = new HashMap<>();
     private final Reconnects reconnects = new Reconnects();
+    private final StoreClockWatch storeClock = new StoreClockWatch();
     private Optional<UnreachableRuns> unreachableRuns = Optional.empty();
     private Ledger ledger = Ledger.NONE;
 
@@ -49,6 +50,10 @@ public final class LedgerMemory {
 
     public Reconnects reconnects() {
         return reconnects;
+    }
+
+    StoreClockWatch storeClock() {
+        return storeClock;
     }
 
     /**

@@ -13,6 +13,7 @@ import java.util.List;
  * @param clockMicros the latest of the stores' clocks, since 1970
  * @param earliestClockMicros the earliest of the stores' clocks, but at most a minute before the latest. Within that
  *     limit, a run that another node acquires from these stores after this read has a larger fencing token.
+ * @param undatedFence fencing tokens up to this one do not show when their run started; see {@link StoreClockWatch}
  * @param readAt when the read was sent, by the boot clock
  * @param missingStores the names of the stores that did not reply to the read, or to a later write
  */
@@ -22,6 +23,7 @@ public record LockObservation(
         boolean groupTaken,
         long clockMicros,
         long earliestClockMicros,
+        long undatedFence,
         Duration readAt,
         List<String> missingStores) {
     /** A copy in which a group's lock is taken, so that triggers are queued instead of run. */
@@ -32,6 +34,7 @@ public record LockObservation(
                 /* groupTaken= */ true,
                 clockMicros,
                 earliestClockMicros,
+                undatedFence,
                 readAt,
                 missingStores);
     }

@@ -78,14 +78,10 @@ public record LockOperations(LockStores stores) {
         record Unconfirmed(String explanation) implements Revocation {}
     }
 
-    /**
-     * Only a minority of the Redlock servers has applied a change, so a node that reads the other servers would miss
-     * it.
-     */
+    /** Too few stores have confirmed a change, so it may or may not take effect. */
     public static final class UnconfirmedException extends Exception {
-        private UnconfirmedException(String errors) {
-            super("only a minority of the lock stores has the change, so it may not take effect;"
-                    + " repeat it when a majority responds (" + errors + ")");
+        public UnconfirmedException(String explanation) {
+            super(explanation);
         }
     }
 
@@ -223,8 +219,6 @@ public record LockOperations(LockStores stores) {
             // If a run with onInterrupt: fail has already died, record that first. After the cancel, it would never be
             // reported.
             Ledger ledger = AtMostOnce.abandonExpired(status.ledger(), status.observation(), NO_OWNER)
-                    .filter(abandoned ->
-                            status.storeErrors().isEmpty()) // An unreachable store may still have the run's lock.
                     .orElse(status.ledger());
             return Cancellation.dropPending(ledger, by, status.clockMicros());
         });
@@ -273,7 +267,9 @@ public record LockOperations(LockStores stores) {
                 String errors = String.join("; ", storeErrors.values());
                 return applied == 0
                         ? Future.failedFuture(errors)
-                        : Future.failedFuture(new UnconfirmedException(errors));
+                        : Future.failedFuture(new UnconfirmedException(
+                                "only a minority of the lock stores has the change, so it may not take effect;"
+                                        + " repeat it when a majority responds (" + errors + ")"));
             });
         });
     }

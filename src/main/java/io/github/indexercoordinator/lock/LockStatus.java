@@ -111,8 +111,9 @@ public record LockStatus(
                 /* groupTaken= */ false,
                 clockMicros,
                 clockMicros,
+                /* undatedFence= */ 0,
                 Duration.ZERO,
-                /* missingStores= */ List.of());
+                List.copyOf(storeErrors.keySet()));
     }
 
     /** The time until the pause ends; empty if the job is not paused. */

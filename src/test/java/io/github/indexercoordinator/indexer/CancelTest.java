@@ -2,14 +2,18 @@ package io.github.indexercoordinator.indexer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.lock.AbandonedRun;
 import io.github.indexercoordinator.lock.LedgerJson;
 import io.github.indexercoordinator.lock.LockOperations;
+import io.github.indexercoordinator.lock.LockStore;
 import io.github.indexercoordinator.lock.LockStores;
+import io.github.indexercoordinator.testing.Eventually;
 import io.github.indexercoordinator.testing.ObservedFleet;
 import io.github.indexercoordinator.testing.ObservedFleet.ExecProcess;
 import io.github.indexercoordinator.testing.SilenceableStore;
 import io.github.indexercoordinator.testing.VirtualFleet;
+import io.vertx.core.Future;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.Stream;
@@ -116,18 +120,62 @@ final class CancelTest {
     }
 
     @Test
-    void freeLockIsNoEvidenceOfACrashWhileAnotherStoreIsUnreachable() throws Exception {
+    void freeLockIsAnUnknownResultWhileAnotherStoreIsUnreachable() throws Exception {
         fleet.start("indexers: { a: { onInterrupt: fail } }", "web1");
         fleet.trigger("web1", "a", "t1");
         SilenceableStore withoutLock =
                 new SilenceableStore("redis", () -> fleet.time().now().toNanos() / 1000);
         withoutLock.setLedger("a", LedgerJson.of(fleet.ledger("a")));
-        LockOperations both = new LockOperations(new LockStores(Stream.of(withoutLock, fleet.store())
-                .map(store -> new LockStores.Member(store, /* required= */ false, Duration.ofSeconds(1)))
-                .toList()));
+        LockOperations both = operationsOn(withoutLock, fleet.store());
         fleet.store().unreachable = true;
 
         assertThat(AbandonedRun.newest(both.dropPending("a", "ops").result().ledger()))
-                .isEmpty();
+                .hasValueSatisfying(run -> assertThat(run.unknown()).isTrue());
+    }
+
+    @Test
+    void cancelSucceedsWhileAStoreThatRefusesWritesShowsTheEndedRun() throws Exception {
+        fleet.start("indexers: { a: {} }", "web1");
+        fleet.trigger("web1", "a", "t1");
+        LockStore frozen = readOnlyCopyOfLock();
+        fleet.exit(0, 0);
+
+        Canceller.Result result = Eventually.answer(cancelIn(fleet.store(), frozen));
+
+        assertThat(result.stopped()).isEmpty();
+        assertThat(result.otherHolder()).isEmpty();
+        assertThat(result.unavailable()).containsOnlyKeys("redis");
+    }
+
+    @Test
+    void cancelExplainsARevocationThatNoStoreHasConfirmed() throws Exception {
+        fleet.start("indexers: { a: {} }", "web1");
+        fleet.trigger("web1", "a", "t1");
+        LockStore frozen = readOnlyCopyOfLock();
+        fleet.store().forget();
+
+        assertThat(LockOperations.explain(cancelIn(fleet.store(), frozen).cause()))
+                .startsWith("the lock may not be revoked")
+                .contains("redis: read-only");
+    }
+
+    private LockStore readOnlyCopyOfLock() {
+        SilenceableStore copy =
+                new SilenceableStore("redis", () -> fleet.time().now().toNanos() / 1000);
+        copy.running("a", fleet.store().owner("a"), LedgerJson.of(fleet.ledger("a")), Duration.ofMinutes(1));
+        copy.refusesWrites = true;
+        return copy;
+    }
+
+    private Future<Canceller.Result> cancelIn(LockStore... stores) throws Exception {
+        LockOperations locks = operationsOn(stores);
+        Revoker revoker = new Revoker(fleet.configuration("shell"), locks, new EventJson("shell"), fleet.wallClock());
+        return new Canceller(locks, revoker, job -> Future.succeededFuture(false)).cancel("a", "ops");
+    }
+
+    private static LockOperations operationsOn(LockStore... stores) {
+        return new LockOperations(new LockStores(Stream.of(stores)
+                .map(store -> new LockStores.Member(store, /* required= */ false, Duration.ofSeconds(1)))
+                .toList()));
     }
 }

@@ -470,6 +470,25 @@ final class WaitingSlotTest {
     }
 
     @Test
+    void slotIsNotRepeatedInPlaceOfTheRetryThatTheStoreHasLost() throws Exception {
+        start(DAILY + ", retries: [5s], group: g", "web1");
+        fleet.cutOff("web1");
+        advanceTo(0);
+        fleet.trigger("web2", "a", SLOT_ID);
+        fleet.exit(0, 1);
+        fleet.store().setLock("group.g", "a script", Duration.ofMinutes(1));
+        advanceTo(15);
+        fleet.cutOff("web2");
+        fleet.store().forget();
+        fleet.reconnect("web1");
+
+        web2ReconnectsAt(25, 0);
+        advanceTo(200);
+
+        assertThat(fleet.published("lock-won", "source")).containsExactly("test", "retry");
+    }
+
+    @Test
     void catchUpRunsOnceAfterTheRecoveryWait() throws Exception {
         start(DAILY + ", catchUp: 6h", "web1");
         storeFails();

@@ -59,7 +59,7 @@ final class DecisionTest {
 
     @Test
     void queuedTriggerUsesTheClockOfTheStoreThatIsFurthestBehind() {
-        LockObservation locks = new LockObservation(false, false, false, NOW, NOW - SECOND, RECEIVED_AT, List.of());
+        LockObservation locks = new LockObservation(false, false, false, NOW, NOW - SECOND, 0, RECEIVED_AT, List.of());
 
         Answer stored = Decision.decide(Ledger.NONE, List.of(trigger("t")), locks.blocked(), QUEUE, "mine");
 
@@ -271,6 +271,18 @@ final class DecisionTest {
         Answer after = decide(first.ledger(), false, false, SKIP);
         assertEquals(Kind.GRANTED, after.kind());
         assertEquals(RunInfo.Reason.QUEUED, after.ledger().last().info().reason());
+    }
+
+    @Test
+    void backdatedTriggerIsNoDuplicateOfAnExecWhoseQueuedTriggerWasCancelled() {
+        LockObservation free = observation(false, false, NOW - 5 * SECOND, RECEIVED_AT.minusSeconds(5));
+        Ledger held =
+                Decision.exec(Ledger.NONE, free, RunInfo.exec("web2"), "other").ledger();
+        TriggerRequest backdated = new TriggerRequest(Optional.empty(), "test", RECEIVED_AT.minusSeconds(10));
+        Ledger cancelled = Cancellation.dropPending(
+                decide(held, true, false, SKIP, backdated).ledger(), "ops", NOW);
+
+        assertThat(decide(cancelled, true, false, SKIP, backdated).perTrigger()).containsExactly(Kind.WAITS);
     }
 
     @Test

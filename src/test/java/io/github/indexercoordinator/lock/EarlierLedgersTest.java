@@ -75,6 +75,7 @@ final class EarlierLedgersTest {
                 /* groupTaken= */ false,
                 clock,
                 clock,
+                /* undatedFence= */ 0,
                 Duration.ZERO,
                 List.of());
     }

@@ -53,7 +53,7 @@ final class BrokenRulesTest {
                 "the stores' ledgers are joined ~ lock.LedgerReader ~ merged = merged.merge(copy.ledger()) ~ merged = copy.ledger() ~ redis+mysql,queue",
                 "a node's memory counts as well ~ lock.LedgerReader ~ Ledger merged = memory.ledger() ~ Ledger merged = Ledger.NONE ~ redis,queue,flush",
                 "a trigger id keeps what was wanted for it ~ lock.Decision ~ want = earlierWant(ledger, ids, key, locks.clockMicros(), terms).orElse(want) ~ want = Math.max(want, 0) ~ redis,queue",
-                "only a run that begins after a trigger will do ~ lock.Decision ~ received <= fence && fence <= locks.clockMicros() ~ fence > 0 ~ redis,queue",
+                "only a run that begins after a trigger will do ~ lock.Decision ~ showsStartTime && micros <= fence ~ fence > 0 ~ redis,queue",
                 "a fencing token is not in the future ~ lock.Decision ~ Math.min(received, locks.earliestClockMicros()) ~ received ~ redis+mysql,queue,calm,instant",
                 "a guessed clock settles no trigger ~ lock.Attempt ~ answer.perTrigger().contains(Kind.SETTLED) ~ false ~ redis,queue,calm,instant",
                 "a skipped trigger is no duplicate of itself ~ lock.CoveredTriggers ~ obstacles.jobTaken() ~ false ~ redis+mysql,calm,instant",

@@ -21,6 +21,8 @@ public final class SilenceableStore implements LockStore {
 
     /** Whether every read and write fails, as if the store were unreachable. */
     public volatile boolean unreachable;
+    /** Whether writes fail while reads still work, as during a backup lock. */
+    public volatile boolean refusesWrites;
     /** Whether writes are applied but their replies are lost. */
     public volatile boolean answersLost;
     /** Like {@link #answersLost}, but only for writes that carry an event, such as a grant. */
@@ -168,6 +170,9 @@ public final class SilenceableStore implements LockStore {
     public Future<View> write(Write write) {
         writes.add(write);
         beforeWrite.accept(write);
+        if (refusesWrites) {
+            return Future.failedFuture("read-only");
+        }
         return unlessUnreachable(() -> store.write(write).compose(view -> {
             write.event().filter(event -> view.applied()).ifPresent(event -> publishedEvents.add(event.name()));
             boolean lost = answersLost || (eventRepliesLost && write.event().isPresent());

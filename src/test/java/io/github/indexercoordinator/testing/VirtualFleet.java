@@ -65,8 +65,7 @@ import java.util.function.UnaryOperator;
 public final class VirtualFleet {
     private final VirtualTime time = new VirtualTime();
     private final InstantSource wallClock = () -> Instant.EPOCH.plus(time.now());
-    private final SilenceableStore store =
-            new SilenceableStore("mysql", () -> time.now().toNanos() / 1000);
+    private final SilenceableStore store = new SilenceableStore("mysql", this::storeClock);
     private final LockStores stores =
             new LockStores(List.of(new LockStores.Member(store, false, Duration.ofSeconds(1))));
     private final ScriptedLauncher launcher = new ScriptedLauncher();
@@ -81,6 +80,7 @@ public final class VirtualFleet {
     private final Installations installations;
     private final Function<Configuration, RunPlans> plans;
 
+    private Duration storeClockLag = Duration.ZERO;
     private Optional<DatabaseSessions> database = Optional.empty();
     private Function<String, Future<Boolean>> youngerNodeMayRun = node -> Future.succeededFuture(false);
 
@@ -161,6 +161,14 @@ public final class VirtualFleet {
     public void reconnect(String node) {
         restoreLink(node);
         Objects.requireNonNull(nodes.get(node)).jobs.values().forEach(job -> job.onReconnected(store.name()));
+    }
+
+    public void setStoreClockBack(Duration by) {
+        storeClockLag = storeClockLag.plus(by);
+    }
+
+    private long storeClock() {
+        return time.now().minus(storeClockLag).toNanos() / 1000;
     }
 
     public void advanceSeconds(long seconds) {

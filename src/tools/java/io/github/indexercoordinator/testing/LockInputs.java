@@ -17,7 +17,14 @@ public final class LockInputs {
     /** An observation in which all stores responded and reported the same clock. */
     public static LockObservation observation(boolean jobTaken, boolean groupTaken, long clockMicros, Duration readAt) {
         return new LockObservation(
-                jobTaken, /* unrecordedHolder= */ false, groupTaken, clockMicros, clockMicros, readAt, List.of());
+                jobTaken,
+                /* unrecordedHolder= */ false,
+                groupTaken,
+                clockMicros,
+                clockMicros,
+                /* undatedFence= */ 0,
+                readAt,
+                List.of());
     }
 
     /** The terms of a job whose interrupted runs are repeated. */

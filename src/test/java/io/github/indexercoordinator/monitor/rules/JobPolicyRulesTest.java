@@ -41,7 +41,7 @@ final class JobPolicyRulesTest {
     @Test
     void resultThatMayBeInAnUnreachableStoreIsReportedAsUnknown() throws Exception {
         LockObservation locks =
-                new LockObservation(false, false, false, 1_000_000, 1_000_000, Duration.ZERO, List.of("redis"));
+                new LockObservation(false, false, false, 1_000_000, 1_000_000, 0, Duration.ZERO, List.of("redis"));
         Decision.Terms terms = new Decision.Terms("web1", false, Duration.ZERO, /* atMostOnce= */ true);
         Ledger pending = new Ledger(LastRun.NONE, 1, 0, Ledger.NONE.nextTrigger(), Pause.NONE, Map.of(), Map.of());
         Ledger running =
