@@ -124,17 +124,10 @@ final class MagentoUpgradeIT {
         awaitHolds(AFTER_PRICES, 2);
         assertThat(shop.trace()).as("the first slice is complete").contains("PURGE");
 
-        JarNode first = nodeRunning(CRON);
-        first.start(to);
-        awaitHolds(AFTER_PRICES, 3);
-        JarNode second = nodeRunning(CRON);
-        assertThat(second).isNotSameAs(first);
-        second.start(to);
-        awaitHolds(AFTER_PRICES, 4);
-        assertThat(nodeRunning(CRON)).isSameAs(first);
+        replaceNodesDuringARun(CRON, AFTER_PRICES, to);
         shop.set("fault-" + AFTER_PRICES, "");
         shop.set("release", "now");
-        first.awaitDone(CRON, "backlog");
+        web1.awaitDone(CRON, "backlog");
 
         List<String> trace = shop.trace();
         for (int product = 1; product <= PRODUCTS; product++) {
@@ -143,10 +136,27 @@ final class MagentoUpgradeIT {
         assertFleetIsSettled();
     }
 
+    /** Replaces both nodes while each runs the job, so that the new jar takes over a run that the old one interrupted. */
+    private void replaceNodesDuringARun(String job, String point, Path jar) throws Exception {
+        for (int replaced = 0; replaced < 2; replaced++) {
+            JarNode interrupted = nodeRunning(job);
+            int earlierHolds = holds(point);
+            // Either node may get the run if the lock is left to expire, so this one stays down until the other has it.
+            // The lock expires if one of the run's connections was too brief to be identified, because the shop's
+            // account lacks PROCESS, and another account has defined its trigger.
+            interrupted.stop();
+            eventually("the other node takes over", Duration.ofMinutes(3), () -> holds(point) > earlierHolds);
+            interrupted.start(jar);
+            assertThat(nodeRunning(job)).isNotSameAs(interrupted);
+        }
+    }
+
     private void awaitHolds(String point, int count) throws Exception {
-        pollSlowly(
-                "process " + count + " reaches " + point,
-                () -> Collections.frequency(shop.trace(), "hold " + point) >= count);
+        pollSlowly("process " + count + " reaches " + point, () -> holds(point) >= count);
+    }
+
+    private int holds(String point) throws Exception {
+        return Collections.frequency(shop.trace(), "hold " + point);
     }
 
     private JarNode nodeRunning(String name) throws Exception {
@@ -175,13 +185,7 @@ final class MagentoUpgradeIT {
         startNodes(from);
         awaitHolds(PRICE_REBUILD, 1);
 
-        JarNode first = nodeRunning(PRICE);
-        first.start(to);
-        awaitHolds(PRICE_REBUILD, 2);
-        JarNode second = nodeRunning(PRICE);
-        assertThat(second).isNotSameAs(first);
-        second.start(to);
-        awaitHolds(PRICE_REBUILD, 3);
+        replaceNodesDuringARun(PRICE, PRICE_REBUILD, to);
         changePrice(2, 35);
         shop.set("fault-" + PRICE_REBUILD, "");
         shop.set("release", "now");
