@@ -27,7 +27,8 @@ redis:
   topology: standalone
   # The server, all sentinels, some cluster members or all Redlock servers. Use rediss:// for TLS, or
   # unix:///run/redis/redis.sock?db=0 for a socket. Avoid a database that Magento's cache:flush empties.
-  uris: [redis://127.0.0.1:6379/0]
+  # There is no default: set this key, or topology none.
+  #uris: [redis://redis.example.com:6379/5]
   # With topology sentinel: the name in "sentinel monitor NAME ...".
   sentinelMaster: ""
   # Credentials in the address override these. Set either password or passwordFile.

@@ -6,7 +6,6 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationException;
 import io.github.indexercoordinator.config.ConfigurationYaml;
 import io.github.indexercoordinator.config.DefaultDirectory;
-import io.github.indexercoordinator.config.DefaultRedis;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.config.Purpose;
@@ -56,7 +55,6 @@ final class ConfigCommand extends Subcommand {
         Configuration configuration = load(Purpose.NODE);
         PermissionChecks.writable(configuration).forEach(finding -> note("warning: " + finding.line()));
         DefaultDirectory.warning(configuration).ifPresent(warning -> note("warning: " + warning));
-        DefaultRedis.warning(configuration).ifPresent(warning -> note("warning: " + warning));
         int jobs = configuration.indexers().size();
         say(configuration.file() + " is valid: " + jobs + (jobs == 1 ? " job" : " jobs") + ", hash "
                 + configuration.hash());

@@ -7,7 +7,6 @@ import io.github.indexercoordinator.cli.client.NodeTarget;
 import io.github.indexercoordinator.cli.client.StoreSession;
 import io.github.indexercoordinator.cli.log.LogSetup;
 import io.github.indexercoordinator.config.Configuration;
-import io.github.indexercoordinator.config.DefaultRedis;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.config.host.FileAccess;
@@ -172,8 +171,6 @@ final class DoctorCommand extends Subcommand implements Callable<Integer> {
             findings.add(Finding.warning("configuration", "no jobs are configured", "add them under jobs"));
         }
         configuration.warnings().forEach(warning -> findings.add(Finding.warning("configuration", warning, "")));
-        DefaultRedis.warning(configuration)
-                .ifPresent(warning -> findings.add(Finding.warning("configuration", warning, "")));
         findings.addAll(PermissionChecks.of(configuration));
         return findings;
     }

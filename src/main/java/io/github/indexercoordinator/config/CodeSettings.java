@@ -117,7 +117,7 @@ public final class CodeSettings {
         });
     }
 
-    /** Keeps a node without a file from using the default Redis address, which may belong to a different fleet. */
+    /** Makes a node without a file use Redis only if it is given an address. It needs some lock store. */
     static void useOnlyGivenStores(Document document, Values values) {
         if (values.has(Schema.REDIS_URIS.path())) {
             return;

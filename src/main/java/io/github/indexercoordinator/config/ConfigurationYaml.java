@@ -44,6 +44,10 @@ public final class ConfigurationYaml {
                 // effective value.
                 continue;
             }
+            if (path.equals(Schema.REDIS_URIS.path())
+                    && configuration.redis().uris().isEmpty()) {
+                continue; // An empty list would be invalid in a file.
+            }
             EffectiveSettings.Setting setting =
                     configuration.settings().byPath().get(path);
             entries.put(name, setting == null ? section(path, path + ".") : value(name, setting));

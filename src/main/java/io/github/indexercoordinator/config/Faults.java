@@ -91,6 +91,13 @@ final class Faults {
         return paths.contains(path);
     }
 
+    /** Whether this file has an error in a top-level section, or one that concerns the whole file. */
+    boolean hasErrorInSection(Place file, String section) {
+        return faults.stream()
+                .filter(fault -> fault.place().name().equals(file.name()))
+                .anyMatch(fault -> fault.path().isEmpty() || (fault.path() + ".").startsWith(section + "."));
+    }
+
     boolean isEmpty() {
         return faults.isEmpty() && unreadIncludes.isEmpty();
     }

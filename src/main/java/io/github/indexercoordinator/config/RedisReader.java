@@ -19,7 +19,9 @@ record RedisReader(Values values, NamedFiles files) {
                 values.get(Schema.REDIS_COMMAND_TIMEOUT),
                 values.get(Schema.REDIS_REQUIRED),
                 values.get(Schema.REDIS_WAIT_AFTER_START));
-        if (values.areValid(Schema.REDIS_TOPOLOGY.path(), Schema.REDIS_URIS.path())) {
+        if (settings.uris().isEmpty() && settings.topology() != Topology.NONE) {
+            reportMissingAddress();
+        } else if (values.areValid(Schema.REDIS_TOPOLOGY.path(), Schema.REDIS_URIS.path())) {
             checkTopology(
                     settings.topology(), settings.uris(), settings.sentinel().master());
             if ((tls.hasFiles() || settings.sentinel().tls().hasFiles())
@@ -37,6 +39,20 @@ record RedisReader(Values values, NamedFiles files) {
                             + " use a different name or set redis.tls.verifyHost: false");
         }
         return settings;
+    }
+
+    /**
+     * There is no default address, because many servers run their own Redis as a cache, and would share no locks. Nor
+     * does {@code mysql.uri} imply {@code topology: none}, which would unsubscribe a fleet from its triggers.
+     */
+    private void reportMissingAddress() {
+        if (values.areValid(Schema.REDIS_TOPOLOGY.path(), Schema.REDIS_URIS.path())
+                && !values.hasFaultInSection("redis")) {
+            values.fault(
+                    Schema.REDIS_URIS.path(),
+                    "is not set; name the Redis that all servers share with redis: { uris: redis://HOST:6379/0 },"
+                            + " or write redis: { topology: none } for MySQL alone or a single server");
+        }
     }
 
     private Sentinel sentinel(TlsSettings ofServers) {

@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param topology the kind of servers
  * @param uris of the form {@code redis[s]://host:port/db}; a login in a URI overrides {@code username} and {@code
- *     password}
+ *     password}. Empty only with {@link Topology#NONE}.
  * @param username the ACL user; may be empty
  * @param password the user's password
  * @param tls the TLS settings
@@ -53,13 +53,14 @@ public record RedisSettings(
      */
     public record Sentinel(String master, String username, Secret password, TlsSettings tls) {}
 
-    /** {@return the URIs without user and password, for messages} */
+    /** {@return the URIs without user and password, for {@link Configuration#fleet}} */
     public String addresses() {
         return StoreUri.withoutCredentials(uris);
     }
 
     @Override
     public String toString() {
-        return "RedisSettings[" + topology + " " + addresses() + "]";
+        return "RedisSettings[" + topology + " "
+                + uris.stream().map(Redactor::withoutLogin).toList() + "]";
     }
 }

@@ -30,6 +30,12 @@ record StoreUri(String scheme, String expected) {
             "has options after ?, which are not supported; remove them, and use rediss:// with redis.tls"
                     + " for TLS, redis.password for a password, and a path such as /0 for the database";
 
+    /**
+     * Stands for an unset {@code redis.uris} in digests. It was that key's default up to 1.2.0, so a fleet without Redis
+     * keeps its configuration hash and the names in its state directory.
+     */
+    private static final String DIGESTED_IF_UNSET = "[redis://127.0.0.1:6379/0]";
+
     static ValueType<List<String>> redis() {
         ValueType<List<String>> list = Types.list(StoreUri::withoutCredentials);
         return new ValueType<>(list.form(), given -> redis(list.read(given)), list.shown());
@@ -48,7 +54,11 @@ record StoreUri(String scheme, String expected) {
         return uri.matches("\\w+://[^@/]*:[^@/]+@.*");
     }
 
+    /** The addresses as the configuration hash and the fleet's id contain them. */
     static String withoutCredentials(List<String> uris) {
+        if (uris.isEmpty()) {
+            return DIGESTED_IF_UNSET;
+        }
         return uris.stream().map(Redactor::withoutLogin).toList().toString();
     }
 

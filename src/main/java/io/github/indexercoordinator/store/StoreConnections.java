@@ -2,7 +2,6 @@ package io.github.indexercoordinator.store;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Configuration.MagentoSettings;
-import io.github.indexercoordinator.config.DefaultRedis;
 import io.github.indexercoordinator.config.MysqlSettings;
 import io.github.indexercoordinator.config.RedisSettings.Topology;
 import io.github.indexercoordinator.lock.LockOperations;
@@ -93,7 +92,6 @@ public final class StoreConnections {
     /** Connects a node. Lock writes get their own Redis connection, so that reads cannot delay a heartbeat. */
     public static StoreConnections ofNode(
             Vertx vertx, Configuration configuration, BootClock clock, StoreHealth health) {
-        DefaultRedis.warning(configuration).ifPresent(LOG::warn);
         StoreConnections stores =
                 new StoreConnections(vertx, configuration, clock, "locks", "looks", health, PauseKeyImport.ofNode());
         stores.logFirstConnections();

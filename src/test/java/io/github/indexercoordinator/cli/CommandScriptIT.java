@@ -114,7 +114,7 @@ final class CommandScriptIT {
     /** A full disk has the same effect. The configuration is valid, so the exit code must not be 78. */
     @Test
     void failureToCreateTheHttpTokenIsAnInternalError() throws Exception {
-        Files.writeString(directory.resolve("c.yaml"), "indexers: { price: {} }");
+        Files.writeString(directory.resolve("c.yaml"), "{ redis: { topology: none }, indexers: { price: {} } }");
         Files.writeString(directory.resolve("state"), "where its folder would be");
         Answer answer = new CommandScript(directory, cache).call("-c", "c.yaml", "run");
         assertEquals(ExitCode.INTERNAL.value(), answer.exitCode(), answer.err());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.testing.ScriptedLauncher;
+import io.github.indexercoordinator.testing.UnusedRedis;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,18 +27,6 @@ class ConfigCommandTest {
                 .filteredOn(line -> line.endsWith("03:00 +09:00"))
                 .hasSize(3);
         assertThat(result.err()).startsWith("warning: ").contains("c.yaml:1");
-    }
-
-    @Test
-    void configCheckWarnsIfRedisHasNoAddress() throws Exception {
-        CommandResult result = run("config check", "redis: { required: true }");
-
-        assertThat(result.exitCode()).isZero();
-        assertThat(result.err()).contains("127.0.0.1:6379", "all servers must share one Redis");
-        assertThat(run("config check", "redis: { uris: 'redis://127.0.0.1:6379' }")
-                        .err())
-                .isEmpty();
-        assertThat(run("config check", "redis: { topology: none }").err()).isEmpty();
     }
 
     @Test
@@ -101,8 +90,8 @@ class ConfigCommandTest {
 
     private CommandResult run(String arguments, String yaml) throws IOException {
         Path file = Files.writeString(folder.resolve("c.yaml"), yaml);
-        ConfigurationLoader loader =
-                new ConfigurationLoader(Map.of("X", "hunterE"), folder, List.of(file), () -> "web1");
+        ConfigurationLoader loader = new ConfigurationLoader(
+                UnusedRedis.unlessSetIn(yaml, Map.of("X", "hunterE")), folder, List.of(file), () -> "web1");
         CliEnvironment host = new CliEnvironment(() -> Duration.ZERO, Map.of(), ScriptedLauncher::new);
         return CommandResult.by(CommandLines.create(loader, configuration -> 0, host), arguments);
     }

@@ -52,7 +52,8 @@ final class CodeSettingsTest {
 
     @Test
     void variablesOverrideCodeWhichOverridesFiles() throws Exception {
-        Path file = Files.writeString(folder.resolve("main.yaml"), "node: file\nmaxRuns: 1\nminNodes: 1");
+        Path file = Files.writeString(
+                folder.resolve("main.yaml"), "{ redis: { topology: none }, node: file, maxRuns: 1, minNodes: 1 }");
         Files.writeString(folder.resolve("jobs.yaml"), "defaults: { command: [x] }\njobs: { report: { timeout: 1m } }");
         environment.put("COORDINATOR_NODE", "variable");
         ConfigurationLoader loader =

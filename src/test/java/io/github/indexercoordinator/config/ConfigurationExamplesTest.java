@@ -59,7 +59,7 @@ final class ConfigurationExamplesTest {
     }
 
     @Test
-    void packagedFileLoadsWithAndWithoutItsExamples() throws IOException {
+    void packagedFileLoadsWithAnAddressAndWithItsExamples() throws IOException {
         String packaged = Files.readString(PACKAGED);
         String uncommented = packaged.replaceAll("(?m)^#(?=\\w| {2})", "");
         assertThat(loader.of(packaged).indexers()).isEmpty();

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.MAP;
 
+import io.github.indexercoordinator.testing.UnusedRedis;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,7 +28,7 @@ class ConfigurationYamlTest {
                 "door: { mode: 999 }"
             })
     void settingsOfUnusedFeaturesAreNotShownAsEmptyMaps(String yaml) throws Exception {
-        Configuration configuration = new ConfigurationLoader(Map.of(), folder, List.of(), () -> "web1")
+        Configuration configuration = new ConfigurationLoader(UnusedRedis.VARIABLES, folder, List.of(), () -> "web1")
                 .load(Files.writeString(folder.resolve("c.yaml"), yaml));
 
         String shown = new ConfigurationYaml(configuration, new Redactor(configuration, Map.of())).render();

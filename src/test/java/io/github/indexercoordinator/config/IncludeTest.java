@@ -3,6 +3,7 @@ package io.github.indexercoordinator.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.github.indexercoordinator.testing.UnusedRedis;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -177,7 +178,8 @@ final class IncludeTest {
         load.write("jobs.d/a.yaml", "not: [yaml");
         load.write("jobs.d/b.yaml", "indexers: { b: {} }");
 
-        Configuration again = new ConfigurationLoader(Map.of(), folder, List.of(), () -> "host").rediscover(active);
+        Configuration again =
+                new ConfigurationLoader(UnusedRedis.VARIABLES, folder, List.of(), () -> "host").rediscover(active);
 
         assertThat(again.indexers()).containsOnlyKeys("a");
         assertThat(again.settings()).isEqualTo(active.settings());

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.github.indexercoordinator.testing.UnusedRedis;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -12,8 +13,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Writes a configuration file to a test directory and loads it. Error messages are returned without the directory's
- * path.
+ * Writes a configuration file to a test directory and loads it. A file without a Redis address gets {@link UnusedRedis}.
+ * Error messages are returned without the directory's path.
  */
 final class LoadedConfiguration {
     private final Path folder;
@@ -36,7 +37,7 @@ final class LoadedConfiguration {
 
     Configuration of(String yaml, Map<String, String> environment) {
         try {
-            return loader(environment).load(write("c.yaml", yaml));
+            return loader(yaml, environment).load(write("c.yaml", yaml));
         } catch (ConfigurationException e) {
             throw new AssertionError(e.getMessage(), e);
         }
@@ -58,7 +59,7 @@ final class LoadedConfiguration {
     List<String> faultsOf(String yaml, Map<String, String> environment) {
         Path file = write("c.yaml", yaml);
         ConfigurationException thrown = assertThrows(
-                ConfigurationException.class, () -> loader(environment).load(file));
+                ConfigurationException.class, () -> loader(yaml, environment).load(file));
         return thrown.faults().stream()
                 .map(fault -> fault.replace(folder + "/", ""))
                 .toList();
@@ -73,7 +74,8 @@ final class LoadedConfiguration {
         }
     }
 
-    private ConfigurationLoader loader(Map<String, String> environment) {
-        return new ConfigurationLoader(environment, folder, List.of(), () -> "host one", installations);
+    private ConfigurationLoader loader(String yaml, Map<String, String> environment) {
+        return new ConfigurationLoader(
+                UnusedRedis.unlessSetIn(yaml, environment), folder, List.of(), () -> "host one", installations);
     }
 }

@@ -3,10 +3,10 @@ package io.github.indexercoordinator.config;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.indexercoordinator.testing.UnusedRedis;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,6 +52,6 @@ final class NodeProfileTest {
     private Configuration load(String job) throws Exception {
         Path file = Files.writeString(
                 folder.resolve("c.yaml"), "indexers: { other: { command: [] }, report: { " + job + " } }");
-        return new ConfigurationLoader(Map.of(), folder, List.of(), () -> "web1").load(file);
+        return new ConfigurationLoader(UnusedRedis.VARIABLES, folder, List.of(), () -> "web1").load(file);
     }
 }

@@ -3,6 +3,7 @@ package io.github.indexercoordinator.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.github.indexercoordinator.testing.UnusedRedis;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -177,7 +178,10 @@ class RedactorTest {
     private Configuration load(String yaml) throws Exception {
         Path file = Files.writeString(folder.resolve("c.yaml"), yaml);
         return new ConfigurationLoader(
-                        Map.of("FEED_PASSWORD", "hunter/2", "X", "hunter/2"), folder, List.of(), () -> "web1")
+                        UnusedRedis.unlessSetIn(yaml, Map.of("FEED_PASSWORD", "hunter/2", "X", "hunter/2")),
+                        folder,
+                        List.of(),
+                        () -> "web1")
                 .load(file);
     }
 }

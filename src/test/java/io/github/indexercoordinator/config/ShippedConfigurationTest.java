@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ShippedConfigurationTest {
     private static final Path SHIPPED = Path.of("conf", "coordinator.yaml");
     private static final String EXAMPLE = "my_indexer";
+    private static final Set<Key<?>> ADDRESSES = Set.of(Schema.REDIS_URIS, Schema.MYSQL_URI);
 
     @TempDir
     Path folder;
@@ -35,17 +36,17 @@ class ShippedConfigurationTest {
     void optionalKeysAreShownInCommentsWithTheirDefaults() throws Exception {
         Document document = ParsedYaml.document(withExamples());
         for (Key<?> key : Schema.keys()) {
-            if (isCommentedOut(key) && !key.equals(Schema.MYSQL_URI)) {
+            if (isCommentedOut(key) && !ADDRESSES.contains(key)) {
                 assertIsDefault(key, document);
             }
         }
-        assertTrue(document.values().containsKey(Schema.MYSQL_URI.path()));
+        ADDRESSES.forEach(key -> assertTrue(document.values().containsKey(key.path()), key.path()));
     }
 
     /** An active {@code shell: sh} would suppress warnings, and older releases reject these job and lock keys. */
     private static boolean isCommentedOut(Key<?> key) {
         return key.path()
-                .matches("mysql\\..*|lock\\.earlyTakeover"
+                .matches("redis\\.uris|mysql\\..*|lock\\.earlyTakeover"
                         + "|defaults\\.(shell|envFile|maskFile|warnOnOutput|failures|enabled|description)");
     }
 

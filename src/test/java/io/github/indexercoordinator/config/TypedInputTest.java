@@ -3,10 +3,10 @@ package io.github.indexercoordinator.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.github.indexercoordinator.testing.UnusedRedis;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -116,7 +116,7 @@ class TypedInputTest {
 
     @Test
     void clientNeedsOnlyTheVariablesThatItUses() throws Exception {
-        ConfigurationLoader loader = new ConfigurationLoader(Map.of(), folder, List.of(), () -> "web1");
+        ConfigurationLoader loader = new ConfigurationLoader(UnusedRedis.VARIABLES, folder, List.of(), () -> "web1");
         Path jobs = load().write("jobs.yaml", "indexers: { a: { env: { K: '${KEY}' }, ping: '${PING}' } }");
         Path command = load().write("command.yaml", "indexers: { a.b: { command: [job, '${KEY}'] } }");
         Path store = load().write("store.yaml", "namespace: ${SHOP}");

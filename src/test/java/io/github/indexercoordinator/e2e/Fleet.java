@@ -12,6 +12,7 @@ import io.github.indexercoordinator.testing.FaultProxy;
 import io.github.indexercoordinator.testing.RedisProbe;
 import io.github.indexercoordinator.testing.RedisProcess;
 import io.github.indexercoordinator.testing.ScriptedLauncher.Command;
+import io.github.indexercoordinator.testing.UnusedRedis;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -150,7 +151,11 @@ public final class Fleet {
     }
 
     public static Configuration configuration(String name, String settings) throws Exception {
-        return load(name, settings, new ConfigurationLoader(Map.of(), Path.of(""), List.of(), () -> name));
+        return load(
+                name,
+                settings,
+                new ConfigurationLoader(
+                        UnusedRedis.unlessSetIn(settings, Map.of()), Path.of(""), List.of(), () -> name));
     }
 
     /** The configuration of a node whose shop has the indexer {@code price}, and whose env.php names this database. */
@@ -179,7 +184,11 @@ public final class Fleet {
                 Map.of("price", List.of("price")),
                 Map.of(),
                 List.of());
-        return load(name, settings, new ConfigurationLoader(Map.of(), Path.of(""), List.of(), () -> name, shop));
+        return load(
+                name,
+                settings,
+                new ConfigurationLoader(
+                        UnusedRedis.unlessSetIn(settings, Map.of()), Path.of(""), List.of(), () -> name, shop));
     }
 
     private static Configuration load(String name, String settings, ConfigurationLoader loader) throws Exception {

@@ -70,6 +70,7 @@ final class OpcacheIT {
     private Path configure(String opcache, String php) throws IOException {
         return Files.writeString(folder.resolve("node.yaml"), """
                 http: { port: 0, token: not-a-secret }
+                redis: { topology: none }
                 magento: { root: current, indexCron: true, opcache: %s }
                 jobs:
                   index_cron: { schedule: "0 0 29 2 *", command: [%s, update-views.php], env: { PATH: "%s" } }

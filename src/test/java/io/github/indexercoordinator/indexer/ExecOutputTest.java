@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
+import io.github.indexercoordinator.testing.UnusedRedis;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,7 +20,8 @@ final class ExecOutputTest {
                 folder.resolve("c.yaml"),
                 "defaults: { directory: '%s' }\njobs: { a: { envFile: missing }, b: { envFile: .env } }"
                         .formatted(folder));
-        Configuration configuration = new ConfigurationLoader(Map.of(), folder, List.of(), () -> "web1").load(file);
+        Configuration configuration =
+                new ConfigurationLoader(UnusedRedis.VARIABLES, folder, List.of(), () -> "web1").load(file);
         ExecOutput output = new ExecOutput(configuration, Map.of(), List.of("backup"));
 
         configuration.indexers().values().forEach(output::hideEnvFilesOf);

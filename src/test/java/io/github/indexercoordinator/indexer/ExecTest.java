@@ -16,6 +16,7 @@ import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.testing.ScriptedLauncher;
 import io.github.indexercoordinator.testing.SilenceableStore;
+import io.github.indexercoordinator.testing.UnusedRedis;
 import io.github.indexercoordinator.testing.VirtualTime;
 import io.vertx.core.Future;
 import java.nio.file.Files;
@@ -23,7 +24,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -57,7 +57,7 @@ final class ExecTest {
                   price: { group: catalog, waitForChildren: 9s }
                   stock: { group: catalog, ttl: 40s }
                 """);
-        configuration = new ConfigurationLoader(Map.of(), directory, List.of(), () -> "web1").load(file);
+        configuration = new ConfigurationLoader(UnusedRedis.VARIABLES, directory, List.of(), () -> "web1").load(file);
     }
 
     @ParameterizedTest

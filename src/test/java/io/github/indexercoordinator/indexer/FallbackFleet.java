@@ -13,6 +13,7 @@ import io.github.indexercoordinator.lock.LockStore;
 import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.testing.ScriptedLauncher;
 import io.github.indexercoordinator.testing.SilenceableStore;
+import io.github.indexercoordinator.testing.UnusedRedis;
 import io.github.indexercoordinator.testing.VirtualTime;
 import io.github.indexercoordinator.trigger.Trigger;
 import io.vertx.core.Future;
@@ -54,7 +55,7 @@ final class FallbackFleet {
 
     FallbackFleet(Path folder, String jobs) throws Exception {
         Path file = Files.writeString(folder.resolve("c.yaml"), "defaults: { command: [work] }\nindexers:\n" + jobs);
-        configuration = new ConfigurationLoader(Map.of(), folder, List.of(), () -> "unused").load(file);
+        configuration = new ConfigurationLoader(UnusedRedis.VARIABLES, folder, List.of(), () -> "unused").load(file);
         launcher.onStart(command -> {
             commands.add(command);
             command.stopped().onSuccess(stopped -> command.exit(143));

@@ -21,6 +21,7 @@ import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.testing.BrokenLog;
 import io.github.indexercoordinator.testing.ScriptedLauncher;
 import io.github.indexercoordinator.testing.SilenceableStore;
+import io.github.indexercoordinator.testing.UnusedRedis;
 import io.github.indexercoordinator.testing.VirtualTime;
 import io.github.indexercoordinator.time.BootClock;
 import io.github.indexercoordinator.trigger.Trigger;
@@ -33,7 +34,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -66,7 +66,7 @@ final class InternalErrorTest {
 
     InternalErrorTest(@TempDir Path folder) throws Exception {
         Path file = Files.writeString(folder.resolve("c.yaml"), "jobs: { price: { command: [work] } }");
-        configuration = new ConfigurationLoader(Map.of(), folder, List.of(), () -> "web1").load(file);
+        configuration = new ConfigurationLoader(UnusedRedis.VARIABLES, folder, List.of(), () -> "web1").load(file);
         launcher.onStart(command -> time.after(WORK, () -> command.exit(0)));
     }
 

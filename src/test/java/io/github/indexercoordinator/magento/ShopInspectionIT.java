@@ -7,6 +7,7 @@ import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.magento.MagentoModule.Extensions;
 import io.github.indexercoordinator.node.doctor.Finding;
 import io.github.indexercoordinator.node.doctor.MagentoChecks;
+import io.github.indexercoordinator.testing.UnusedRedis;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -36,7 +37,7 @@ final class ShopInspectionIT extends PhpScriptFixture {
         Path file = Files.writeString(shop.root().resolve("node.yaml"), settings);
         MagentoInstallations shops = new MagentoInstallations(Map.of(), "no-php", shop.root(), true);
         Configuration configuration =
-                new ConfigurationLoader(Map.of(), shop.root(), List.of(), () -> "web1", shops).load(file);
+                new ConfigurationLoader(UnusedRedis.VARIABLES, shop.root(), List.of(), () -> "web1", shops).load(file);
         Map<String, String> environment = new HashMap<>(System.getenv());
         environment.put("XDG_STATE_HOME", shop.root().resolve("state").toString());
         return MagentoChecks.code(configuration, environment, asRoot, lastRun).stream()

@@ -7,13 +7,13 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.monitor.history.disk.DiskHistory;
 import io.github.indexercoordinator.testing.Recordings;
+import io.github.indexercoordinator.testing.UnusedRedis;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
@@ -37,7 +37,7 @@ final class CrashMarkerTest {
 
     CrashMarkerTest(@TempDir Path state) throws Exception {
         this.state = state;
-        configuration = new ConfigurationLoader(Map.of(), state, List.of(), () -> "web1")
+        configuration = new ConfigurationLoader(UnusedRedis.VARIABLES, state, List.of(), () -> "web1")
                 .load(Files.writeString(state.resolve("c.yaml"), ""));
         file = state.resolve("running")
                 .resolve(DiskHistory.directory(state, configuration).getFileName());

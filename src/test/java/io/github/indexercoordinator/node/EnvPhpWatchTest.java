@@ -6,6 +6,7 @@ import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.EnvPhpFollower;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.magento.MagentoInstallations;
+import io.github.indexercoordinator.testing.UnusedRedis;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -28,8 +29,8 @@ final class EnvPhpWatchTest {
         // An edit within the same tick of the file system's clock would keep the modification time.
         Files.setLastModifiedTime(file, FileTime.from(Instant.EPOCH));
         MagentoInstallations shops = new MagentoInstallations(Map.of(), "no-php", shop, true);
-        LiveConfiguration live =
-                new LiveConfiguration(new ConfigurationLoader(Map.of(), shop, List.of(), () -> "web1", shops)
+        LiveConfiguration live = new LiveConfiguration(
+                new ConfigurationLoader(UnusedRedis.VARIABLES, shop, List.of(), () -> "web1", shops)
                         .load(Files.writeString(shop.resolve("node.yaml"), "magento: { root: . }")));
         watch = new EnvPhpWatch(EnvPhpFollower.of(live, InstantSource.system()).orElseThrow());
     }

@@ -139,7 +139,8 @@ public final class VirtualFleet {
     }
 
     private Configuration load(Path file, String name) throws Exception {
-        return new ConfigurationLoader(Map.of(), folder, List.of(), () -> name, installations).load(file);
+        Map<String, String> environment = UnusedRedis.unlessSetIn(Files.readString(file), Map.of());
+        return new ConfigurationLoader(environment, folder, List.of(), () -> name, installations).load(file);
     }
 
     /** Kills a node, so that none of its timers fires any more. */

@@ -7,6 +7,7 @@ import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.Schedule;
 import io.github.indexercoordinator.config.Timetable;
+import io.github.indexercoordinator.testing.UnusedRedis;
 import io.github.indexercoordinator.trigger.SlotWatch.Observation;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -96,7 +97,8 @@ final class SlotWatchTest {
     private Schedule schedule(String expression, String zone) throws Exception {
         String yaml = "indexers: { a: { schedule: \"%s\", scheduleZone: %s } }".formatted(expression, zone);
         Path file = Files.writeString(folder.resolve("c.yaml"), yaml);
-        Configuration configuration = new ConfigurationLoader(Map.of(), folder, List.of(), () -> "web1").load(file);
+        Configuration configuration =
+                new ConfigurationLoader(UnusedRedis.VARIABLES, folder, List.of(), () -> "web1").load(file);
         IndexerSettings indexer =
                 Objects.requireNonNull(configuration.indexers().get("a"));
         return indexer.schedules().get(0);

@@ -6,6 +6,7 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.OnInterrupt;
+import io.github.indexercoordinator.testing.UnusedRedis;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -235,6 +236,6 @@ final class CrontabImportTest {
         Files.writeString(folder.resolve("cron.yaml"), yaml);
         Path main = Files.writeString(
                 folder.resolve("c.yaml"), "include: cron.yaml\ndefaults: { shell: bash, retries: 1m }");
-        return new ConfigurationLoader(Map.of(), folder, List.of(), () -> "web1").load(main);
+        return new ConfigurationLoader(UnusedRedis.VARIABLES, folder, List.of(), () -> "web1").load(main);
     }
 }

@@ -7,6 +7,7 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.WhenBusy;
+import io.github.indexercoordinator.testing.UnusedRedis;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.ZoneId;
@@ -424,6 +425,6 @@ final class ImportAdviceTest {
     private Configuration load(String yaml, String settings) throws Exception {
         Files.writeString(folder.resolve("cron.yaml"), yaml);
         Path main = Files.writeString(folder.resolve("c.yaml"), "include: cron.yaml\n" + settings);
-        return new ConfigurationLoader(Map.of(), folder, List.of(), () -> "web1").load(main);
+        return new ConfigurationLoader(UnusedRedis.VARIABLES, folder, List.of(), () -> "web1").load(main);
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.testing.UnusedRedis;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -267,7 +268,7 @@ final class ImportedEnvironmentTest {
     private IndexerSettings job(String crontab) throws Exception {
         Files.write(root.resolve("cron.yaml"), imported(crontab).yaml());
         Path main = Files.writeString(root.resolve("c.yaml"), "include: cron.yaml");
-        return List.copyOf(new ConfigurationLoader(Map.of(), root, List.of(), () -> "web1")
+        return List.copyOf(new ConfigurationLoader(UnusedRedis.VARIABLES, root, List.of(), () -> "web1")
                         .load(main)
                         .indexers()
                         .values())

@@ -6,6 +6,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.testing.UnusedRedis;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.ZoneOffset;
@@ -85,6 +86,6 @@ final class ImportedInputTest {
     private Configuration imported(String crontab) throws Exception {
         CrontabImport result = new CrontabImport(Crontab.parse("tab", crontab, /* hasUserColumn= */ false), HOST);
         Path file = Files.write(folder.resolve("cron.yaml"), result.yaml());
-        return new ConfigurationLoader(Map.of(), folder, List.of(), () -> "web1").load(file);
+        return new ConfigurationLoader(UnusedRedis.VARIABLES, folder, List.of(), () -> "web1").load(file);
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
+import io.github.indexercoordinator.testing.UnusedRedis;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -239,8 +240,8 @@ final class ImportedScriptsTest {
         String yaml = imported("@daily ./start\n@daily ./feed");
         write("c.yaml", yaml);
 
-        Configuration loaded =
-                new ConfigurationLoader(Map.of(), home, List.of(), () -> "web1").load(home.resolve("c.yaml"));
+        Configuration loaded = new ConfigurationLoader(UnusedRedis.VARIABLES, home, List.of(), () -> "web1")
+                .load(home.resolve("c.yaml"));
 
         assertThat(loaded.indexers().values())
                 .extracting(job -> job.policy().waitForChildren())

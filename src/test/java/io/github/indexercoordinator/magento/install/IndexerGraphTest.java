@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
+import io.github.indexercoordinator.testing.UnusedRedis;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -82,7 +83,7 @@ final class IndexerGraphTest {
     void shippedGroupsMatchTheDiscoveredGroups() throws Exception {
         PhpFiles files = new PhpFiles("", new BoundedProcess(Map.of(), Duration.ZERO), false);
         IndexerGraph declared = DeclaredIndexers.of(Path.of("src/test/magento"), files, new ArrayList<>());
-        Configuration shipped = new ConfigurationLoader(Map.of(), Path.of(""), List.of(), () -> "web1")
+        Configuration shipped = new ConfigurationLoader(UnusedRedis.VARIABLES, Path.of(""), List.of(), () -> "web1")
                 .load(Path.of("conf/coordinator.yaml"));
         Map<String, String> groups = new TreeMap<>();
         shipped.indexers().forEach((id, settings) -> settings.groups().forEach(group -> groups.put(id, group)));

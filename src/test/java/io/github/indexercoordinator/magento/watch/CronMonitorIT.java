@@ -17,6 +17,7 @@ import io.github.indexercoordinator.store.records.MemoryRecordStore;
 import io.github.indexercoordinator.store.records.SharedRecords;
 import io.github.indexercoordinator.testing.MariadbProcess;
 import io.github.indexercoordinator.testing.StandInShop;
+import io.github.indexercoordinator.testing.UnusedRedis;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.nio.file.Files;
@@ -61,7 +62,7 @@ final class CronMonitorIT {
                 "<?php return ['MAGE_MODE' => 'default'];");
         Files.writeString(Files.createDirectories(root.resolve("bin")).resolve("magento"), "");
         MagentoInstallations installations = new MagentoInstallations(Map.of(), "no-php", root, false);
-        configuration = new ConfigurationLoader(Map.of(), root, List.of(), () -> "web1", installations)
+        configuration = new ConfigurationLoader(UnusedRedis.VARIABLES, root, List.of(), () -> "web1", installations)
                 .load(Files.writeString(root.resolve("node.yaml"), """
                     magento: { root: ., monitorCron: true, ignoreCronJobs: ["noisy_*"] }
                     indexers: { a: {} }

@@ -20,6 +20,7 @@ import io.github.indexercoordinator.magento.plan.IndexerState;
 import io.github.indexercoordinator.magento.plan.IndexerStates;
 import io.github.indexercoordinator.magento.plan.RebuildOrder;
 import io.github.indexercoordinator.magento.plan.RebuildWaits;
+import io.github.indexercoordinator.testing.UnusedRedis;
 import io.github.indexercoordinator.trigger.Trigger;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
@@ -224,7 +225,8 @@ final class InvalidWatchTest {
                 defaults: { command: [bin/magento, "indexer:reindex", "{indexer}"] }
                 jobs: { rule: { enabled: false }, price: {} }
                 """);
-        Configuration configuration = new ConfigurationLoader(Map.of(), folder, List.of(), () -> "web1").load(file);
+        Configuration configuration =
+                new ConfigurationLoader(UnusedRedis.VARIABLES, folder, List.of(), () -> "web1").load(file);
         marked("invalid", "rule", "price");
         InvalidWatch configured = new InvalidWatch(
                 configuration.indexers().values(),

@@ -15,6 +15,7 @@ import io.github.indexercoordinator.magento.plan.HeldLocks;
 import io.github.indexercoordinator.magento.plan.IndexerState;
 import io.github.indexercoordinator.magento.plan.ShopJobs;
 import io.github.indexercoordinator.monitor.fleet.Problem;
+import io.github.indexercoordinator.testing.UnusedRedis;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
@@ -45,7 +46,8 @@ final class LockProblemsTest {
 
     private LockProblems after(int seconds) throws Exception {
         Path file = Files.writeString(folder.resolve("c.yaml"), "jobs: { price: { group: g }, search: { group: g } }");
-        Configuration configuration = new ConfigurationLoader(Map.of(), folder, List.of(), () -> "web1").load(file);
+        Configuration configuration =
+                new ConfigurationLoader(UnusedRedis.VARIABLES, folder, List.of(), () -> "web1").load(file);
         var held = Map.of("price", new HeldLocks.Lock("price", OptionalLong.of(session)));
         return new LockProblems(
                 new ShopJobs(configuration, name -> Future.succeededFuture(deferred(name))),

@@ -10,6 +10,7 @@ import io.github.indexercoordinator.magento.MagentoInstallations;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
+import io.github.indexercoordinator.testing.UnusedRedis;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -34,7 +35,7 @@ final class MagentoCronResolutionsTest {
 
     private Configuration load(String settings) throws Exception {
         MagentoInstallations installations = new MagentoInstallations(Map.of(), "no-php", root, false);
-        return new ConfigurationLoader(Map.of(), root, List.of(), () -> "web1", installations)
+        return new ConfigurationLoader(UnusedRedis.VARIABLES, root, List.of(), () -> "web1", installations)
                 .load(Files.writeString(
                         root.resolve("node.yaml"), "indexers: { a: {} }\nmagento: { root: ., " + settings + " }"));
     }

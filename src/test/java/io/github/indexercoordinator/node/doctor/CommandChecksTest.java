@@ -11,6 +11,7 @@ import io.github.indexercoordinator.config.JobPolicy;
 import io.github.indexercoordinator.config.WhenBusy;
 import io.github.indexercoordinator.config.host.ThisUser;
 import io.github.indexercoordinator.node.doctor.Finding.Grade;
+import io.github.indexercoordinator.testing.UnusedRedis;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -114,7 +115,8 @@ final class CommandChecksTest {
                 defaults: { directory: '%s' }
                 indexers: { backup: {} }
                 """.formatted(root));
-        Configuration configuration = new ConfigurationLoader(Map.of(), root, List.of(), () -> "web1").load(file);
+        Configuration configuration =
+                new ConfigurationLoader(UnusedRedis.VARIABLES, root, List.of(), () -> "web1").load(file);
         CommandChecks checks = new CommandChecks("/bin", ME);
 
         assertThat(checks.of(configuration))
@@ -173,7 +175,8 @@ final class CommandChecksTest {
         program("rwxr-xr-x");
         Path file = Files.writeString(
                 root.resolve("line.yaml"), "jobs: { feed: { command: '%s', directory: %s } }".formatted(line, root));
-        Configuration configuration = new ConfigurationLoader(Map.of(), root, List.of(), () -> "web1").load(file);
+        Configuration configuration =
+                new ConfigurationLoader(UnusedRedis.VARIABLES, root, List.of(), () -> "web1").load(file);
 
         assertThat(new CommandChecks("/usr/bin:/bin", ME).of(configuration))
                 .map(Finding::grade)
@@ -188,7 +191,8 @@ final class CommandChecksTest {
                 root.resolve("env.yaml"),
                 "jobs: { feed: { command: magento, envFile: .env, directory: %s }, old: { command: /gone, enabled: false } }"
                         .formatted(root));
-        Configuration configuration = new ConfigurationLoader(Map.of(), root, List.of(), () -> "web1").load(file);
+        Configuration configuration =
+                new ConfigurationLoader(UnusedRedis.VARIABLES, root, List.of(), () -> "web1").load(file);
         CommandChecks checks = new CommandChecks("/usr/bin:/bin", ME);
 
         assertThat(checks.of(configuration))

@@ -6,6 +6,7 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.crontab.CronEnvironments;
 import io.github.indexercoordinator.config.crontab.CronHost;
+import io.github.indexercoordinator.testing.UnusedRedis;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.ZoneId;
@@ -226,7 +227,7 @@ final class CrontabChecksTest {
     private List<Finding> findings(String jobs, String crontab) throws Exception {
         Path spool = Files.createDirectories(folder.resolve("spool"));
         Files.writeString(spool.resolve("shop"), crontab + "\n");
-        Configuration configuration = new ConfigurationLoader(Map.of(), folder, List.of(), () -> "web1")
+        Configuration configuration = new ConfigurationLoader(UnusedRedis.VARIABLES, folder, List.of(), () -> "web1")
                 .load(Files.writeString(folder.resolve("c.yaml"), jobs));
         CrontabChecks checks = new CrontabChecks(
                 configuration,

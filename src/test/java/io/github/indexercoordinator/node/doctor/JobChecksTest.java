@@ -3,10 +3,10 @@ package io.github.indexercoordinator.node.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.config.ConfigurationLoader;
+import io.github.indexercoordinator.testing.UnusedRedis;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,7 +32,8 @@ final class JobChecksTest {
                 folder.resolve("c.yaml"), "jobs: { a: { directory: " + folder + ", " + job + " } }\n" + settings);
 
         List<Finding> findings = JobChecks.of(
-                new ConfigurationLoader(Map.of(), folder, List.of(), () -> "web1").load(file), /* asNodeUser= */ true);
+                new ConfigurationLoader(UnusedRedis.VARIABLES, folder, List.of(), () -> "web1").load(file),
+                /* asNodeUser= */ true);
 
         assertThat(findings)
                 .hasSize(warning.isEmpty() ? 0 : 1)

@@ -3,6 +3,7 @@ package io.github.indexercoordinator.node.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.config.ConfigurationLoader;
+import io.github.indexercoordinator.testing.UnusedRedis;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -99,8 +100,9 @@ class PermissionChecksTest {
     private List<Finding> check(String yaml, String mode) throws Exception {
         Path file = Files.writeString(folder.resolve("c.yaml"), yaml);
         chmod(file, mode);
-        return PermissionChecks.of(
-                new ConfigurationLoader(Map.of("PW", "hunter2"), folder, List.of(), () -> "web1").load(file));
+        return PermissionChecks.of(new ConfigurationLoader(
+                        UnusedRedis.unlessSetIn(yaml, Map.of("PW", "hunter2")), folder, List.of(), () -> "web1")
+                .load(file));
     }
 
     private static void chmod(Path path, String mode) throws IOException {
