@@ -1,12 +1,18 @@
--- Marks the data of a server that syncs every write to disk. Finding the marker after a restart shows that the data
--- was loaded again.
--- KEYS: the marker. ARGV: the server's uptime in ms.
--- Returns {the time since which the data is complete, in ms since 1970; the time now}.
-local time = redis.call('TIME')
-local now = time[1] * 1000 + math.floor(time[2] / 1000)
-local since = tonumber(redis.call('GET', KEYS[1]))
-if not since then
-  since = now - ARGV[1]
-  redis.call('SET', KEYS[1], string.format('%.0f', since))
+-- Reads since when the data is complete, and records a restart or promotion for the processes that connect later.
+-- KEYS: the marker.
+-- ARGV: none, or the server's run id, the id of its promotion ('-': none), '1' if it syncs every write to disk, and the
+--   ms since it became a primary, as far as the caller can tell.
+-- Returns three times in ms since 1970: {now, the marker's creation, the last restart or promotion (0: unknown)}.
+-- include read-marker.lua
+local now, marker = read_marker(KEYS[1])
+-- A time in the future comes from a clock that was set back, and would prolong every wait.
+local created, lost = math.min(marker.created, now), marker.lost and math.min(marker.lost, now)
+if #ARGV > 0 then
+  local server, promotion, synced = ARGV[1], ARGV[2], ARGV[3]
+  local restarted = marker.server ~= server and not (synced == '1' and marker.synced == '1')
+  local promoted = promotion ~= '-' and (marker.promotion ~= promotion or marker.server ~= server)
+  if not lost or restarted or promoted then lost = now - ARGV[4] end
+  local text = string.format('%.0f %.0f %s %s %s', created, lost, synced, server, promotion)
+  if redis.pcall('GET', KEYS[1]) ~= text then redis.pcall('SET', KEYS[1], text) end
 end
-return {since, now}
+return {now, created, lost or 0}

@@ -86,8 +86,7 @@ public final class RedisConnections {
 
     private Server connect(String name, RedisServer forWrites, Optional<RedisServer> separateReads) {
         RedisSettings settings = configuration.redis();
-        ServerRun process = new ServerRun(
-                addresses.redlock() || settings.waitAfterStart(), eventNames().stream() + ":durable-since");
+        ServerRun process = new ServerRun(lossPolicy(), keys().dataMarker());
         if (separateReads.isPresent()) {
             // Only a node, which has a separate read connection, logs this warning. If a CLI command logged it, cron
             // would mail it after every call.
@@ -108,16 +107,20 @@ public final class RedisConnections {
                 .orElse(writes);
 
         LockStore store = new MigratingStore(
-                new RedisLockStore(
-                        name,
-                        writes,
-                        reads,
-                        keys(),
-                        () -> process.sinceDataLoss().orElse(LockStore.FOREVER)),
+                new RedisLockStore(name, writes, reads, keys(), process),
                 new Format1Redis(vertx, reads, keys(), pauseKeys),
                 configuration.triggers().remember());
         boolean required = settings.required() && !addresses.redlock();
         return new Server(new LockStores.Member(store, required, settings.commandTimeout()), writes, reads, process);
+    }
+
+    private ServerRun.Policy lossPolicy() {
+        if (addresses.redlock()) {
+            return ServerRun.Policy.EVERY_LOSS_OR_FAIL;
+        }
+        return configuration.redis().waitAfterStart()
+                ? ServerRun.Policy.EVERY_LOSS
+                : ServerRun.Policy.OBSERVED_RESTARTS;
     }
 
     private RedisLink link(

@@ -83,7 +83,9 @@ final class ExecIT {
     @Test
     void execLeavesOnlyTheLedgerAndHistoryInRedis() throws Exception {
         assertEquals(0, exec("price", "--", "true").exitCode());
-        assertEquals(Set.of("{" + KEY + "}:ledger", "indexer:history"), Set.copyOf(probe.list("keys", "*")));
+        assertEquals(
+                Set.of("{" + KEY + "}:ledger", "indexer:history", "indexer:history:data-since"),
+                Set.copyOf(probe.list("keys", "*")));
     }
 
     @Test

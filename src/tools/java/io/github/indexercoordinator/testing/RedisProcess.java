@@ -54,6 +54,17 @@ public final class RedisProcess extends ServerProcess {
         return this;
     }
 
+    /**
+     * Makes the data of the default namespace in database 0 look as old as that of a long-running server, so that new
+     * locks do not wait under the default settings.
+     */
+    @CanIgnoreReturnValue
+    public RedisProcess backdate() throws IOException {
+        String runId = command("INFO", "server").replaceFirst("(?s).*run_id:(\\w+).*", "$1");
+        command("SET", "indexer:history:data-since", "1 1 0 " + runId + " -");
+        return this;
+    }
+
     /** Stops the server after it has written a snapshot, which the next start loads. Needs the option {@code --dir}. */
     public void saveAndStop() throws Exception {
         command("CONFIG", "SET", "save", "3600 1");

@@ -9,7 +9,7 @@ import java.util.function.Supplier;
  * Tests whether a server accepts the operations that a connection is used for. Any failure closes the connection,
  * whatever its error code, and the server counts as down until a new connection passes the test.
  *
- * @param routine runs on new connections and then about every two seconds, so it must not change anything
+ * @param routine runs on new connections and then about every two seconds, so it must normally change nothing
  * @param thorough replaces {@code routine} after a real operation has failed, until it passes. It distinguishes a
  *     failing server from one bad request.
  * @param <S> the connection type

@@ -1,73 +1,126 @@
 package io.github.indexercoordinator.store.link;
 
+import static java.util.Objects.requireNonNull;
+
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.redis.client.Command;
 import io.vertx.redis.client.Request;
 import io.vertx.redis.client.Response;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects restarts of a Redis server, which may have lost leases that are still in use. Every new connection inspects
- * the server before it is used, and no connection outlives a restart. Thread-safe.
+ * Detects restarts and promotions of a Redis server, which may have lost leases that are still in use. Every new
+ * connection inspects the server before it is used, and no connection outlives a restart. Redis does not report when it
+ * was promoted, so the first process that notices a promotion stores that time in a marker key. Thread-safe.
  */
 public final class ServerRun {
     private static final RedisScript DATA_AGE = RedisScript.ofResource("/lua/data-age.lua");
+    private static final String NONE = "-";
 
-    private final boolean waitAfterStart;
+    private final Policy policy;
     private final String markerKey;
     private final Promise<String> outdated = Promise.promise();
-    private String id = "";
-    private Optional<Long> marker = Optional.empty();
+    private @Nullable Inspection latest;
 
-    /** When data may last have been lost, by {@link System#nanoTime}. */
+    /** When data may last have been lost in a restart or promotion, by {@link System#nanoTime}. */
     private Optional<Long> lossAt = Optional.empty();
 
-    /** When data may have been lost in a server start before the first connection, by {@link System#nanoTime}. */
-    private Optional<Long> startedAt = Optional.empty();
+    /** The same, but only for a restart between two of this process's connections. */
+    private Optional<Long> observedRestartAt = Optional.empty();
 
-    private boolean countsEarlierStart;
+    private boolean countsEveryLoss;
 
-    /**
-     * The data of a server that syncs every write to disk.
-     *
-     * @param marker stays the same for as long as the data is kept
-     */
-    private record DurableData(long marker, Duration age) {}
-
-    /**
-     * Creates a detector, which has no information until the first connection.
-     *
-     * @param waitAfterStart whether a server start before the first connection counts as a restart
-     * @param markerKey the key of a marker that shows whether data has survived a restart; written only on a server
-     *     with {@code appendfsync always}
-     */
-    public ServerRun(boolean waitAfterStart, String markerKey) {
-        this.waitAfterStart = waitAfterStart;
-        countsEarlierStart = waitAfterStart;
-        this.markerKey = markerKey;
+    /** Which events {@link #sinceDataLoss} reports. */
+    public enum Policy {
+        /** Only restarts after this process's first connection. */
+        OBSERVED_RESTARTS,
+        /** Every start and promotion, unless the server forbids INFO. */
+        EVERY_LOSS,
+        /** Every start and promotion. A server that forbids INFO is not used. */
+        EVERY_LOSS_OR_FAIL
     }
 
     /**
-     * Makes a server start before the first connection count as a restart, as {@code waitAfterStart} does. In contrast
-     * to that setting, this leaves a server usable if it forbids INFO.
+     * The marker's times, in milliseconds of the server's clock.
+     *
+     * @param lost the last restart or promotion that may have lost data
      */
+    private record Marker(long now, long created, long lost) {
+        static Marker of(@Nullable Response reply) {
+            Response times = requireNonNull(reply);
+            return new Marker(
+                    times.get(0).toLong(), times.get(1).toLong(), times.get(2).toLong());
+        }
+
+        Duration sinceLoss() {
+            return Duration.ofMillis(now - lost);
+        }
+
+        Duration dataAge() {
+            return Duration.ofMillis(now - Math.max(created, lost));
+        }
+    }
+
+    private record Inspection(RedisInfo info, Marker marker, long atNanos) {
+        boolean isSameServerAs(Inspection earlier) {
+            return info.runId().equals(earlier.info.runId());
+        }
+
+        boolean wasPromotedSince(Inspection earlier) {
+            return info.promotion().isPresent() && !info.promotion().equals(earlier.info.promotion());
+        }
+
+        /** Whether this server ran beside the earlier one and has not received its data, as after a change in DNS. */
+        boolean isUnrelatedTo(Inspection earlier) {
+            return info.uptime().toNanos() > atNanos - earlier.atNanos && marker.created() != earlier.marker.created();
+        }
+
+        Optional<Long> lossAt() {
+            return Optional.of(atNanos - marker.sinceLoss().toNanos());
+        }
+    }
+
+    /** Creates a detector, which has no information until the first connection. */
+    public ServerRun(Policy policy, String markerKey) {
+        this.policy = policy;
+        countsEveryLoss = policy != Policy.OBSERVED_RESTARTS;
+        this.markerKey = markerKey;
+    }
+
+    /** Switches from {@link Policy#OBSERVED_RESTARTS} to {@link Policy#EVERY_LOSS}. */
     public synchronized void countEarlierStart() {
-        countsEarlierStart = true;
+        countsEveryLoss = true;
     }
 
     /** The server's run id, which changes at each start; empty if it is unknown. */
     public synchronized String id() {
-        return id;
+        return latest == null ? "" : latest.info().runId();
     }
 
-    /** The time since a restart that may have lost data; empty if none is known. */
+    /** The time since a restart or promotion that may have lost data; empty if none is known. */
     public synchronized Optional<Duration> sinceDataLoss() {
-        return lossAt.or(() -> startedAt.filter(start -> countsEarlierStart))
-                .map(nanos -> Duration.ofNanos(System.nanoTime() - nanos));
+        return since(countsEveryLoss ? lossAt : observedRestartAt);
+    }
+
+    /** Asks for a lower bound of the time since the last restart, promotion or flush, whatever the policy. */
+    public Future<Duration> dataAge(RedisLink.Scripts server) {
+        return server.run(DATA_AGE, List.of(markerKey), List.of())
+                .map(reply -> limitToLastLoss(Marker.of(reply).dataAge()));
+    }
+
+    /** The marker lacks a loss if the server has refused to store it. */
+    private synchronized Duration limitToLastLoss(Duration age) {
+        return Collections.min(List.of(age, since(lossAt).orElse(age)));
+    }
+
+    private static Optional<Duration> since(Optional<Long> nanoTime) {
+        return nanoTime.map(nanos -> Duration.ofNanos(System.nanoTime() - nanos));
     }
 
     /** Completes with a {@link RedisVersion#fault} when the first connection finds one, and otherwise never. */
@@ -77,14 +130,14 @@ public final class ServerRun {
 
     Future<Void> inspect(RedisSession session) {
         RedisVersion.fault(session.version()).ifPresent(outdated::tryComplete);
-        return session.send(Request.cmd(Command.INFO))
-                .map(String::valueOf)
-                .compose(info -> durableData(session, info).<Void>map(data -> {
-                    observe(info, data);
+        return RedisInfo.read(session)
+                .compose(info -> updateMarker(session, info).<Void>map(marker -> {
+                    observe(new Inspection(info, marker, System.nanoTime()));
                     return null;
                 }))
-                .recover(cause ->
-                        !waitAfterStart && forbidden(cause) ? Future.succeededFuture() : Future.failedFuture(cause));
+                .recover(cause -> policy != Policy.EVERY_LOSS_OR_FAIL && forbidden(cause)
+                        ? Future.succeededFuture()
+                        : Future.failedFuture(cause));
     }
 
     /** Locks work without INFO, which an ACL or a managed service may block. */
@@ -92,75 +145,56 @@ public final class ServerRun {
         return Set.of("NOPERM", "ERR").contains(RedisErrors.of(cause).code());
     }
 
-    private synchronized void observe(String info, Optional<DurableData> data) {
-        String newId = field(info, "run_id").orElse("");
-        Optional<Long> newMarker = data.map(DurableData::marker);
-        boolean keptData = newMarker.isPresent() && newMarker.equals(marker);
-        if (id.isEmpty()) {
-            startedAt = timeOf(data.map(DurableData::age).orElseGet(() -> uptime(info)));
-        } else if (!id.equals(newId) && !keptData && (waitAfterStart || !promoted(info))) {
-            lossAt = timeOf(uptime(info));
+    private synchronized void observe(Inspection next) {
+        Inspection earlier = latest;
+        latest = next;
+        if (earlier == null || next.wasPromotedSince(earlier)) {
+            lossAt = next.lossAt();
+        } else if (!next.isSameServerAs(earlier)) {
+            observeNewServer(next, earlier);
         }
-        id = newId;
-        marker = newMarker;
     }
 
-    private static Optional<Long> timeOf(Duration age) {
-        return Optional.of(System.nanoTime() - age.toNanos());
+    private void observeNewServer(Inspection next, Inspection earlier) {
+        if (next.isUnrelatedTo(earlier)) {
+            lossAt = Optional.of(next.atNanos());
+        } else if (next.marker().lost() != earlier.marker().lost()) {
+            lossAt = next.lossAt();
+        } else {
+            return; // The server has loaded every write from its disk.
+        }
+        if (next.info().promotion().isEmpty()) {
+            observedRestartAt = next.lossAt();
+        }
     }
 
-    /**
-     * Whether the server is a promoted replica, so that its different run id means a failover and not a restart. Redis
-     * 7 also sets {@code second_repl_offset} when it loads a snapshot, but has then received no replication data.
-     */
-    private static boolean promoted(String info) {
-        return number(info, "second_repl_offset") > 0
-                && !field(info, "total_net_repl_input_bytes").equals(Optional.of("0"));
+    /** If the marker cannot be read, the result is what the script would have stored in a new one. */
+    private Future<Marker> updateMarker(RedisSession session, RedisInfo info) {
+        long primaryForMillis = info.promotion().isPresent() ? 0 : info.uptime().toMillis();
+        long now = System.currentTimeMillis();
+        return syncsEveryWrite(session, info)
+                .compose(synced -> session.run(
+                        DATA_AGE,
+                        1,
+                        markerKey,
+                        info.runId().isEmpty() ? NONE : info.runId(),
+                        info.promotion().orElse(NONE),
+                        synced ? 1 : 0,
+                        primaryForMillis))
+                .map(Marker::of)
+                .otherwise(new Marker(now, now, now - primaryForMillis));
     }
 
-    /**
-     * A lower bound of the uptime. Redis subtracts two times in whole seconds, which can overstate the uptime by almost
-     * a second.
-     */
-    private static Duration uptime(String info) {
-        long millisIntoSecond = number(info, "server_time_usec") / 1000 % 1000;
-        return Duration.ofMillis(Math.max(0, (number(info, "uptime_in_seconds") - 1) * 1000 + millisIntoSecond));
-    }
-
-    /**
-     * Reads the marker of a server that syncs every write to disk. Empty for any other server, because a snapshot or a
-     * log that is synced once a second can lack the newest lease.
-     */
-    private Future<Optional<DurableData>> durableData(RedisSession session, String info) {
-        if (number(info, "aof_enabled") != 1) {
-            return Future.succeededFuture(Optional.empty());
+    /** A snapshot, or a log that is synced once a second, can lack the newest lease. */
+    private static Future<Boolean> syncsEveryWrite(RedisSession session, RedisInfo info) {
+        if (!info.hasAppendOnlyFile()) {
+            return Future.succeededFuture(false);
         }
         return session.send(Request.cmd(Command.CONFIG).arg("GET").arg("*appendfsync*"))
-                .compose(settings -> syncsEveryWrite(settings)
-                        ? session.run(DATA_AGE, 1, markerKey, uptime(info).toMillis())
-                        : Future.succeededFuture())
-                .map(reply -> Optional.ofNullable(reply).map(times -> {
-                    long since = times.get(0).toLong();
-                    return new DurableData(
-                            since, Duration.ofMillis(Math.max(0, times.get(1).toLong() - since)));
-                }))
-                .otherwise(Optional.empty());
-    }
-
-    private static boolean syncsEveryWrite(@Nullable Response settings) {
-        return settings != null
-                && String.valueOf(settings.get("appendfsync")).equals("always")
-                && String.valueOf(settings.get("no-appendfsync-on-rewrite")).equals("no");
-    }
-
-    private static long number(String info, String name) {
-        return field(info, name).map(Long::parseLong).orElse(0L);
-    }
-
-    private static Optional<String> field(String info, String name) {
-        return info.lines()
-                .filter(line -> line.startsWith(name + ":"))
-                .map(line -> line.substring(name.length() + 1))
-                .findFirst();
+                .map(settings -> settings != null
+                        && String.valueOf(settings.get("appendfsync")).equals("always")
+                        && String.valueOf(settings.get("no-appendfsync-on-rewrite"))
+                                .equals("no"))
+                .otherwise(false);
     }
 }

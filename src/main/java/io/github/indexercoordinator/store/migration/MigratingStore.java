@@ -179,6 +179,11 @@ public final class MigratingStore implements LockStore {
     }
 
     @Override
+    public Future<Duration> dataAge() {
+        return store.dataAge();
+    }
+
+    @Override
     public Future<List<String>> namedSocketLocks() {
         return store.namedSocketLocks();
     }

@@ -5,6 +5,7 @@ import io.github.indexercoordinator.lock.RestoredLedger;
 import io.vertx.core.Future;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -132,6 +133,11 @@ public final class DatabaseTaggingStore implements LockStore {
     @Override
     public Future<Void> releaseSessionLocks(List<String> names, String ownerToken) {
         return store.releaseSessionLocks(names, ownerToken);
+    }
+
+    @Override
+    public Future<Duration> dataAge() {
+        return store.dataAge();
     }
 
     @Override

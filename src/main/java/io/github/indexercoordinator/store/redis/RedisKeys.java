@@ -58,6 +58,11 @@ public record RedisKeys(
         return LockKeys.isChosen(lock) ? socketLockHistory : history;
     }
 
+    /** {@code indexer:history:data-since}: shows since when the server has kept its data. */
+    public String dataMarker() {
+        return history + ":data-since";
+    }
+
     /** {@code indexer:history:locks:held}: a sorted set of the keys of named socket locks, scored by their expiry. */
     String held() {
         return socketLockHistory + ":held";

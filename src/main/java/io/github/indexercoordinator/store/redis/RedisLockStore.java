@@ -9,6 +9,7 @@ import io.github.indexercoordinator.lock.LockStore.Write;
 import io.github.indexercoordinator.store.link.HealthCheck;
 import io.github.indexercoordinator.store.link.RedisLink;
 import io.github.indexercoordinator.store.link.RedisScript;
+import io.github.indexercoordinator.store.link.ServerRun;
 import io.vertx.core.Future;
 import io.vertx.redis.client.Command;
 import io.vertx.redis.client.Request;
@@ -18,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,26 +46,25 @@ public final class RedisLockStore implements LockStore {
     private final RedisLink writes;
     private final RedisLink reads;
     private final RedisKeys keys;
-    private final Supplier<Duration> timeSinceDataLoss;
+    private final ServerRun server;
 
     /** @param reads may be the same connection as {@code writes} in a process that receives no flood of triggers */
     public RedisLockStore(RedisLink writes, RedisLink reads, RedisKeys keys) {
-        this(NAME, writes, reads, keys, () -> FOREVER);
+        this(NAME, writes, reads, keys, new ServerRun(ServerRun.Policy.OBSERVED_RESTARTS, keys.dataMarker()));
     }
 
-    /** @param timeSinceDataLoss see {@link LockStore#timeSinceDataLoss} */
-    public RedisLockStore(
-            String name, RedisLink writes, RedisLink reads, RedisKeys keys, Supplier<Duration> timeSinceDataLoss) {
+    /** @param server inspects the server on each new connection of both links */
+    public RedisLockStore(String name, RedisLink writes, RedisLink reads, RedisKeys keys, ServerRun server) {
         this.name = name;
         this.writes = writes;
         this.reads = reads;
         this.keys = keys;
-        this.timeSinceDataLoss = timeSinceDataLoss;
+        this.server = server;
     }
 
     /** The health check for a connection that writes locks. */
     public static HealthCheck<RedisLink.Scripts> writeCheck(RedisKeys keys) {
-        List<String> probed = List.of(keys.lock("#probe"), keys.ledger("#probe"), keys.history());
+        List<String> probed = List.of(keys.lock("#probe"), keys.ledger("#probe"), keys.history(), keys.dataMarker());
         return new HealthCheck<>(
                 scripts -> scripts.run(PROBE, probed, List.of("0")),
                 scripts -> scripts.run(PROBE, probed, List.of("1")));
@@ -73,7 +72,12 @@ public final class RedisLockStore implements LockStore {
 
     @Override
     public Duration timeSinceDataLoss() {
-        return timeSinceDataLoss.get();
+        return server.sinceDataLoss().orElse(FOREVER);
+    }
+
+    @Override
+    public Future<Duration> dataAge() {
+        return server.dataAge(reads::run);
     }
 
     @Override

@@ -4,6 +4,7 @@ import static io.github.indexercoordinator.testing.Eventually.answer;
 import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.indexercoordinator.store.link.ServerRun.Policy;
 import io.github.indexercoordinator.testing.RedisProcess;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -23,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 final class ServerRunIT {
     private final Vertx vertx = PacedAccepts.vertx(new VertxOptions(), null);
-    private final ServerRun run = new ServerRun(false, "marker");
+    private final ServerRun run = new ServerRun(Policy.OBSERVED_RESTARTS, "marker");
 
     @TempDir
     Path folder;
@@ -60,7 +61,7 @@ final class ServerRunIT {
     @Test
     void newProcessAssumesDataLossOnlyIfConfiguredAndWorksWithoutInfo() throws Exception {
         try (RedisProcess redis = start()) {
-            assertThat(seesLoss(new ServerRun(true, "marker"))).isTrue();
+            assertThat(seesLoss(new ServerRun(Policy.EVERY_LOSS, "marker"))).isTrue();
             assertThat(seesLoss(run)).isFalse();
             assertThat(seesLoss(run)).as("after a reconnect").isFalse();
             redis.command("ACL", "SETUSER", "default", "-info");
