@@ -56,7 +56,7 @@ final class Checker {
         faults++;
     }
 
-    void triggerSent(SentTrigger trigger) {
+    SentTrigger triggerSent(SentTrigger trigger) {
         trigger.at = world.now();
         LongSummaryStatistics clocks = servers.stream().mapToLong(Server::clock).summaryStatistics();
         trigger.clockSpread = clocks.getMax() - clocks.getMin();
@@ -66,6 +66,7 @@ final class Checker {
                 .anyMatch(lock -> commands.stream()
                         .anyMatch(run -> run.token.equals(lock.owner()) && run.indexer.equals(trigger.indexer)));
         triggers.add(trigger);
+        return trigger;
     }
 
     /** Marks all triggers sent for the job so far as needing no run. */
@@ -81,13 +82,13 @@ final class Checker {
     void calledDuplicate(SentTrigger sentTrigger) {
         if (fleet.instant() && faults == 0 && !done(sentTrigger, 0) && !coveredByUnreleasedRun(sentTrigger)) {
             world.trace("DUPLICATE without a run: %s", String.valueOf(sentTrigger.id));
-            findings.note("FAULT trigger settled by a run that started before it");
+            findings.fault("trigger settled by a run that started before it");
         }
         boolean hasLaterRun = commands.stream()
                 .anyMatch(run -> run.indexer.equals(sentTrigger.indexer) && run.startedAt >= sentTrigger.at);
         if (fleet.instant() && faults == 0 && sentTrigger.deliveries == 1 && !hasLaterRun) {
             world.trace("DUPLICATE for a new id: %s", String.valueOf(sentTrigger.id));
-            findings.note("FAULT new id called a duplicate of a run that started before it");
+            findings.fault("new id called a duplicate of a run that started before it");
         }
     }
 
@@ -98,7 +99,7 @@ final class Checker {
         findings.count(next.exec ? "exec runs" : "runs");
         servers.forEach(server -> tenures.granted(next, server));
         if (next.node.draining && !next.exec) {
-            findings.note("FAULT a draining node started a run");
+            findings.fault("a draining node started a run");
         }
         // All jobs are in one group, so any other running command is an overlap.
         commands.stream().filter(Command::isRunning).forEach(other -> overlap(other, next));
@@ -119,7 +120,7 @@ final class Checker {
         world.trace("RESUME %s", command.token);
         findings.count("resumed runs");
         if (fence != command.fence) {
-            findings.note("FAULT resumed with a different fence");
+            findings.fault("resumed with a different fence");
         }
     }
 
@@ -132,7 +133,7 @@ final class Checker {
             boolean started = commands.stream().anyMatch(run -> run.indexer.equals(indexer) && run.fence == fence);
             findings.count(started ? "abandoned runs" : "abandoned before the command started");
             if (faults == 0 && !started) {
-                findings.note("FAULT run abandoned without a fault");
+                findings.fault("run abandoned without a fault");
             }
             excuse(indexer);
         }
@@ -191,7 +192,7 @@ final class Checker {
     private void fence(Command next) {
         // A fencing token in the future would cover triggers that arrive after the run has started.
         if (!fleet.jumps() && servers.stream().allMatch(server -> server.clock() < next.fence)) {
-            findings.note("FAULT fence in the future");
+            findings.fault("fence in the future");
         }
         Command previous = largestFence.get(next.indexer);
         if (previous == null || next.fence > previous.fence) {
@@ -239,7 +240,7 @@ final class Checker {
         long since = Math.max(orphans.computeIfAbsent(key, first -> world.now()), tenures.disturbedAt(token));
         if (world.now() - since > Fleet.TTL * 101 / 100 + 2100 * MS) {
             world.trace("OUTLIVED its run by more than a ttl: %s", key);
-            findings.note("FAULT lock for more than a ttl after its run");
+            findings.fault("lock for more than a ttl after its run");
             orphans.put(key, Long.MAX_VALUE / 2);
         }
     }
@@ -259,14 +260,14 @@ final class Checker {
         for (Node node : nodes) {
             for (String indexer : Schedule.INDEXERS) {
                 if (!node.dead && node.indexer(indexer).status().getInteger("waiting") > 0) {
-                    findings.note("FAULT a trigger was never answered");
+                    findings.fault("a trigger was never answered");
                 }
             }
         }
         servers.stream()
                 .flatMap(server -> Schedule.locks(server).stream())
                 .filter(lock -> !lock.owner().isEmpty() && !isInUse(lock))
-                .forEach(lock -> findings.note("FAULT lock without an owner at the end"));
+                .forEach(lock -> findings.fault("lock without an owner at the end"));
         findings.count("triggers", triggers.size());
         findings.count(
                 "runs cut short",
@@ -334,7 +335,7 @@ final class Checker {
      * Events may be missing for an exec, or if the run's node died.
      */
     private void events(Server redis) {
-        redis.contradicted.forEach(token -> findings.note("FAULT lock-won and released disagree"));
+        redis.contradicted.forEach(token -> findings.fault("lock-won and released disagree"));
         redis.publishCounts.forEach((event, times) -> {
             String token = event.substring(event.indexOf(' ') + 1);
             boolean ended = redis.publishCounts.containsKey("released " + token);
@@ -354,7 +355,7 @@ final class Checker {
         commands.stream()
                 .filter(run -> !run.exec && issuerIsAlive(run.token))
                 .filter(run -> !redis.publishCounts.containsKey("lock-won " + run.token))
-                .forEach(run -> findings.note("FAULT lock-won never told"));
+                .forEach(run -> findings.fault("lock-won never told"));
     }
 
     /** Whether the node that issued the owner token is running and has not restarted since. */

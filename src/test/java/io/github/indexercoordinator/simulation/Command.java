@@ -22,12 +22,13 @@ final class Command implements GuardedProcess {
     final long startedAt;
     long endedAt = -1;
     boolean exitedNormally;
-    int exitCode;
+    final int exitCode;
     /** The local port of the command's database connection. */
     int port;
 
     long statementEnd;
     private final World world;
+    private final Dice dice;
 
     private Promise<Ending> ended = Promise.promise();
     private int life;
@@ -43,6 +44,8 @@ final class Command implements GuardedProcess {
         this.term = first;
         startedAt = world.now();
         life = node.life();
+        dice = world.diceOfPeriod("command of " + indexer, node.fleet.instant() ? 5 * MS : 500 * MS);
+        exitCode = node.fleet.followsUp() && !exec && indexer.equals("a") && dice.chance(0.5) ? 1 : 0;
         world.after(length(), () -> end(true));
         guard();
     }
@@ -52,12 +55,12 @@ final class Command implements GuardedProcess {
             return node.runLength;
         }
         if (node.fleet.instant()) {
-            return world.upTo(2 * MS);
+            return dice.upTo(2 * MS);
         }
-        if (world.chance(0.2)) {
-            return world.upTo(15_000 * MS);
+        if (dice.chance(0.2)) {
+            return dice.upTo(15_000 * MS);
         }
-        return world.upTo(world.chance(0.3) ? 50 * MS : 4000 * MS);
+        return dice.upTo(dice.chance(0.3) ? 50 * MS : 4000 * MS);
     }
 
     boolean isRunning() {
@@ -87,7 +90,7 @@ final class Command implements GuardedProcess {
 
     /** Simulates the guard's reaction when the node dies and the guard's input closes. */
     void orphaned() {
-        long killDelay = world.upTo(world.chance(0.7) ? 500 * MS : Fleet.TTL);
+        long killDelay = dice.upTo(dice.chance(0.7) ? 500 * MS : Fleet.TTL);
         world.at(Math.min(micros(term.killBy()), world.now() + killDelay), () -> end(false));
     }
 
@@ -125,7 +128,7 @@ final class Command implements GuardedProcess {
             endedAt = world.now();
             exitedNormally = natural;
             if (!natural && node.fleet.leavesStatements()) {
-                statementEnd = endedAt + (node.statementLength > 0 ? node.statementLength : world.upTo(2 * Fleet.TTL));
+                statementEnd = endedAt + (node.statementLength > 0 ? node.statementLength : dice.upTo(2 * Fleet.TTL));
             }
             world.trace("  end of %s%s", token, natural ? "" : ", ended from outside");
             reportEnd();

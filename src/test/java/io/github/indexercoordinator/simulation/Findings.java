@@ -5,17 +5,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The findings of many schedules, each with its count and the first seeds that produced it. */
+/** The findings of one or many schedules, each with its count and the first seeds that produced it. */
 public final class Findings {
-    private static final int SEEDS = 4;
+    static final String FAULT = "FAULT ";
+
+    private static final int EXAMPLES = 8;
 
     private final Map<String, Long> counts = new TreeMap<>();
     private final Map<String, List<Long>> seeds = new TreeMap<>();
-    private long seed;
+    private final long seed;
 
-    public void begin(long next) {
-        seed = next;
+    /** Creates the empty findings of one schedule. */
+    Findings(long seed) {
+        this.seed = seed;
         count("schedules");
+    }
+
+    /** Creates an empty total. */
+    Findings() {
+        seed = 0;
     }
 
     public void count(String what) {
@@ -26,13 +34,15 @@ public final class Findings {
         counts.merge(what, times, Long::sum);
     }
 
-    /** Counts a finding and keeps the current seed as an example. */
+    /** Records a violation of a guarantee. */
+    public void fault(String what) {
+        note(FAULT + what);
+    }
+
+    /** Counts a finding, at most once for each schedule, and keeps the seed as an example. */
     public void note(String what) {
-        count(what);
-        List<Long> some = seeds.computeIfAbsent(what, first -> new ArrayList<>());
-        if (some.size() < SEEDS && !some.contains(seed)) {
-            some.add(seed);
-        }
+        counts.put(what, 1L);
+        seeds.put(what, List.of(seed));
     }
 
     /** Merges other findings into these. */
@@ -40,7 +50,7 @@ public final class Findings {
         others.counts.forEach(this::count);
         others.seeds.forEach((what, more) -> {
             List<Long> some = seeds.computeIfAbsent(what, first -> new ArrayList<>());
-            more.stream().limit(SEEDS - some.size()).forEach(some::add);
+            more.stream().limit(EXAMPLES - some.size()).forEach(some::add);
         });
     }
 
@@ -59,9 +69,17 @@ public final class Findings {
                 .sum();
     }
 
+    /** The first seed of each fault. */
+    Map<String, Long> firstSeedsOfFaults() {
+        Map<String, Long> first = new TreeMap<>();
+        seeds.forEach((what, some) -> first.put(what, some.get(0)));
+        first.keySet().removeIf(what -> !what.startsWith(FAULT));
+        return first;
+    }
+
     /** The findings that must never occur, with seeds that reproduce them. Empty if there are none. */
     public List<String> faults() {
-        return lines().stream().filter(line -> line.startsWith("FAULT")).toList();
+        return lines().stream().filter(line -> line.startsWith(FAULT)).toList();
     }
 
     public List<String> lines() {

@@ -9,6 +9,7 @@ import io.github.indexercoordinator.config.Secret;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -95,6 +96,21 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
             return 0;
         }
         return name.contains("flush") ? FLUSHES : STORM;
+    }
+
+    List<String> nodeNames() {
+        return IntStream.range(0, nodes).mapToObj(id -> "n" + id).toList();
+    }
+
+    List<String> storeNames() {
+        Stream<String> redisNames = IntStream.rangeClosed(1, redis).mapToObj(number -> "redis" + number);
+        return Stream.concat(redisNames, mysql ? Stream.of("mysql") : Stream.empty())
+                .toList();
+    }
+
+    /** Whether each seed has one scripted fault instead of random steps. */
+    boolean isScripted() {
+        return timesTakeovers() || timesMaintenance() || hasUnreachableRun();
     }
 
     /** Whether jobs have {@code onInterrupt: fail}, except on node 0, which has an older configuration. */

@@ -143,7 +143,7 @@ final class Link implements LockStore {
         if (node.fleet.instant() && world.chance(0.15)) {
             return world.upTo(40 * MS); // A busy host delays a decision past the clock's next step.
         }
-        return 100 + world.upTo(900) + (world.now() < slowUntil ? world.upTo(slowness * MS) : 0);
+        return 100 + world.upTo(900) + (world.now() < slowUntil ? world.upTo(slowness) : 0);
     }
 
     @Override

@@ -14,6 +14,7 @@ final class Maintenance {
     private static final long SLACK = Fleet.TTL + 1500 * MS;
 
     private final World world;
+    private final Dice dice;
     private final List<Node> nodes;
     private final Checker checker;
     private final Findings findings;
@@ -21,6 +22,7 @@ final class Maintenance {
 
     Maintenance(World world, List<Node> nodes, Checker checker, Findings findings) {
         this.world = world;
+        dice = world.dice("script");
         this.nodes = nodes;
         this.checker = checker;
         this.findings = findings;
@@ -32,14 +34,14 @@ final class Maintenance {
         holder.runLength = Fleet.SPAN;
         holder.statementLength = 5 * Fleet.TTL;
         world.at(Fleet.TTL, () -> holder.trigger(new SentTrigger("a", "t"), false));
-        world.run(2 * Fleet.TTL + world.upTo(Fleet.TTL));
+        world.run(2 * Fleet.TTL + dice.upTo(Fleet.TTL));
         Command first = checker.commands().findFirst().orElseThrow();
 
-        if (world.chance(0.5)) {
+        if (dice.chance(0.5)) {
             holder.drain(0);
-            world.run(world.now() + world.upTo(Fleet.TTL));
+            world.run(world.now() + dice.upTo(Fleet.TTL));
         }
-        if (!holder.draining || world.chance(0.5)) {
+        if (!holder.draining || dice.chance(0.5)) {
             revoke(first, /* immediately= */ false);
         }
         world.run(world.now() + Fleet.TTL + Fleet.HEARTBEAT);
@@ -47,7 +49,7 @@ final class Maintenance {
         expectReason();
 
         long free = first.statementEnd;
-        if (world.chance(0.3)) {
+        if (dice.chance(0.3)) {
             free = world.now();
             revoke(first, /* immediately= */ true);
         }
@@ -55,7 +57,7 @@ final class Maintenance {
         expectNextRun(free);
         if (holder.life() == 1
                 && !holder.indexer("a").status().getString("state", "").matches("idle|racing|running")) {
-            findings.note("FAULT the wait for table maintenance has not ended");
+            findings.fault("the wait for table maintenance has not ended");
         }
     }
 
@@ -72,16 +74,16 @@ final class Maintenance {
         var status = operator.status("a");
         world.run(world.now() + 500 * MS);
         if (MaintenanceWait.of(status.result()).isEmpty()) {
-            findings.note("FAULT status does not show the wait for table maintenance");
+            findings.fault("status does not show the wait for table maintenance");
         }
     }
 
     private void expectNextRun(long earliest) {
         Optional<Command> next = checker.commands().skip(1).findFirst();
         if (next.isEmpty()) {
-            findings.note("FAULT no run after table maintenance");
+            findings.fault("no run after table maintenance");
         } else if (next.get().startedAt < earliest) {
-            findings.note("FAULT run during table maintenance");
+            findings.fault("run during table maintenance");
         }
     }
 }

@@ -222,7 +222,17 @@ final class Node {
 
     /** Runs an {@code exec} on this node, under the locks of a job. */
     void exec(String indexer) {
-        exec(indexer, Optional.empty(), this::launch);
+        run(life, () -> exec(indexer, Optional.empty(), this::launch));
+    }
+
+    /** Runs an {@code exec}, and kills the node at this time after the command has started. */
+    void execAndRestart(String indexer, long killAfter, long downtime) {
+        run(
+                life,
+                () -> exec(indexer, Optional.empty(), (command, term, output) -> {
+                    after(killAfter, () -> dieFor(downtime));
+                    return launch(command, term, output);
+                }));
     }
 
     private void resume(Command survivor) {
@@ -233,15 +243,14 @@ final class Node {
         });
     }
 
-    /**
-     * Kills the node and starts it again within 3 s. Half of the resumable execs schedule this, because random faults
-     * rarely hit a running exec.
-     */
-    private void restart() {
-        checker.fault();
-        world.trace("RESTART of node %d", id);
-        die();
-        world.after(world.upTo(3000 * MS), this::start);
+    /** Kills the node, unless it is dead already, and starts it again after this time. */
+    void dieFor(long downtime) {
+        if (!dead) {
+            checker.fault();
+            world.trace("EXIT of node %d", id);
+            die();
+            world.after(downtime, this::start);
+        }
     }
 
     /** Shuts the node down gracefully and restarts it. Runs are interrupted after {@code wait} µs. */
@@ -258,7 +267,8 @@ final class Node {
             Future.join(indexers.values().stream().map(JobWorker::drain).toList())
                     .compose(drained -> Future.join(
                             indexers.values().stream().map(JobWorker::stop).toList()))
-                    .onSuccess(stopped -> restart());
+                    .onSuccess(stopped ->
+                            dieFor(world.dice("downtime " + id + " " + life).upTo(3000 * MS)));
         });
     }
 
@@ -420,14 +430,10 @@ final class Node {
         checker.started(started);
         started.port = (int) checker.commands().count();
         if (!started.exec) {
-            started.exitCode = fleet.followsUp() && started.indexer.equals("a") && world.chance(0.5) ? 1 : 0;
             checker.policies.started(started, environment.getOrDefault("INDEXER_TRIGGER_ID", ""));
         }
         if (!started.exec && "1".equals(environment.get("INDEXER_ATTEMPT"))) {
             unreleased.add(started);
-        }
-        if (survivesRestart(started) && world.chance(0.5)) {
-            after(world.upTo(2000 * MS), this::restart);
         }
         return started;
     }
@@ -463,7 +469,7 @@ final class Node {
         if (attempt != subscription(server)) {
             return;
         }
-        if (link(server).cut() || server.downUntil > world.now() || server.frozenUntil > world.now()) {
+        if (link(server).cut() || !server.isResponding()) {
             after(200 * MS, () -> subscribe(server, attempt));
             return;
         }

@@ -38,7 +38,7 @@ final class PolicyChecker {
         Start start =
                 new Start(command, triggerId, fleet.policy(command.indexer, command.node.id()), command.node.life());
         if (!start.policy.nodes().matches("n" + command.node.id())) {
-            findings.note("FAULT run on a node outside nodes");
+            findings.fault("run on a node outside nodes");
         }
         if (fleet.atMostOnce()) {
             checkNotRepeated(start);
@@ -49,7 +49,7 @@ final class PolicyChecker {
     private void checkNotRepeated(Start next) {
         world.trace("  for trigger %s", next.triggerId);
         if (next.triggerId.isEmpty()) {
-            findings.note("FAULT run without a trigger");
+            findings.fault("run without a trigger");
         }
         startsOf(next.command.indexer)
                 .filter(first ->
@@ -87,7 +87,7 @@ final class PolicyChecker {
         startsOf("a").forEach(start -> {
             Command run = start.command;
             if (promisedRetry.contains(run.token) && !followed(run, "a")) {
-                findings.note("FAULT retry lost");
+                findings.fault("retry lost");
             }
             // A success is not recorded if its node dies first. Then the run is repeated, and may fail.
             boolean recorded = run.node.life() == start.nodeLife || !followed(run, "a");
@@ -96,7 +96,7 @@ final class PolicyChecker {
                     && recorded
                     && !followed(run, "b")
                     && !lostLock.contains(run.token)) {
-                findings.note("FAULT dependent run lost");
+                findings.fault("dependent run lost");
             }
         });
     }

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One seeded run of the lock simulation. A minute of triggers and faults is followed by a period without faults, in
+ * One run of the lock simulation. A minute of triggers and faults is followed by a period without faults, in
  * which the fleet must recover.
  */
 final class Schedule {
@@ -25,15 +25,12 @@ final class Schedule {
     private final List<Server> servers = new ArrayList<>();
     private final List<Node> nodes = new ArrayList<>();
 
-    private Schedule(long seed, Fleet fleet, Findings findings, boolean traced) {
+    private Schedule(Fleet fleet, World world, Findings findings) {
         this.fleet = fleet;
-        world = new World(seed, traced);
-        for (int i = 1; i <= fleet.redis(); i++) {
+        this.world = world;
+        for (String name : fleet.storeNames()) {
             int place = servers.size();
-            servers.add(new Server("redis" + i, true, world, INDEXERS, event -> published(place, event)));
-        }
-        if (fleet.mysql()) {
-            servers.add(new Server("mysql", false, world, INDEXERS, event -> {}));
+            servers.add(new Server(name, world, INDEXERS, event -> published(place, event)));
         }
         Tenures tenures = new Tenures(world);
         checker = new Checker(world, fleet, servers, tenures, findings);
@@ -42,21 +39,15 @@ final class Schedule {
         }
     }
 
-    /**
-     * Runs one schedule.
-     *
-     * @param traced whether to print a trace
-     */
-    static void run(long seed, Fleet fleet, Findings findings, boolean traced) {
-        findings.begin(seed);
-        new Schedule(seed, fleet, findings, traced).run(findings);
+    static void run(Plan plan, World world, Findings findings) {
+        new Schedule(Fleet.of(plan.fleet()), world, findings).run(plan, findings);
     }
 
     private void published(int server, LockEvent event) {
         nodes.forEach(node -> node.published(servers.get(server), event));
     }
 
-    private void run(Findings findings) {
+    private void run(Plan plan, Findings findings) {
         nodes.forEach(Node::start);
         checker.sample();
         if (fleet.timesTakeovers()) {
@@ -66,72 +57,9 @@ final class Schedule {
         } else if (fleet.hasUnreachableRun()) {
             new Splits(world, servers, nodes, checker, findings).run();
         } else {
-            runRandomFaults();
-        }
-    }
-
-    private void runRandomFaults() {
-        triggers();
-        Faults faults = new Faults(world, fleet, servers, nodes, checker);
-        for (int i = world.random.nextInt(fleet.faults() + 1); i > 0; i--) {
-            world.at(world.upTo(Fleet.SPAN), faults::injectRandomFault);
-        }
-        for (int i = fleet.operated() ? world.random.nextInt(6) : 0; i > 0; i--) {
-            world.at(world.upTo(Fleet.SPAN), faults::operate);
-        }
-        for (int i = fleet.execs() ? world.random.nextInt(6) : 0; i > 0; i--) {
-            String indexer = INDEXERS.get(world.random.nextInt(INDEXERS.size()));
-            Node node = nodes.get(world.random.nextInt(nodes.size()));
-            world.at(world.upTo(Fleet.SPAN), () -> node.run(node.life(), () -> node.exec(indexer)));
-        }
-        if (world.chance(0.3)) {
-            world.at(Fleet.SPAN / 3, () -> servers.forEach(Server::keepSnapshot));
-        }
-        world.at(Fleet.SPAN, faults::heal);
-        world.run(Fleet.SPAN + HEALING);
-        checker.end(nodes);
-    }
-
-    private void triggers() {
-        for (int i = world.random.nextInt(12); i >= 0; i--) {
-            SentTrigger first = new SentTrigger(
-                    INDEXERS.get(world.random.nextInt(INDEXERS.size())),
-                    world.chance(0.5) || fleet.atMostOnce() || fleet.instant() ? "t" + i : null);
-            boolean broadcast = fleet.redis() > 0 && world.chance(fleet.instant() ? 0.3 : 0.8);
-            long at = world.upTo(Fleet.SPAN);
-            world.at(at, () -> recordAndSend(first, broadcast));
-            if (first.id != null && world.chance(0.3)) {
-                long later = world.upTo(world.chance(0.5) ? 500 * MS : 10_000 * MS);
-                world.at(at + later, () -> send(first, broadcast));
-            }
-            if (fleet.instant()) {
-                for (String prefix : List.of("u", "v", "w")) {
-                    SentTrigger next = new SentTrigger(first.indexer, prefix + i);
-                    world.at(at + world.upTo(20 * MS), () -> recordAndSend(next, broadcast));
-                }
-            } else if (world.chance(0.4)) {
-                SentTrigger second = new SentTrigger(first.indexer, fleet.atMostOnce() ? "u" + i : null);
-                world.at(at + world.upTo(3000 * MS), () -> recordAndSend(second, broadcast));
-            }
-        }
-    }
-
-    private void recordAndSend(SentTrigger asked, boolean broadcast) {
-        checker.triggerSent(asked);
-        send(asked, broadcast);
-    }
-
-    private void send(SentTrigger asked, boolean broadcast) {
-        world.trace("TRIGGER for %s, id %s, to %s", asked.indexer, String.valueOf(asked.id), broadcast ? "all" : "one");
-        if (broadcast) {
-            servers.stream()
-                    .filter(server -> server.publishesEvents
-                            && server.downUntil <= world.now()
-                            && server.frozenUntil <= world.now())
-                    .forEach(redis -> nodes.forEach(node -> node.published(redis, asked)));
-        } else {
-            Node node = nodes.get(world.random.nextInt(nodes.size()));
-            node.run(node.life(), () -> node.trigger(asked, false));
+            world.play(plan, new Performer(world, fleet, servers, nodes, checker)::perform);
+            world.run(Fleet.SPAN + HEALING);
+            checker.end(nodes);
         }
     }
 

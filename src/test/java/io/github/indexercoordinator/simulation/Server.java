@@ -56,22 +56,23 @@ final class Server {
     private MemoryLockStore memory = new MemoryLockStore(this::clock);
     private Map<String, String> snapshot = Map.of();
 
-    Server(String name, boolean publishesEvents, World world, List<String> indexers, Consumer<LockEvent> subscribers) {
+    Server(String name, World world, List<String> indexers, Consumer<LockEvent> subscribers) {
         this.name = name;
-        this.publishesEvents = publishesEvents;
+        publishesEvents = name.startsWith("redis");
         this.world = world;
         this.indexers = indexers;
         this.subscribers = subscribers;
-        rate = 1 + (world.random.nextDouble() - 0.5) * 0.01;
-        offset = world.upTo(800 * MS) - 400 * MS;
+        Dice dice = world.dice("clock of " + name);
+        rate = 0.995 + dice.below(10_000) / 1e6;
+        offset = dice.upTo(800 * MS) - 400 * MS;
+    }
+
+    boolean isResponding() {
+        return downUntil <= world.now() && frozenUntil <= world.now();
     }
 
     long clock() {
         return 1_000_000_000L + (long) (world.now() * rate) + offset;
-    }
-
-    long offset() {
-        return offset;
     }
 
     /** The time since the server last started, in µs. */

@@ -3,84 +3,120 @@ package io.github.indexercoordinator.simulation;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.github.indexercoordinator.indexer.JobWorker;
-import io.github.indexercoordinator.simulation.due.History;
 import io.github.indexercoordinator.simulation.due.Topology;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
-/**
- * Runs many seeds of a simulation and prints the findings, or prints the trace of one seed. The name of a {@link
- * Topology} selects the simulation of due runs. Any other name is a {@link Fleet} of the lock simulation.
- */
+/** The program behind {@code scripts/simulate}, whose header describes the arguments. */
 public final class Simulate {
-
-    private static final int DEFAULT_SCHEDULES = 20_000;
+    private static final List<String> OPTIONS = List.of("--schedules", "--first", "--seed", "--replay");
     private static final int BATCH_SIZE = 25;
 
     private Simulate() {}
 
-    /** {@code [--schedules=N] [--first=SEED] [--seed=SEED] [FLEET…]} */
-    public static void main(String[] arguments) {
-        long schedules = DEFAULT_SCHEDULES;
-        long first = 1;
+    public static void main(String[] arguments) throws IOException {
+        Map<String, String> options = new HashMap<>();
         List<String> fleets = new ArrayList<>();
         for (String argument : arguments) {
-            String value = argument.substring(argument.indexOf('=') + 1);
-            if (argument.startsWith("--schedules=")) {
-                schedules = Long.parseLong(value);
-            } else if (argument.startsWith("--first=")) {
-                first = Long.parseLong(value);
-            } else if (argument.startsWith("--seed=")) {
-                first = Long.parseLong(value);
-                schedules = 0;
-            } else {
+            String[] option = argument.split("=", 2);
+            if (!argument.startsWith("-")) {
                 fleets.add(argument);
+            } else if (option.length == 2 && OPTIONS.contains(option[0])) {
+                options.put(option[0], option[1]);
+            } else {
+                System.err.println("scripts/simulate: cannot use '" + argument + "'; see --help");
+                System.exit(64);
             }
         }
-        if (fleets.isEmpty()) {
-            Fleet.ALL.forEach(fleet -> fleets.add(fleet.name()));
-            Fleet.SCRIPTED.forEach(fleet -> fleets.add(fleet.name()));
-            Arrays.stream(Topology.values()).map(Topology::fleet).forEach(fleets::add);
+        System.exit(passes(options, fleets.isEmpty() ? allFleets() : fleets) ? 0 : 1);
+    }
+
+    private static List<String> allFleets() {
+        return Stream.concat(
+                        Stream.concat(Fleet.ALL.stream(), Fleet.SCRIPTED.stream())
+                                .map(Fleet::name),
+                        Arrays.stream(Topology.values()).map(Topology::fleet))
+                .toList();
+    }
+
+    private static boolean passes(Map<String, String> options, List<String> fleets) throws IOException {
+        String file = options.get("--replay");
+        if (file != null) {
+            return trace(Plan.parse(Files.readAllLines(Path.of(file))));
         }
-        boolean faultless = true;
+        String seed = options.get("--seed");
+        long first = Long.parseLong(options.getOrDefault("--first", "1"));
+        long schedules = Long.parseLong(options.getOrDefault("--schedules", "2000"));
+        boolean passes = true;
         for (String fleet : fleets) {
-            Findings findings = schedules == 0 ? runTraced(fleet, first) : found(fleet, first, schedules);
-            System.out.println("== " + fleet);
-            findings.lines().forEach(line -> System.out.println("   " + line));
-            faultless &= findings.faults().isEmpty();
+            passes &= seed == null
+                    ? report(fleet, found(fleet, first, schedules))
+                    : trace(Plan.random(fleet, Long.parseLong(seed)));
         }
-        System.exit(faultless ? 0 : 1);
+        return passes;
     }
 
-    private static Findings runTraced(String fleet, long seed) {
-        Findings findings = new Findings();
-        run(seed, fleet, findings, true);
-        return findings;
+    private static boolean trace(Plan plan) {
+        Findings findings = plan.run(Optional.of(System.out::println));
+        print(plan.fleet(), findings);
+        return findings.faults().isEmpty();
     }
 
-    private static void run(long seed, String fleet, Findings findings, boolean traced) {
-        Topology.of(fleet)
-                .ifPresentOrElse(
-                        topology -> History.run(seed, topology, findings, traced),
-                        () -> Schedule.run(seed, Fleet.of(fleet), findings, traced));
+    private static void print(String fleet, Findings findings) {
+        System.out.println("== " + fleet);
+        findings.lines().forEach(line -> System.out.println("   " + line));
+    }
+
+    private static boolean report(String fleet, Findings findings) {
+        print(fleet, findings);
+        findings.firstSeedsOfFaults().forEach((fault, seed) -> {
+            System.out.println();
+            quietly(() -> explain(Plan.random(fleet, seed), fault)).forEach(System.out::println);
+        });
+        return findings.faults().isEmpty();
+    }
+
+    /** The shrunk plan, with the fault and the failed operator commands as comments. */
+    static List<String> explain(Plan failing, String fault) {
+        Plan shrunk = Shrinker.shrink(failing, fault);
+        List<String> trace = new ArrayList<>();
+        var unused = shrunk.run(Optional.of(trace::add));
+        List<String> lines = new ArrayList<>();
+        lines.add("# " + fault);
+        lines.add(
+                "# For the original trace: scripts/simulate --seed=%d '%s'".formatted(failing.seed(), failing.fleet()));
+        lines.add("# For the trace of these steps, save them and run: scripts/simulate --replay=FILE");
+        lines.addAll(shrunk.lines());
+        trace.stream()
+                .filter(line -> line.contains(World.FAILED) || line.contains(fault))
+                .forEach(line -> lines.add("# " + line.strip()));
+        return lines;
     }
 
     /** Runs a range of schedules on all cores and returns their findings. */
     public static Findings found(String fleet, long first, long schedules) {
-        // Thousands of runs are abandoned on purpose, and each would log an error.
-        Logger jobLog = (Logger) LoggerFactory.getLogger(JobWorker.class);
-        Logger waitLog = (Logger) LoggerFactory.getLogger(JobWorker.class.getPackageName() + ".StatementWait");
+        return quietly(() -> runAll(fleet, first, schedules));
+    }
+
+    /** Thousands of runs are abandoned on purpose, and each would log an error. */
+    static <T> T quietly(Supplier<T> simulation) {
+        Logger jobLog = (Logger) LoggerFactory.getLogger(JobWorker.class.getPackageName());
         jobLog.setLevel(Level.OFF);
-        waitLog.setLevel(Level.OFF);
         try {
-            return runAll(fleet, first, schedules);
+            return simulation.get();
         } finally {
             jobLog.setLevel(null);
-            waitLog.setLevel(null);
         }
     }
 
@@ -92,7 +128,7 @@ public final class Simulate {
                     Findings findings = new Findings();
                     long begin = first + part * BATCH_SIZE;
                     for (long seed = begin; seed < Math.min(begin + BATCH_SIZE, first + schedules); seed++) {
-                        run(seed, fleet, findings, false);
+                        findings.add(Plan.random(fleet, seed).run());
                     }
                     return findings;
                 })

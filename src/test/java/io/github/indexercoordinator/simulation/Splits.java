@@ -15,6 +15,7 @@ final class Splits {
     private static final long SLACK = 2000 * MS;
 
     private final World world;
+    private final Dice dice;
     private final List<Server> servers;
     private final List<Node> nodes;
     private final Checker checker;
@@ -29,20 +30,21 @@ final class Splits {
 
     Splits(World world, List<Server> servers, List<Node> nodes, Checker checker, Findings findings) {
         this.world = world;
+        dice = world.dice("script");
         this.servers = servers;
         this.nodes = nodes;
         this.checker = checker;
         this.findings = findings;
         holder = nodes.get(1);
         other = nodes.get(2);
-        kept = servers.get(world.random.nextInt(servers.size()));
+        kept = servers.get(dice.below(servers.size()));
     }
 
     void run() {
         checker.fault();
         nodes.forEach(node -> node.runLength = node == holder ? Fleet.SPAN : 100 * MS);
-        pass(Fleet.TTL + world.upTo(Fleet.TTL));
-        switch (world.random.nextInt(4)) {
+        pass(Fleet.TTL + dice.upTo(Fleet.TTL));
+        switch (dice.below(4)) {
             case 0 -> storesFailInTurn();
             case 1 -> ordinaryFallback();
             case 2 -> runDies();
@@ -51,12 +53,12 @@ final class Splits {
     }
 
     private void storesFailInTurn() {
-        startOnFewestStores(world.chance(0.3) ? () -> holder.exec("a") : () -> trigger(holder, "a"));
+        startOnFewestStores(dice.chance(0.3) ? () -> holder.exec("a") : () -> trigger(holder, "a"));
         // Without an event, the other nodes see the run at their next poll.
-        pass((kept.publishesEvents ? 0 : Fleet.TTL) + world.upTo(2 * Fleet.TTL));
+        pass((kept.publishesEvents ? 0 : Fleet.TTL) + dice.upTo(2 * Fleet.TTL));
         nodes.forEach(node -> cut(node, kept));
-        pass(world.upTo(Fleet.TTL));
-        trigger(other, world.chance(0.5) ? "a" : "b");
+        pass(dice.upTo(Fleet.TTL));
+        trigger(other, dice.chance(0.5) ? "a" : "b");
         pass(3 * Fleet.TTL + 2 * SLACK);
         check(checker.commands().skip(1).allMatch(next -> next.startedAt >= first().endedAt), "known run ignored");
         check(first().isRunning() || !othersCanRun() || checker.commands().count() > 1, "endless wait for a known run");
@@ -68,7 +70,7 @@ final class Splits {
         pass(SLACK);
         nodes.forEach(node -> cut(node, kept));
         pass(SLACK + 2 * Fleet.TIMEOUT);
-        trigger(other, world.chance(0.5) ? "a" : "b");
+        trigger(other, dice.chance(0.5) ? "a" : "b");
         pass(SLACK);
         check(!othersCanRun() || checker.commands().count() > 1, "fallback delayed");
     }
@@ -112,7 +114,7 @@ final class Splits {
     }
 
     private void runAgain(Node node) {
-        for (int i = world.random.nextInt(4); i > 0; i--) {
+        for (int i = dice.below(4); i > 0; i--) {
             trigger(node, "a");
             pass(2 * SLACK);
         }
@@ -162,7 +164,7 @@ final class Splits {
 
     private void check(boolean holds, String fault) {
         if (!holds) {
-            findings.note("FAULT " + fault);
+            findings.fault(fault);
         }
     }
 }

@@ -14,6 +14,7 @@ final class Takeovers {
     private static final long SLACK = 1300 * MS;
 
     private final World world;
+    private final Dice dice;
     private final Fleet fleet;
     private final List<Server> servers;
     private final List<Node> nodes;
@@ -22,6 +23,7 @@ final class Takeovers {
 
     Takeovers(World world, List<Server> servers, List<Node> nodes, Checker checker, Findings findings) {
         this.world = world;
+        dice = world.dice("script");
         this.fleet = nodes.get(0).fleet;
         this.servers = servers;
         this.nodes = nodes;
@@ -33,8 +35,8 @@ final class Takeovers {
         Node holder = nodes.get(0);
         holder.runLength = Fleet.SPAN;
         world.at(Fleet.TTL, () -> holder.trigger(new SentTrigger("a", "t"), false));
-        world.run(2 * Fleet.TTL + 500 * MS + world.upTo(Fleet.TTL));
-        switch (world.random.nextInt(5)) {
+        world.run(2 * Fleet.TTL + 500 * MS + dice.upTo(Fleet.TTL));
+        switch (dice.below(5)) {
             case 0 -> crashWithStores(holder);
             case 1 -> crashWhileStoreFlaps(holder);
             case 2 -> crashAndLoseData(holder);
@@ -45,7 +47,7 @@ final class Takeovers {
 
     private void crashWithStores(Node holder) {
         holder.die();
-        long back = world.now() + 1000 * MS + world.upTo(2 * Fleet.TTL);
+        long back = world.now() + 1000 * MS + dice.upTo(2 * Fleet.TTL);
         servers.forEach(server -> takeDown(server, back));
         expectRepeat("an outage", back + Fleet.RECOVERY, Math.max(world.now() + Fleet.TTL, back + Fleet.RECOVERY));
     }
@@ -63,7 +65,7 @@ final class Takeovers {
     private void crashAndLoseData(Node holder) {
         holder.die();
         long back = world.now() + Fleet.TTL;
-        boolean restart = world.chance(0.5) && !fleet.mysql();
+        boolean restart = dice.chance(0.5) && !fleet.mysql();
         servers.forEach(server -> takeDown(server, back));
         for (Server server : servers.subList(0, (fleet.redis() + 1) / 2)) {
             server.forget(true);
@@ -101,9 +103,9 @@ final class Takeovers {
         world.run(latest + SLACK);
         Optional<Command> repeat = checker.commands().skip(1).findFirst();
         if (repeat.isEmpty()) {
-            findings.note("FAULT late takeover after " + after);
+            findings.fault("late takeover after " + after);
         } else if (repeat.get().startedAt < earliest - 20 * MS) {
-            findings.note("FAULT takeover within the recovery time after " + after);
+            findings.fault("takeover within the recovery time after " + after);
         }
     }
 }

@@ -1,8 +1,10 @@
 package io.github.indexercoordinator.simulation;
 
 import com.google.errorprone.annotations.FormatMethod;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Random;
+import java.util.function.Consumer;
 
 /** The simulation's virtual clock (in µs), event queue and seeded random numbers. */
 public final class World {
@@ -10,9 +12,15 @@ public final class World {
     public static final long SECOND = 1000 * MS;
     public static final long MINUTE = 60 * SECOND;
 
+    /** Marks the lines of a trace that report a failed operator command. */
+    static final String FAILED = "COMMAND FAILED";
+
+    /** For delays, lost messages and the product's jitter. Actions and faults come from the {@link Plan}. */
     public final Random random;
+
     private final PriorityQueue<Event> events = new PriorityQueue<>();
-    private final boolean traced;
+    private final long seed;
+    private final Optional<Consumer<String>> trace;
     private long now;
     private long count;
 
@@ -24,13 +32,24 @@ public final class World {
     }
 
     /**
-     * Creates a world whose random numbers are determined by the seed.
+     * Creates a world whose random numbers are determined by the seed and the timing.
      *
-     * @param traced whether to print a trace
+     * @param trace receives a line for everything that happens
      */
-    public World(long seed, boolean traced) {
-        random = new Random(seed * 7919 + 17);
-        this.traced = traced;
+    World(long seed, int timing, Optional<Consumer<String>> trace) {
+        random = new Random(new Dice(seed, "timing " + timing).upTo(Long.MAX_VALUE));
+        this.seed = seed;
+        this.trace = trace;
+    }
+
+    /** Random choices that are the same for every timing. */
+    public Dice dice(String purpose) {
+        return new Dice(seed, purpose);
+    }
+
+    /** Random choices that depend only on the period in which they are made, so that a small delay rarely changes them. */
+    public Dice diceOfPeriod(String purpose, long period) {
+        return dice(purpose + " " + now / period);
     }
 
     public long now() {
@@ -63,8 +82,20 @@ public final class World {
 
     @FormatMethod
     public void trace(String what, Object... details) {
-        if (traced) {
-            System.out.printf("%9.3f %s%n", now / 1e6, what.formatted(details));
+        trace.ifPresent(lines -> lines.accept("%9.3f %s".formatted(now / 1e6, what.formatted(details))));
+    }
+
+    public void commandFailed(String command, Object reason) {
+        trace("%s: %s: %s", FAILED, command, reason);
+    }
+
+    /** Performs each step at its time. */
+    public void play(Plan plan, Consumer<Step> performer) {
+        for (Step step : plan.steps()) {
+            at(step.at(), () -> {
+                trace.ifPresent(any -> trace("STEP %s", step.sentence()));
+                performer.accept(step);
+            });
         }
     }
 }

@@ -68,7 +68,7 @@ final class DueRunsTest {
             "messages");
 
     private static final List<String> WITH_SEVERAL_STORES =
-            List.of("wrong passwords", "links cut", "stores down", "silences", "comparisons of the stores");
+            List.of("links cut", "stores down", "silences", "comparisons of the stores");
 
     @Test
     void everyDueRunHappensOrIsReported() {

@@ -1,15 +1,12 @@
 package io.github.indexercoordinator.simulation.due;
 
-import static io.github.indexercoordinator.simulation.World.MINUTE;
 import static io.github.indexercoordinator.simulation.World.MS;
 import static io.github.indexercoordinator.simulation.World.SECOND;
 
-import io.github.indexercoordinator.config.Timetable;
 import io.github.indexercoordinator.simulation.World;
 import io.github.indexercoordinator.trigger.Trigger;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -21,7 +18,7 @@ import java.util.function.Consumer;
  */
 final class Failover {
     /** The default heartbeat, and the time for its reply. */
-    private static final long RECOVERY_TIME = 10 * SECOND + Connection.TIMEOUT;
+    static final long RECOVERY_TIME = 10 * SECOND + Connection.TIMEOUT;
     /** The maximum delay between the reconnect of the write connection and that of the read connection. */
     private static final long READ_DELAY = 2 * SECOND;
 
@@ -36,36 +33,20 @@ final class Failover {
         store = history.stores.all.get(0);
     }
 
-    void plan() {
-        Optional<Long> slotWithCatchUp = slotWithCatchUp();
-        long slot = slotWithCatchUp.orElse(History.nextMinute(0) + world.random.nextInt(3) * MINUTE);
-        String cutOff = history.machines().get(0);
-        List<String> others = history.machines().subList(1, history.setup.nodes);
-        world.at(slot - SECOND - world.upTo(10 * SECOND), () -> cut(cutOff));
-        world.at(slot - 100 * MS - world.upTo(10 * SECOND), store::saveSnapshot);
-        if (slotWithCatchUp.isPresent() && world.chance(0.7)) {
-            // The restart discards the waiting slot, so that only the catch-up requests the run.
-            world.at(slot + SECOND, () -> history.stopNode(0, 0).onSuccess(stopped -> history.startNode(0)));
-        }
-        world.at(slot + 20 * SECOND + world.upTo(35 * SECOND), () -> {
+    /** Cuts the first node off now. The other nodes reconnect {@code othersDelay} after the failover. */
+    void start(long failsAfter, long othersDelay) {
+        List<String> machines = history.setup.machines;
+        List<String> others = machines.subList(1, machines.size());
+        cut(machines.get(0));
+        world.after(failsAfter, () -> {
             others.forEach(this::cut);
             world.trace("STORE %s fails over, and loses its newest writes", store.name);
             history.facts.count("failovers");
             store.loadSnapshot();
             failoverAt = world.now();
-            reconnect(cutOff);
-            long delay = world.chance(0.5) ? world.upTo(SECOND) : world.upTo(RECOVERY_TIME);
-            world.after(delay, () -> others.forEach(this::reconnect));
+            reconnect(machines.get(0));
+            world.after(othersDelay, () -> others.forEach(this::reconnect));
         });
-    }
-
-    private Optional<Long> slotWithCatchUp() {
-        return history.jobs().stream()
-                .map(history::settings)
-                .filter(job -> !job.policy().catchUp().isZero())
-                .flatMap(job -> Timetable.of(job).stream())
-                .map(times -> Host.time(times.next(Host.instant(20 * SECOND))))
-                .findFirst();
     }
 
     private void cut(String machine) {
@@ -99,6 +80,9 @@ final class Failover {
      * different source.
      */
     void started(JsonObject lockWon) {
+        if (failoverAt == Work.NEVER) {
+            return;
+        }
         String source = lockWon.getString("source");
         boolean isOfSlot = "schedule".equals(source) || "catch-up".equals(source);
         String job = lockWon.getString("indexer");

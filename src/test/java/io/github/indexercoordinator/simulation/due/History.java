@@ -15,7 +15,9 @@ import io.github.indexercoordinator.guard.GuardTerm;
 import io.github.indexercoordinator.guard.GuardedCommand;
 import io.github.indexercoordinator.indexer.Exec;
 import io.github.indexercoordinator.monitor.fleet.Problem;
+import io.github.indexercoordinator.simulation.Dice;
 import io.github.indexercoordinator.simulation.Findings;
+import io.github.indexercoordinator.simulation.Plan;
 import io.github.indexercoordinator.simulation.World;
 import io.github.indexercoordinator.trigger.Trigger;
 import io.github.indexercoordinator.trigger.TriggerSlot;
@@ -28,10 +30,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 
 /**
- * One seeded history of a fleet. After the actions and faults of its {@link Scenario}, it continues until every due run
+ * One history of a fleet. After the actions and faults of its {@link Plan}, it continues until every due run
  * has happened or is reported. A due run that is still open after the delay of the slowest health rule is a fault.
  */
 public final class History {
@@ -53,21 +54,19 @@ public final class History {
     final WaitingSlotCheck waitingSlots;
     final ProblemCheck problems;
 
-    /** Present in the histories whose only fault is a failover. */
-    final Optional<Failover> failover;
+    final Failover failover;
 
     private final boolean healthy;
     private final boolean isLong;
-    private final Map<Integer, Node> nodes = new TreeMap<>();
-    private final Map<String, Double> failureRates = new HashMap<>();
+    private final Map<String, Node> nodes = new TreeMap<>();
     private final Map<String, String> triggerIds = new HashMap<>();
     private boolean jobAdded;
 
-    private History(long seed, Topology topology, Findings findings, boolean traced) {
-        world = new World(seed, traced);
-        setup = Setup.of(seed, topology);
-        healthy = world.chance(0.15) && !setup.congested;
-        isLong = world.chance(0.03);
+    private History(Plan plan, Topology topology, World world, Findings findings) {
+        this.world = world;
+        setup = Setup.of(topology, plan.steps());
+        healthy = plan.has(DueAction.HEALTHY);
+        isLong = plan.has(DueAction.LONG);
         stores = new Stores(world, setup, this::deliver);
         facts = new Facts(world, stores, findings);
         exclusion = new ExclusionCheck(world, facts, this::settings);
@@ -75,32 +74,22 @@ public final class History {
         pauses = new PauseCheck(world, facts);
         waitingSlots = new WaitingSlotCheck(world, facts, pauses);
         problems = new ProblemCheck(world, facts, exclusion, pauses, this::settings, healthy);
-        boolean failsOver = topology == Topology.ONE_STORE && !healthy && seed % 6 == 0;
-        failover = failsOver ? Optional.of(new Failover(this)) : Optional.empty();
+        failover = new Failover(this);
     }
 
-    /** Runs one history, and prints everything that happens if it is traced. */
-    public static void run(long seed, Topology topology, Findings findings, boolean traced) {
-        findings.begin(seed);
-        History history = new History(seed, topology, findings, traced);
-        try {
-            history.run();
-        } catch (RuntimeException e) {
-            throw new IllegalStateException("in seed " + seed, e);
-        }
+    public static void run(Plan plan, Topology topology, World world, Findings findings) {
+        new History(plan, topology, world, findings).run(plan);
     }
 
-    private void run() {
-        world.trace("%s history of:%n%s", healthy ? "healthy" : isLong ? "long" : "short", setup.yaml(false));
+    private void run(Plan plan) {
         if (healthy) {
             facts.count("healthy histories");
         }
-        for (int i = 0; i < setup.nodes; i++) {
-            int index = i;
-            world.after(world.upTo(3 * SECOND), () -> startNode(index));
+        for (String node : setup.machines) {
+            world.after(world.dice("start of " + node).upTo(3 * SECOND), () -> startNode(node));
         }
         world.at((nextMinute(0) - 1) % tick() + 1, this::onTick);
-        new Scenario(this).plan();
+        world.play(plan, new Performer(this)::perform);
         long end = SHORTEST;
         if (stores.areSeveral()) {
             new AgreementCheck(this).plan();
@@ -118,14 +107,6 @@ public final class History {
     /** Whether nothing fails in this history. */
     boolean isHealthy() {
         return healthy;
-    }
-
-    /**
-     * Whether this is a long history. In a long history an {@code exec} may hang, and a trigger dropped by a pause must
-     * cause a notification as well as a problem.
-     */
-    boolean isLong() {
-        return isLong;
     }
 
     // The verdict
@@ -204,7 +185,7 @@ public final class History {
 
     /** The configuration file on disk, which CLI commands and starting nodes read. */
     Configuration configuration() {
-        return setup.configuration(nodeName(0), jobAdded);
+        return setup.configuration(setup.machines.get(0), jobAdded);
     }
 
     List<String> jobs() {
@@ -222,63 +203,47 @@ public final class History {
     /** Adds a job to the file, and reloads one node after the other. */
     void addJob() {
         if (!jobAdded) {
-            world.trace("RELOAD with a new job");
             facts.count("reloads");
             jobAdded = true;
             long delay = 0;
             for (Node node : liveNodes()) {
                 node.host.after(delay, () -> node.reload(setup.configuration(node.host.name, true)));
-                delay += world.upTo(2 * SECOND);
+                delay += world.dice("reload of " + node.host.name).upTo(2 * SECOND);
             }
         }
     }
 
     // Nodes
 
-    private static String nodeName(int index) {
-        return "web" + (index + 1);
-    }
-
-    List<String> machines() {
-        return IntStream.range(0, setup.nodes).mapToObj(History::nodeName).toList();
-    }
-
-    /**
-     * Picks the server for a command or a fault. With one store the choice does not matter, so it is the first server.
-     */
-    String anyMachine() {
-        return nodeName(stores.areSeveral() ? world.random.nextInt(setup.nodes) : 0);
-    }
-
     List<Node> liveNodes() {
         return nodes.values().stream().filter(node -> node.host.isAlive()).toList();
     }
 
-    void startNode(int index) {
-        Node previous = nodes.get(index);
-        if (previous == null || !previous.host.isAlive()) {
-            world.trace("NODE %s starts", nodeName(index));
-            Node node = new Node(this, setup.configuration(nodeName(index), jobAdded));
-            nodes.put(index, node);
+    void startNode(String name) {
+        Node previous = nodes.get(name);
+        if (setup.machines.contains(name) && (previous == null || !previous.host.isAlive())) {
+            world.trace("NODE %s starts", name);
+            Node node = new Node(this, setup.configuration(name, jobAdded));
+            nodes.put(name, node);
             facts.nodeHosts.add(node.host);
             node.start();
         }
     }
 
     /** Completes when the node has exited. Fails if it is not serving. */
-    Future<?> stopNode(int index, long stopWait) {
-        Node node = requireNonNull(nodes.get(index));
-        if (!node.isServing()) {
-            return Future.failedFuture("already stopping or stopped");
+    Future<?> stopNode(String name, long stopWait) {
+        Node node = nodes.get(name);
+        if (node == null || !node.isServing()) {
+            return Future.failedFuture("not running");
         }
-        world.trace("NODE %s stops", node.host.name);
+        world.trace("NODE %s stops", name);
         facts.count("node stops");
         return node.stop(stopWait);
     }
 
-    void crashNode(int index) {
+    void crashNode(String name) {
         facts.count("node kills");
-        kill(requireNonNull(nodes.get(index)).host);
+        Optional.ofNullable(nodes.get(name)).ifPresent(node -> kill(node.host));
     }
 
     void kill(Host host) {
@@ -339,7 +304,7 @@ public final class History {
         waitingSlots.decided(node, event, stopping).ifPresent(slot -> record(node, slot.trigger(), slot.at(), event));
         if (event.getString("event").equals("lock-won")) {
             waitingSlots.started(event);
-            failover.ifPresent(check -> check.started(event));
+            failover.started(event);
         }
     }
 
@@ -350,7 +315,7 @@ public final class History {
                 node.name, trigger.id().orElse(trigger.source()), trigger.job(), decision.getString("event"), reason);
         facts.count("reply: " + decision.getString("event") + " " + reason);
         trigger.followUp().ifPresent(followUp -> facts.count("follow-up: " + followUp.cause()));
-        failover.ifPresent(check -> check.decided(trigger));
+        failover.decided(trigger);
         dueRuns.answered(trigger, sentAt, decision);
     }
 
@@ -371,9 +336,10 @@ public final class History {
             facts.fault("healthy fleet ran a slot or trigger twice", work);
         }
         started(work);
-        double failureRate = failureRates.computeIfAbsent(job, any -> healthy || world.chance(0.6) ? 0.0 : 0.7);
-        long length = 50 * MS + world.upTo(world.chance(0.2) ? SECOND : setup.longestRun(job));
-        work.endAfter(length, world.chance(failureRate) ? Work.Outcome.FAILED : Work.Outcome.SUCCEEDED);
+        boolean isFlaky = !healthy && world.dice("quality of " + job).chance(0.4);
+        Dice dice = world.diceOfPeriod("run of " + job, 5 * SECOND);
+        long length = 50 * MS + dice.upTo(dice.chance(0.2) ? SECOND : setup.longestRun(job));
+        work.endAfter(length, isFlaky && dice.chance(0.7) ? Work.Outcome.FAILED : Work.Outcome.SUCCEEDED);
         return work;
     }
 

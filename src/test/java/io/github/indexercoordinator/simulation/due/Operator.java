@@ -1,11 +1,10 @@
 package io.github.indexercoordinator.simulation.due;
 
 import static io.github.indexercoordinator.simulation.World.MINUTE;
-import static io.github.indexercoordinator.simulation.World.SECOND;
+import static io.github.indexercoordinator.simulation.World.MS;
 import static java.util.Objects.requireNonNull;
 
 import io.github.indexercoordinator.config.Configuration;
-import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.guard.GuardTerm;
@@ -23,12 +22,14 @@ import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.lock.Pause;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.monitor.fleet.Silences;
+import io.github.indexercoordinator.simulation.Dice;
 import io.github.indexercoordinator.simulation.World;
 import io.github.indexercoordinator.store.records.SharedRecords;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,10 +37,6 @@ import org.jspecify.annotations.Nullable;
  * and {@code cancel}.
  */
 final class Operator {
-    private static final Duration DEPLOYMENT_WAIT = Duration.ofMinutes(20);
-    /** A wait so short that it often times out while a job is still running. */
-    private static final Duration IMPATIENT_WAIT = Duration.ofSeconds(3);
-
     private final History history;
     private final World world;
     private final Host shell;
@@ -48,20 +45,33 @@ final class Operator {
 
     /** How the command under an {@code exec} ends. */
     enum Script {
-        SUCCEEDS,
-        FAILS,
-        /** The command pauses all jobs before it fails, like the documented deployment script. */
-        FAILS_AND_PAUSES,
-        /** The {@code exec} process is killed, while it waits or while the command runs. */
-        IS_KILLED,
-        IS_REVOKED,
-        HANGS
+        SUCCEEDS("the command succeeds"),
+        FAILS("the command fails"),
+        /** Like the documented deployment script. */
+        FAILS_AND_PAUSES("the command pauses all jobs and fails"),
+        /** The time counts from the call, so the process may still be waiting. */
+        IS_KILLED("the exec is killed"),
+        IS_REVOKED("its lock is revoked"),
+        HANGS("the command hangs");
+
+        final String words;
+
+        Script(String words) {
+            this.words = words;
+        }
+
+        static Script of(String words) {
+            return Stream.of(values())
+                    .filter(script -> script.words.equals(words))
+                    .findFirst()
+                    .orElseThrow(() -> new IllegalArgumentException("not the end of an exec: " + words));
+        }
     }
 
     Operator(History history) {
         this.history = history;
         world = history.world;
-        shell = new Host(world, "cli", history.anyMachine());
+        shell = new Host(world, "cli", world.dice("operator").anyOf(history.setup.machines));
         List<Connection> connections = history.stores.connect(shell, Connection.Role.POLLS);
         locks = new LockOperations(history.stores.lockStores(connections));
         silences = new Silences(new SharedRecords(List.copyOf(connections), history.stores.quorum));
@@ -74,7 +84,7 @@ final class Operator {
                     history.facts.count("pauses");
                     history.pauses.paused(job, length, changed.storeErrors().keySet());
                 })
-                .onFailure(cause -> history.pauses.failed(job, cause));
+                .onFailure(cause -> orderFailed("pause", job, cause));
     }
 
     void resume(String job) {
@@ -84,7 +94,16 @@ final class Operator {
                     history.pauses.paused(
                             job, Duration.ZERO, changed.storeErrors().keySet());
                 })
-                .onFailure(cause -> history.pauses.failed(job, cause));
+                .onFailure(cause -> orderFailed("resume", job, cause));
+    }
+
+    private void orderFailed(String command, String job, Throwable cause) {
+        failed(command + " " + job, cause);
+        history.pauses.failed(job, cause);
+    }
+
+    private void failed(String command, Throwable cause) {
+        world.commandFailed(command, LockOperations.explain(cause));
     }
 
     /** Silences a subject that never has a problem, so that no expected message is muted. */
@@ -93,24 +112,31 @@ final class Operator {
                         "unused",
                         new Silences.Order(length, "operator", ""),
                         shell.wallClock().instant())
-                .onSuccess(set -> history.facts.count("silences"));
+                .onSuccess(set -> history.facts.count("silences"))
+                .onFailure(cause -> failed("silence", cause));
     }
 
     /** Revokes the job's lock, if it is held. */
     void revoke(String job) {
         locks.status(job)
                 .onSuccess(status ->
-                        status.holder().filter(holder -> !holder.revoked()).ifPresent(this::revoke));
+                        status.holder().filter(holder -> !holder.revoked()).ifPresent(this::revoke))
+                .onFailure(cause -> failed("release " + job, cause));
     }
 
     private void revoke(Holder holder) {
-        revoker().revoke(holder, /* now= */ false, "operator").onSuccess(answer -> {
-            if (answer.revocation() instanceof LockOperations.Revocation.Revoked) {
-                world.trace("REVOKED %s of %s", holder.ownerToken(), holder.name());
-                history.facts.count("revocations");
-                stopped(holder.ownerToken());
-            }
-        });
+        revoker()
+                .revoke(holder, /* now= */ false, "operator")
+                .onSuccess(answer -> {
+                    if (answer.revocation() instanceof LockOperations.Revocation.Revoked) {
+                        world.trace("REVOKED %s of %s", holder.ownerToken(), holder.name());
+                        history.facts.count("revocations");
+                        stopped(holder.ownerToken());
+                    } else if (answer.revocation() instanceof LockOperations.Revocation.Unconfirmed unconfirmed) {
+                        world.commandFailed("release " + holder.name(), unconfirmed.explanation());
+                    }
+                })
+                .onFailure(cause -> failed("release " + holder.name(), cause));
     }
 
     private void stopped(String token) {
@@ -132,35 +158,36 @@ final class Operator {
                     history.problems.cancelled(job);
                 })
                 .onFailure(cause -> {
+                    failed("cancel " + job, cause);
                     if (cause instanceof LockOperations.UnconfirmedException) {
                         // Counts as cancelled, because it takes effect once a node reads a store that has it.
-                        world.trace("CANCELLED %s in a minority of the stores", job);
                         history.dueRuns.cancelled(job);
                         history.problems.cancelled(job);
                     }
                 });
     }
 
-    void deploy(Script script) {
-        Duration wait = history.isHealthy() || world.chance(0.8) ? DEPLOYMENT_WAIT : IMPATIENT_WAIT;
-        Exec.Order order = order(LockTarget.ofAll(history.configuration()), RunKind.DEPLOYMENT, wait);
-        exec(Work.Kind.DEPLOYMENT, history.jobs(), order, script);
-    }
-
-    void exec(List<String> jobs, Script script) {
-        Work.Kind kind = jobs.size() == 1 ? Work.Kind.EXEC_OF_ONE_JOB : Work.Kind.EXEC_OF_SEVERAL;
-        exec(kind, jobs, order(jobs, Duration.ofMinutes(world.random.nextInt(3))), script);
-    }
-
-    /** Locks the first group of this job, if it has one. */
-    void execGroupOf(String job, Script script) {
-        history.settings(job).groups().stream().findFirst().ifPresent(group -> {
-            List<String> members = history.jobs().stream()
-                    .filter(member -> history.settings(member).groups().contains(group))
-                    .toList();
-            Exec.Order order = order(List.of(IndexerSettings.lockName(group)), Duration.ofMinutes(1));
-            exec(Work.Kind.EXEC_OF_SEVERAL, members, order, script);
-        });
+    /**
+     * Runs an {@code exec}, unless the configuration lacks one of its locks.
+     *
+     * @param length when the script takes effect
+     */
+    void exec(String machine, String lockNames, long wait, long length, Script script) {
+        Host host = new Host(world, shell.name, machine);
+        Duration limit = Duration.ofMillis(wait / MS);
+        List<String> names = List.of(lockNames.split(",", -1));
+        List<String> members = history.jobs().stream()
+                .filter(job -> history.settings(job).lockNames().contains(lockNames))
+                .toList();
+        if (lockNames.equals(DueAction.ALL_LOCKS)) {
+            Exec.Order order = order(LockTarget.ofAll(history.configuration()), RunKind.DEPLOYMENT, limit);
+            exec(host, Work.Kind.DEPLOYMENT, history.jobs(), order, length, script);
+        } else if (history.jobs().containsAll(names)) {
+            Work.Kind kind = names.size() == 1 ? Work.Kind.EXEC_OF_ONE_JOB : Work.Kind.EXEC_OF_SEVERAL;
+            exec(host, kind, names, order(names, limit), length, script);
+        } else if (!members.isEmpty()) {
+            exec(host, Work.Kind.EXEC_OF_SEVERAL, members, order(names, limit), length, script);
+        }
     }
 
     private Exec.Order order(List<String> names, Duration wait) {
@@ -172,9 +199,7 @@ final class Operator {
         return new Exec.Order(target, wait, wait, RunInfo.exec(shell.name, kind), /* resumes= */ false);
     }
 
-    private void exec(Work.Kind kind, List<String> jobs, Exec.Order order, Script script) {
-        world.trace("EXEC %s %s %s", kind, jobs, script);
-        Host host = new Host(world, shell.name, history.anyMachine());
+    private void exec(Host host, Work.Kind kind, List<String> jobs, Exec.Order order, long length, Script script) {
         LockStores stores = history.stores.lockStores(host, Connection.Role.LOCKS);
         WorkHost workHost = new WorkHost(stores, Optional.empty(), host, host.clock(), world.random, host.context());
         Exec.Workload workload = new Exec.Workload() {
@@ -184,7 +209,7 @@ final class Operator {
             public Work start(LastRun run, GuardTerm first) {
                 work = new Work(world, kind, jobs, order.target().locks(), host, run.ownerToken(), first);
                 history.started(work);
-                play(script, work);
+                play(script, length, work);
                 return work;
             }
 
@@ -205,27 +230,31 @@ final class Operator {
                     if (result.result() instanceof Exec.Result.Held) {
                         history.facts.count("execs that timed out while waiting");
                     }
+                    if (!(result.result() instanceof Exec.Result.Ended)) {
+                        world.commandFailed("exec " + jobs, result);
+                    }
                     host.exit();
                 });
         if (script == Script.IS_KILLED) {
-            host.after(world.upTo(MINUTE), () -> history.kill(host));
+            host.after(length, () -> history.kill(host));
         }
     }
 
-    private void play(Script script, Work work) {
-        long length = SECOND + world.upTo(history.isHealthy() || world.chance(0.7) ? 80 * SECOND : 5 * MINUTE);
+    private void play(Script script, long length, Work work) {
+        Dice dice = world.dice("script of " + work.jobs);
         switch (script) {
-            case SUCCEEDS, IS_KILLED -> work.endAfter(length, Work.Outcome.SUCCEEDED);
+            case SUCCEEDS -> work.endAfter(length, Work.Outcome.SUCCEEDED);
+            case IS_KILLED -> work.endAfter(length + MINUTE, Work.Outcome.SUCCEEDED);
             case FAILS -> work.endAfter(length, Work.Outcome.FAILED);
             case FAILS_AND_PAUSES ->
                 world.after(length, () -> {
                     if (work.isRunning()) {
-                        history.jobs().forEach(job -> pause(job, Duration.ofMinutes(1 + world.random.nextInt(4))));
+                        history.jobs().forEach(job -> pause(job, Duration.ofMinutes(1 + dice.below(4))));
                         work.endAfter(0, Work.Outcome.FAILED);
                     }
                 });
             case IS_REVOKED -> {
-                String job = work.jobs.get(world.random.nextInt(work.jobs.size()));
+                String job = dice.anyOf(work.jobs);
                 world.after(length, () -> revoke(job));
                 work.endAfter(length + MINUTE, Work.Outcome.SUCCEEDED);
             }

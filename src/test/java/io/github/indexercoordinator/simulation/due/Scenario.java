@@ -4,315 +4,334 @@ import static io.github.indexercoordinator.simulation.World.MINUTE;
 import static io.github.indexercoordinator.simulation.World.MS;
 import static io.github.indexercoordinator.simulation.World.SECOND;
 
+import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.OnInterrupt;
 import io.github.indexercoordinator.config.Timetable;
-import io.github.indexercoordinator.lock.Pause;
-import io.github.indexercoordinator.simulation.World;
-import io.github.indexercoordinator.trigger.Trigger;
-import java.time.Duration;
+import io.github.indexercoordinator.simulation.Dice;
+import io.github.indexercoordinator.simulation.Step;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
 /** Chooses the triggers, operator actions and faults of a history. */
-final class Scenario {
+public final class Scenario {
     /** The period in which all actions and faults start. */
     static final long LENGTH = 3 * MINUTE;
 
-    private final History history;
-    private final World world;
-    private final Stores stores;
-    private final StoreFaults faults;
-    private final Operator operator;
-    private int triggers;
-    private boolean restarting;
+    private static final long DEPLOYMENT_WAIT = 20 * MINUTE;
+    /** A wait so short that it often times out while a job is still running. */
+    private static final long IMPATIENT_WAIT = 3 * SECOND;
 
-    Scenario(History history) {
-        this.history = history;
-        world = history.world;
-        stores = history.stores;
-        faults = new StoreFaults(history);
-        operator = new Operator(history);
+    private final Dice dice;
+    private final List<Step> steps;
+    private final Setup setup;
+    private final RandomFaults faults;
+    private final boolean healthy;
+    private final boolean isLong;
+    private long reloadAt = Work.NEVER;
+    private int triggers;
+
+    private Scenario(Topology topology, long seed) {
+        dice = new Dice(seed, "steps");
+        steps = new ArrayList<>(RandomSetup.steps(topology, seed));
+        setup = Setup.of(topology, steps);
+        faults = new RandomFaults(setup, dice, steps::add);
+        healthy = dice.chance(0.15) && !setup.isCongested();
+        isLong = dice.chance(0.03);
     }
 
-    void plan() {
-        history.jobs().forEach(this::planCrontab);
-        if (history.failover.isPresent()) {
-            history.failover.get().plan();
-            return;
+    public static List<Step> steps(Topology topology, long seed) {
+        Scenario scenario = new Scenario(topology, seed);
+        if (scenario.healthy) {
+            scenario.planHealthy();
+        } else if (topology == Topology.ONE_STORE && seed % 6 == 0) {
+            scenario.planFailover();
+        } else {
+            scenario.planFaults();
         }
-        sometimes(4, () -> trigger(anyJob()));
-        if (world.chance(0.3)) {
-            planSlotCalls(anyJob());
+        return scenario.steps;
+    }
+
+    private void planWork() {
+        if (dice.chance(0.3)) {
+            reload(anyTime());
         }
-        if (world.chance(0.3)) {
-            world.at(anyTime(), history::addJob);
+        sometimes(4, at -> trigger(at, anyJob(at)));
+        if (dice.chance(0.3)) {
+            slotCalls(anyJob(0));
         }
-        if (history.isHealthy()) {
-            world.at(anyTime(), () -> operator.deploy(Operator.Script.SUCCEEDS));
-            sometimes(1, this::rollingRestart);
-            sometimes(2, this::harmlessPause);
-            return;
+    }
+
+    private void planHealthy() {
+        add(DueAction.HEALTHY, 0);
+        planWork();
+        exec(anyTime(), DueAction.ALL_LOCKS, Operator.Script.SUCCEEDS);
+        sometimes(1, at -> add(DueAction.ROLLING_RESTART, at));
+        sometimes(2, this::harmlessPause);
+    }
+
+    private void planFaults() {
+        if (isLong) {
+            add(DueAction.LONG, 0);
         }
-        sometimes(2, this::exec);
+        planWork();
+        for (IndexerSettings job : jobs(0)) {
+            if (job.policy().expectEvery().isPresent() && dice.chance(0.3)) {
+                add(DueAction.CRONTAB_ENDS, dice.upTo(LENGTH), job.id());
+            }
+        }
+        sometimes(2, this::anyExec);
         sometimes(2, this::pause);
         sometimes(1, this::intervene);
         sometimes(2, this::disruptNode);
         sometimes(2, faults::disruptStore);
-        world.at(world.upTo(LENGTH / 2), () -> stores.all.forEach(Store::saveSnapshot));
-        if (world.chance(0.15)) {
-            world.at(anyTime(), this::abortedExec);
+        add(DueAction.SNAPSHOT, dice.upTo(LENGTH / 2));
+        if (dice.chance(0.15)) {
+            abortedExec(anyTime());
         }
-        if (history.setup.redis && world.chance(0.1)) {
-            world.at(world.upTo(LENGTH / 2), this::ordersAroundDataLoss);
+        if (setup.redis && dice.chance(0.1)) {
+            ordersAroundDataLoss(dice.upTo(LENGTH / 2));
         }
-        if (stores.areSeveral()) {
+        if (setup.topology != Topology.ONE_STORE) {
             planFaultsOfSeveralStores();
         }
     }
 
     private void planFaultsOfSeveralStores() {
         sometimes(1, faults::cutLink);
-        if (world.chance(0.3)) {
+        if (dice.chance(0.3)) {
             faults.wrongPassword();
         }
         sometimes(1, this::disruptBusyStore);
         sometimes(1, this::replaceSilence);
     }
 
+    /** Makes a slot fall into the time in which one node is cut off before a {@link Failover}. */
+    private void planFailover() {
+        Optional<Long> slotWithCatchUp = jobs(0).stream()
+                .filter(job -> !job.policy().catchUp().isZero())
+                .flatMap(job -> Timetable.of(job).stream())
+                .map(times -> Host.time(times.next(Host.instant(20 * SECOND))))
+                .findFirst();
+        long slot = slotWithCatchUp.orElse(History.nextMinute(0) + dice.below(3) * MINUTE);
+        long cutAt = slot - SECOND - dice.upTo(10 * SECOND);
+        long failsAt = slot + 20 * SECOND + dice.upTo(35 * SECOND);
+        add(DueAction.FAILOVER, cutAt, failsAt - cutAt, dice.upTo(dice.chance(0.5) ? SECOND : Failover.RECOVERY_TIME));
+        add(DueAction.SNAPSHOT, slot - 100 * MS - dice.upTo(10 * SECOND));
+        if (slotWithCatchUp.isPresent() && dice.chance(0.7)) {
+            // The restart discards the waiting slot, so that only the catch-up requests the run.
+            add(DueAction.STOP, slot + SECOND, setup.machines.get(0), 0L);
+        }
+    }
+
     /**
      * Disrupts a store while a job runs repeatedly. Random timing rarely makes a store miss the end of one run and
      * return during the next.
      */
-    private void disruptBusyStore() {
-        String job = anyJob();
-        trigger(job);
-        world.after(world.upTo(SECOND), faults::disruptStore);
+    private void disruptBusyStore(long at) {
+        String job = anyJob(at);
+        trigger(at, job);
+        faults.disruptStore(at + dice.upTo(SECOND));
         for (int i = 0; i < 4; i++) {
-            world.after(world.upTo(30 * SECOND), () -> trigger(job));
+            trigger(at + dice.upTo(30 * SECOND), job);
         }
     }
 
-    private void replaceSilence() {
-        operator.silence(Duration.ofDays(30));
-        world.after(world.upTo(10 * SECOND), () -> operator.silence(Duration.ofSeconds(20)));
+    private void replaceSilence(long at) {
+        add(DueAction.SILENCE, at, 30 * 24 * 60 * MINUTE);
+        add(DueAction.SILENCE, at + dice.upTo(10 * SECOND), 20 * SECOND);
     }
 
-    private void sometimes(int most, Runnable action) {
-        for (int i = world.random.nextInt(most + 1); i > 0; i--) {
-            world.at(anyTime(), action);
+    private void add(DueAction action, long at, Object... values) {
+        steps.add(action.at(at, values));
+    }
+
+    private void sometimes(int most, LongConsumer choice) {
+        for (int i = dice.below(most + 1); i > 0; i--) {
+            choice.accept(anyTime());
         }
     }
 
     private long anyTime() {
-        return 5 * SECOND + world.upTo(LENGTH - 5 * SECOND);
+        return 5 * SECOND + dice.upTo(LENGTH - 5 * SECOND);
     }
 
-    private <T> T anyOf(List<T> choices) {
-        return choices.get(world.random.nextInt(choices.size()));
+    private List<IndexerSettings> jobs(long at) {
+        return List.copyOf(setup.configuration(setup.machines.get(0), at > reloadAt)
+                .indexers()
+                .values());
     }
 
-    private String anyJob() {
-        return anyOf(history.jobs());
+    private String anyJob(long at) {
+        return dice.anyOf(jobs(at)).id();
+    }
+
+    private String anyMachine() {
+        return dice.anyOf(setup.machines);
+    }
+
+    private void reload(long at) {
+        reloadAt = Math.min(reloadAt, at);
+        add(DueAction.RELOAD, at);
     }
 
     // Triggers
 
-    private void planCrontab(String job) {
-        history.settings(job).policy().expectEvery().ifPresent(every -> {
-            long diesAt = !history.isHealthy() && world.chance(0.3) ? world.upTo(LENGTH) : Work.NEVER;
-            long interval = every.toMillis() * MS;
-            world.at(world.upTo(interval), () -> runCrontab(job, interval, diesAt));
-        });
-    }
-
-    private void runCrontab(String job, long interval, long diesAt) {
-        if (world.now() >= diesAt) {
-            history.dueRuns.add(job, DueRunCheck.Cause.EXPECTED, world.now(), "");
-        } else {
-            trigger(job);
-            world.after(interval, () -> runCrontab(job, interval, diesAt));
-        }
-    }
-
     /** Simulates two servers with the same {@code exec --slot} crontab line. The second server is sometimes late. */
-    private void planSlotCalls(String job) {
+    private void slotCalls(String job) {
         for (long slot = 30 * SECOND; slot < LENGTH; slot += 30 * SECOND) {
-            for (long lateness : List.of(5 * MS, world.chance(0.5) ? 5 * MS : 20 * SECOND)) {
-                world.at(slot + world.upTo(lateness), () -> {
-                    if (!history.isHealthy() || !history.pauses.isPaused(job)) {
-                        new SlotCaller(history, job).run();
-                    }
-                });
-            }
+            slotCall(slot + dice.upTo(5 * MS), job);
+            slotCall(slot + dice.upTo(dice.chance(0.5) ? 5 * MS : 20 * SECOND), job);
         }
     }
 
-    private void trigger(String job) {
-        if (history.isHealthy() && history.pauses.isPaused(job)) {
-            return;
+    private void slotCall(long at, String job) {
+        long length = 50 * MS + dice.upTo(dice.chance(0.5) ? SECOND : setup.longestRun(job));
+        if (!healthy && dice.chance(0.2)) {
+            add(DueAction.KILLED_SLOT_CALL, at, anyMachine(), job, dice.upTo(20 * SECOND), length);
+        } else {
+            long wait = healthy || dice.chance(0.8) ? SlotCaller.DEFAULT_WAIT : 5 * SECOND;
+            String result = !healthy && dice.chance(0.2) ? "fails" : "succeeds";
+            add(DueAction.SLOT_CALL, at, anyMachine(), job, wait, result, length);
         }
-        Optional<String> id = Optional.of("t" + triggers++).filter(any -> history.isHealthy() || world.chance(0.7));
-        boolean broadcast = history.setup.redis && world.chance(0.6);
-        Trigger trigger = new Trigger(job, id, "test", broadcast);
-        world.trace("TRIGGER %s", trigger);
-        List<Node> nodes = history.liveNodes();
-        if (broadcast) {
-            nodes.stream()
-                    .filter(node -> stores.deliversEventsTo(node.host))
-                    .forEach(node -> node.host.after(world.upTo(2 * MS), () -> node.trigger(trigger)));
-        } else if (!nodes.isEmpty()) {
-            anyOf(nodes).trigger(trigger);
-        }
+    }
+
+    private void trigger(long at, String job) {
+        String id = healthy || dice.chance(0.7) ? "t" + triggers++ : DueAction.NO_ID;
+        add(DueAction.TRIGGER, at, job, id, setup.redis && dice.chance(0.6) ? DueAction.ALL_NODES : anyMachine());
     }
 
     // Operators
 
-    private void exec() {
+    private void anyExec(long at) {
         Operator.Script script = anyScript();
-        switch (world.random.nextInt(6)) {
-            case 0 -> operator.exec(List.of(anyJob()), script);
-            case 1 -> operator.exec(Stream.of(anyJob(), anyJob()).distinct().toList(), script);
-            case 2 -> operator.execGroupOf(anyJob(), script);
+        switch (dice.below(6)) {
+            case 0 -> exec(at, anyJob(at), script);
+            case 1 ->
+                exec(
+                        at,
+                        String.join(
+                                ",",
+                                Stream.of(anyJob(at), anyJob(at)).distinct().toList()),
+                        script);
+            case 2 ->
+                dice.anyOf(jobs(at)).groups().stream()
+                        .findFirst()
+                        .ifPresent(group -> exec(at, IndexerSettings.lockName(group), script));
             default -> {
-                operator.deploy(script);
-                if (world.chance(0.2)) {
-                    world.after(world.upTo(MINUTE), history::addJob);
+                exec(at, DueAction.ALL_LOCKS, script);
+                if (dice.chance(0.2)) {
+                    reload(at + dice.upTo(MINUTE));
                 }
             }
         }
     }
 
+    private void exec(long at, String locks, Operator.Script script) {
+        long wait = dice.below(3) * MINUTE;
+        if (locks.equals(DueAction.ALL_LOCKS)) {
+            wait = healthy || dice.chance(0.8) ? DEPLOYMENT_WAIT : IMPATIENT_WAIT;
+        }
+        long longest = healthy || script == Operator.Script.IS_KILLED || dice.chance(0.7) ? 80 * SECOND : 5 * MINUTE;
+        add(DueAction.EXEC, at, anyMachine(), locks, wait, SECOND + dice.upTo(longest), script.words);
+    }
+
     private Operator.Script anyScript() {
-        if (history.isLong() && world.chance(0.3)) {
+        if (isLong && dice.chance(0.3)) {
             return Operator.Script.HANGS;
         }
-        return world.chance(0.4)
+        return dice.chance(0.4)
                 ? Operator.Script.SUCCEEDS
-                : anyOf(List.of(
+                : dice.anyOf(List.of(
                         Operator.Script.FAILS,
                         Operator.Script.FAILS_AND_PAUSES,
                         Operator.Script.IS_KILLED,
                         Operator.Script.IS_REVOKED));
     }
 
-    private void pause() {
-        List<String> jobs = world.chance(0.3) ? history.jobs() : List.of(anyJob());
-        long length = SECOND + world.upTo(3 * MINUTE);
-        if (world.chance(0.3)) {
-            jobs.forEach(job -> operator.pause(job, Duration.ofMillis(length / MS)));
-        } else {
-            jobs.forEach(job -> operator.pause(job, Duration.ofMinutes(10)));
-            world.after(length, () -> jobs.forEach(operator::resume));
-        }
+    private void pause(long at) {
+        List<String> all = jobs(at).stream().map(IndexerSettings::id).toList();
+        String jobs = dice.chance(0.3) ? String.join(",", all) : anyJob(at);
+        add(dice.chance(0.3) ? DueAction.PAUSE : DueAction.PAUSE_AND_RESUME, at, jobs, SECOND + dice.upTo(3 * MINUTE));
     }
 
     /** Pauses a job for a period that contains no slot, so that no trigger is dropped. */
-    private void harmlessPause() {
-        String job = anyJob();
-        if (history.settings(job).policy().expectEvery().isEmpty()) {
-            long start = History.nextMinute(world.now()) + 5 * SECOND;
-            long end = start + world.upTo(50 * SECOND);
-            if (!hasSlotBetween(job, start - SECOND, end + SECOND)) {
-                world.at(start, () -> operator.pause(job, Pause.DEFAULT_LENGTH));
-                world.at(end, () -> operator.resume(job));
-            }
+    private void harmlessPause(long at) {
+        IndexerSettings job = dice.anyOf(jobs(at));
+        long start = History.nextMinute(at) + 5 * SECOND;
+        long length = dice.upTo(50 * SECOND);
+        if (job.policy().expectEvery().isEmpty() && !hasSlotBetween(job, start - SECOND, start + length + SECOND)) {
+            add(DueAction.PAUSE_AND_RESUME, start, job.id(), length);
         }
     }
 
-    private boolean hasSlotBetween(String job, long start, long end) {
-        return Timetable.of(history.settings(job))
+    private static boolean hasSlotBetween(IndexerSettings job, long start, long end) {
+        return Timetable.of(job)
                 .filter(times -> times.next(Host.instant(start)).isBefore(Host.instant(end)))
                 .isPresent();
     }
 
     /** Revokes or cancels a job, usually while it is running or has a trigger queued. */
-    private void intervene() {
-        String job = anyJob();
-        trigger(job);
-        world.after(world.upTo(10 * SECOND), () -> trigger(job));
-        Runnable intervention = world.chance(0.5) ? () -> operator.revoke(job) : () -> operator.cancel(job);
-        world.after(world.upTo(20 * SECOND), intervention);
+    private void intervene(long at) {
+        String job = anyJob(at);
+        trigger(at, job);
+        trigger(at + dice.upTo(10 * SECOND), job);
+        add(dice.chance(0.5) ? DueAction.REVOKE : DueAction.CANCEL, at + dice.upTo(20 * SECOND), job);
     }
 
     /**
      * Uses a pause to keep a trigger or a retry pending until an {@code exec} has started, and then revokes the exec.
      */
-    private void abortedExec() {
-        String job = anyJob();
-        if (world.chance(0.5)) {
-            trigger(job);
+    private void abortedExec(long at) {
+        String job = anyJob(at);
+        if (dice.chance(0.5)) {
+            trigger(at, job);
         } else {
-            operator.exec(List.of(job), Operator.Script.SUCCEEDS);
+            exec(at, job, Operator.Script.SUCCEEDS);
         }
-        world.after(SECOND, () -> trigger(job));
-        world.after(2 * SECOND, () -> operator.pause(job, Duration.ofMinutes(2)));
-        world.after(
-                3 * SECOND,
-                world.chance(0.3)
-                        ? () -> operator.deploy(Operator.Script.IS_REVOKED)
-                        : () -> operator.exec(List.of(job), Operator.Script.IS_REVOKED));
+        trigger(at + SECOND, job);
+        add(DueAction.PAUSE, at + 2 * SECOND, job, 2 * MINUTE);
+        exec(at + 3 * SECOND, dice.chance(0.3) ? DueAction.ALL_LOCKS : job, Operator.Script.IS_REVOKED);
     }
 
     /**
      * Pauses and resumes a job around a data loss. Nodes remember the pause or resume that the store lost, but the
      * newer command must still take precedence.
      */
-    private void ordersAroundDataLoss() {
-        String job = anyJob();
-        boolean endsPaused = world.chance(0.5);
-        operator.pause(job, Duration.ofMinutes(10));
-        if (endsPaused) {
-            world.after(SECOND, () -> operator.resume(job));
-        }
-        world.after(2 * SECOND, () -> trigger(job));
-        world.after(40 * SECOND, faults::loseData);
+    private void ordersAroundDataLoss(long at) {
+        String job = anyJob(at);
+        trigger(at + 2 * SECOND, job);
+        faults.loseData(at + 40 * SECOND);
         // The store is up again by then, but sometimes no node has restored the lost pause or resume yet.
-        long newOrder = 52 * SECOND + world.upTo(20 * SECOND);
-        world.after(
-                newOrder, endsPaused ? () -> operator.pause(job, Duration.ofMinutes(2)) : () -> operator.resume(job));
-        world.after(newOrder + world.upTo(MINUTE), () -> trigger(job));
+        long newOrder = at + 52 * SECOND + dice.upTo(20 * SECOND);
+        if (dice.chance(0.5)) {
+            add(DueAction.PAUSE_AND_RESUME, at, job, SECOND);
+            add(DueAction.PAUSE, newOrder, job, 2 * MINUTE);
+        } else {
+            add(DueAction.PAUSE, at, job, 10 * MINUTE);
+            add(DueAction.RESUME, newOrder, job);
+        }
+        trigger(newOrder + dice.upTo(MINUTE), job);
     }
 
     // Nodes
 
-    private void rollingRestart() {
-        if (!restarting) {
-            restarting = true;
-            restartFrom(0);
-        }
-    }
-
-    private void restartFrom(int index) {
-        if (index < history.setup.nodes) {
-            history.stopNode(index, 10 * MINUTE)
-                    .onSuccess(stopped -> world.after(SECOND + world.upTo(5 * SECOND), () -> {
-                        history.startNode(index);
-                        world.after(10 * SECOND, () -> restartFrom(index + 1));
-                    }));
-        }
-    }
-
-    private void disruptNode() {
-        int index = world.random.nextInt(history.setup.nodes);
-        long downtime = SECOND + world.upTo(world.chance(0.5) ? 10 * SECOND : 3 * MINUTE);
-        if (world.chance(0.6)) {
+    private void disruptNode(long at) {
+        if (dice.chance(0.6)) {
             // Starts a run first. A fault at a random time rarely hits a run, let alone a run with a queued trigger.
-            String job = history.jobs().stream()
-                    .filter(history::isAtMostOnce)
+            String job = jobs(at).stream()
+                    .filter(settings -> settings.policy().onInterrupt() == OnInterrupt.FAIL)
+                    .map(IndexerSettings::id)
                     .findFirst()
-                    .orElseGet(this::anyJob);
-            trigger(job);
-            if (world.chance(0.5)) {
-                world.after(100 * MS, () -> trigger(job));
+                    .orElseGet(() -> anyJob(at));
+            trigger(at, job);
+            if (dice.chance(0.5)) {
+                trigger(at + 100 * MS, job);
             }
         }
-        world.after(world.upTo(5 * SECOND), () -> {
-            if (world.chance(0.5)) {
-                history.stopNode(index, 0).onSuccess(stopped -> world.after(downtime, () -> history.startNode(index)));
-            } else {
-                history.crashNode(index);
-                world.after(downtime, () -> history.startNode(index));
-            }
-        });
+        long downtime = SECOND + dice.upTo(dice.chance(0.5) ? 10 * SECOND : 3 * MINUTE);
+        add(dice.chance(0.5) ? DueAction.STOP : DueAction.CRASH, at + dice.upTo(5 * SECOND), anyMachine(), downtime);
     }
 }

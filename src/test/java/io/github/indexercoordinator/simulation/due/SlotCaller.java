@@ -29,6 +29,9 @@ final class SlotCaller implements Exec.Workload {
     /** The slot ids differ from those of a schedule, so each slot is a separate due run. */
     private static final TriggerSlot SLOT = new TriggerSlot(Duration.ofSeconds(30));
 
+    /** How long a call without {@code --wait} waits for a lock. */
+    static final long DEFAULT_WAIT = 60 * MINUTE;
+
     private final History history;
     private final World world;
     private final String job;
@@ -39,6 +42,8 @@ final class SlotCaller implements Exec.Workload {
     private final long calledAt;
     private final long givesUpAt;
     private final long graceEndsAt;
+    private final long length;
+    private final Work.Outcome outcome;
     private boolean waiting;
     private boolean isLate;
     /** The time since which the stores have responded to every attempt. */
@@ -46,29 +51,28 @@ final class SlotCaller implements Exec.Workload {
 
     private @Nullable Work work;
 
-    SlotCaller(History history, String job) {
+    SlotCaller(History history, Host host, String job, long wait, long length, Work.Outcome outcome) {
         this.history = history;
         this.job = job;
         world = history.world;
-        host = new Host(world, "cron", history.anyMachine());
+        this.host = host;
+        this.length = length;
+        this.outcome = outcome;
         LockStores stores = history.stores.lockStores(host, Connection.Role.LOCKS);
         workHost = new WorkHost(stores, Optional.empty(), host, host.clock(), world.random, host.context());
         call = new SlotCall(
                 SLOT.id(host.wallClock().instant()), host.clock().now().plus(BootClock.STEP), "");
         calledAt = world.now();
         history.dueRuns.calling(job, call.slotId());
-        givesUpAt = calledAt + (history.isHealthy() || world.chance(0.8) ? 60 * MINUTE : 5 * SECOND);
-        // The 5 s limit simulates an explicit --wait, which has no grace period.
+        givesUpAt = calledAt + wait;
+        // An explicit --wait has no grace period.
         Duration grace =
                 Timetable.graceOfCall(history.settings(job), host.wallClock().instant());
-        graceEndsAt = givesUpAt - calledAt < MINUTE ? calledAt : calledAt + grace.toMillis() * MS;
+        graceEndsAt = wait != DEFAULT_WAIT ? calledAt : calledAt + grace.toMillis() * MS;
     }
 
     void run() {
         world.trace("CALL %s of %s", call.slotId(), job);
-        if (!history.isHealthy() && world.chance(0.2)) {
-            host.after(world.upTo(20 * SECOND), () -> history.kill(host));
-        }
         attempt();
     }
 
@@ -128,9 +132,7 @@ final class SlotCaller implements Exec.Workload {
                 first);
         started.slotId = call.slotId();
         history.started(started);
-        boolean fails = !history.isHealthy() && world.chance(0.2);
-        long length = 50 * MS + world.upTo(world.chance(0.5) ? SECOND : history.setup.longestRun(job));
-        started.endAfter(length, fails ? Work.Outcome.FAILED : Work.Outcome.SUCCEEDED);
+        started.endAfter(length, outcome);
         work = started;
         return started;
     }

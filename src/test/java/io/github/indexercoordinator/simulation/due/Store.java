@@ -115,11 +115,15 @@ final class Store {
     Store(World world, String name, long clockOffset, BiConsumer<Store, JsonObject> subscribers) {
         this.world = world;
         this.name = name;
-        redis = name.startsWith("redis");
+        redis = isRedis(name);
         this.clockOffset = clockOffset;
         this.subscribers = subscribers;
         contents = new Contents();
         snapshot = new Contents();
+    }
+
+    static boolean isRedis(String name) {
+        return name.startsWith("redis");
     }
 
     private long clock() {

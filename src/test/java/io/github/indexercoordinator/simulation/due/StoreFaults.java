@@ -1,11 +1,11 @@
 package io.github.indexercoordinator.simulation.due;
 
-import static io.github.indexercoordinator.simulation.World.MINUTE;
 import static io.github.indexercoordinator.simulation.World.MS;
 import static io.github.indexercoordinator.simulation.World.SECOND;
 
 import io.github.indexercoordinator.simulation.World;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Injects faults into the lock stores, and into the connections between a store and a single machine. */
 final class StoreFaults {
@@ -22,47 +22,10 @@ final class StoreFaults {
         stores = history.stores;
     }
 
-    /** Causes an outage or a data loss in one store, which affects all machines. */
-    void disruptStore() {
-        Store store = anyOf(stores.all);
-        if (store.redis && world.chance(stores.areSeveral() ? 0.2 : 0.5)) {
-            loseData(store);
-        } else {
-            outage(store, anyFault(store), anyLength(), () -> {});
-        }
-    }
-
-    private Store.State anyFault(Store store) {
-        if (!stores.areSeveral()) {
-            return world.chance(0.7) ? Store.State.REFUSING_WRITES : Store.State.DOWN;
-        }
-        if (world.chance(0.5)) {
-            return Store.State.DOWN;
-        }
-        return store.redis ? Store.State.REFUSING_WRITES : Store.State.BACKUP_LOCK;
-    }
-
-    private long anyLength() {
-        return world.upTo(world.chance(0.6) ? 20 * SECOND : 2 * MINUTE);
-    }
-
     /** Temporarily cuts the connection between one machine and one store. */
-    void cutLink() {
+    void cutLink(String machine, Store store, long length) {
         history.facts.count("links cut");
-        cutLink(anyLength());
-    }
-
-    /** Denies one machine access to one store until the faults end. */
-    void wrongPassword() {
-        history.facts.count("wrong passwords");
-        cutLink(END);
-    }
-
-    private void cutLink(long length) {
-        Store store = anyOf(stores.all);
-        String machine = history.anyMachine();
         if (store.cutOff(machine)) {
-            world.trace("LINK from %s to %s is cut", machine, store.name);
             notifyNodes(store, List.of(machine));
             afterFault(length, () -> {
                 world.trace("LINK from %s to %s is back", machine, store.name);
@@ -72,31 +35,28 @@ final class StoreFaults {
         }
     }
 
-    /** Makes a random Redis server lose data. */
-    void loseData() {
-        loseData(anyOf(stores.all.stream().filter(store -> store.redis).toList()));
+    void erase(Store store) {
+        world.trace("STORE %s is empty", store.name);
+        history.facts.count("stores emptied");
+        store.erase();
     }
 
-    private void loseData(Store store) {
-        boolean empty = world.chance(0.5);
-        Runnable loss = () -> {
-            world.trace("STORE %s %s", store.name, empty ? "is empty" : "is back at its snapshot");
-            history.facts.count(empty ? "stores emptied" : "snapshots loaded");
-            if (empty) {
-                store.erase();
-            } else {
-                store.loadSnapshot();
-            }
-        };
-        if (empty && world.chance(0.5)) {
-            loss.run();
-            return;
-        }
+    void loadSnapshot(Store store) {
+        world.trace("STORE %s is back at its snapshot", store.name);
+        history.facts.count("snapshots loaded");
+        store.loadSnapshot();
+    }
+
+    void restart(Store store, long downtime, Consumer<Store> loss) {
         List<Node> connected = history.liveNodes();
-        outage(store, Store.State.DOWN, SECOND + world.upTo(10 * SECOND), () -> {
-            loss.run();
+        outage(store, Store.State.DOWN, downtime, () -> {
+            loss.accept(store);
             connected.forEach(node -> node.serverRestarted(store));
         });
+    }
+
+    void outage(Store store, Store.State state, long length) {
+        outage(store, state, length, () -> {});
     }
 
     private void outage(Store store, Store.State state, long length, Runnable beforeRecovery) {
@@ -117,16 +77,12 @@ final class StoreFaults {
     private void setState(Store store, Store.State state) {
         world.trace("STORE %s %s", store.name, state);
         store.setState(state);
-        notifyNodes(store, history.machines());
+        notifyNodes(store, history.setup.machines);
     }
 
     private void notifyNodes(Store store, List<String> machines) {
         history.liveNodes().stream()
                 .filter(node -> machines.contains(node.host.machine))
                 .forEach(node -> node.host.after(world.upTo(500 * MS), () -> node.storeChanged(store)));
-    }
-
-    private Store anyOf(List<Store> choices) {
-        return choices.get(choices.size() == 1 ? 0 : world.random.nextInt(choices.size()));
     }
 }

@@ -3,6 +3,7 @@ package io.github.indexercoordinator.simulation.due;
 import static io.github.indexercoordinator.simulation.World.MS;
 
 import io.github.indexercoordinator.lock.LockStores;
+import io.github.indexercoordinator.simulation.Dice;
 import io.github.indexercoordinator.simulation.World;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
@@ -25,21 +26,17 @@ final class Stores {
      */
     Stores(World world, Setup setup, BiConsumer<Store, JsonObject> subscribers) {
         this.world = world;
-        List<String> names =
-                switch (setup.topology) {
-                    case ONE_STORE -> List.of(setup.redis ? "redis" : "mysql");
-                    case REDIS_AND_MYSQL -> List.of("redis", "mysql");
-                    case REDLOCK -> List.of("redis-1", "redis-2", "redis-3");
-                };
+        List<String> names = setup.storeNames();
+        Dice dice = world.dice("clocks");
         all = IntStream.range(0, names.size())
-                .mapToObj(i -> new Store(world, names.get(i), i == 0 ? 0 : clockOffset(), subscribers))
+                .mapToObj(i -> new Store(world, names.get(i), i == 0 ? 0 : clockOffset(dice), subscribers))
                 .toList();
         quorum = setup.topology == Topology.REDLOCK ? 2 : 1;
     }
 
     /** With a chance of 50%, a store shares the first store's clock. Otherwise its clock differs by up to 20 ms. */
-    private long clockOffset() {
-        return world.chance(0.5) ? 0 : world.upTo(40 * MS) - 20 * MS;
+    private static long clockOffset(Dice dice) {
+        return dice.chance(0.5) ? 0 : dice.upTo(40 * MS) - 20 * MS;
     }
 
     boolean areSeveral() {
