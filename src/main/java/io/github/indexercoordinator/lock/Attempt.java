@@ -133,7 +133,7 @@ final class Attempt {
                 return retry();
             }
             return triggers.isEmpty()
-                    ? pollDuringRecovery(answer, reading, wait.get())
+                    ? pollDuringRecovery(reading, wait.get())
                     : queueDuringRecovery(reading, locks, wait.get());
         }
         if (answer.granted() && claim.contradicts(answer.ledger().last())) {
@@ -380,9 +380,9 @@ final class Attempt {
      * trigger ids are settled, that record is written back first. Otherwise, another node's late slot could repeat a
      * completed run when the wait ends.
      */
-    private Future<Optional<RaceOutcome>> pollDuringRecovery(Answer answer, Reading reading, Duration wait) {
+    private Future<Optional<RaceOutcome>> pollDuringRecovery(Reading reading, Duration wait) {
         RaceOutcome outcome = new RaceOutcome.Recovering(wait, Optional.empty());
-        Ledger known = answer.ledger();
+        Ledger known = reading.ledger();
         Ledger settled = SlotRun.copyMark(
                 known, Ledger.NONE.cancelledUpTo(known.settledFence()).withTriggerIds(known.triggerIds()));
         boolean isLost = reading.copies().values().stream()

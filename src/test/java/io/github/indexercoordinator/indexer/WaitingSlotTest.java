@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.event.TriggerOrigin;
+import io.github.indexercoordinator.lock.AbandonedRun;
 import io.github.indexercoordinator.lock.DroppedTrigger;
 import io.github.indexercoordinator.testing.ObservedFleet;
 import io.github.indexercoordinator.testing.VirtualFleet;
@@ -486,6 +487,21 @@ final class WaitingSlotTest {
         advanceTo(200);
 
         assertThat(fleet.published("lock-won", "source")).containsExactly("test", "retry");
+    }
+
+    @Test
+    void pollDuringTheRecoveryWaitDoesNotSettleACrashedRunWithoutReportingIt() throws Exception {
+        start(DAILY + ", onInterrupt: fail");
+        fleet.trigger("web2", "a", SLOT_ID);
+        fleet.kill("web2");
+        storeFails();
+        advanceTo(100);
+
+        fleet.store().unreachable = false;
+        fleet.reconnect("web1");
+        advanceTo(200);
+
+        assertThat(AbandonedRun.newest(fleet.ledger("a"))).isPresent();
     }
 
     @Test
