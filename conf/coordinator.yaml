@@ -58,8 +58,9 @@ redis:
   commandTimeout: 1s
   # true: a run needs a lease in Redis, even if MySQL is up.
   required: false
-  # true: new locks wait until Redis has been up for one TTL, because a restart may have lost locks.
-  waitAfterStart: false
+  # New locks wait for one TTL after Redis has started or a replica was promoted, because locks may have been lost.
+  # Set false only for tests.
+  #waitAfterStart: true
 
 # MySQL or MariaDB as a lock store, alone or in addition to Redis.
 #mysql:

@@ -11,7 +11,6 @@ data:
   coordinator.yaml: |
     redis:
       uris: ["redis://redis:6379/5"]
-      waitAfterStart: true # the CronJob's exec cannot tell whether Redis has restarted and lost its locks
     minNodes: 2 # the fewest replicas that you run, such as an autoscaler's minimum
     http:
       host: 0.0.0.0

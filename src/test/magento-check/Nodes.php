@@ -46,7 +46,7 @@ final class Nodes
             file_put_contents($file, json_encode([
                 'node' => $name,
                 'http' => ['port' => $ports[$name], 'token' => bin2hex(random_bytes(16))],
-                'redis' => ['uris' => ["redis://127.0.0.1:$this->redisPort"]],
+                'redis' => ['uris' => ["redis://127.0.0.1:$this->redisPort"], 'waitAfterStart' => false],
                 'magento' => ['root' => getcwd(), 'discover' => true, 'indexCron' => true, 'watch' => '1s']
                     + $this->settings,
             ] + $this->optionalSections($name), JSON_UNESCAPED_SLASHES));

@@ -107,8 +107,18 @@ on() {
 reset_site() {
   each_server reset_server
   redis-cli flushall >/dev/null
+  backdate_redis
   sql 'DROP DATABASE IF EXISTS shop; CREATE DATABASE shop'
   find "$WORK/shared" -mindepth 1 -delete
+}
+
+# Makes Redis look old, so that the first run does not wait for one TTL under the default settings.
+backdate_redis() {
+  local id database
+  id=$(redis-cli info server | sed -n 's/^run_id:\([0-9a-f]*\).*/\1/p')
+  for database in 0 5; do
+    redis-cli -n "$database" set indexer:history:data-since "1 1 0 $id -" >/dev/null
+  done
 }
 
 reset_server() {

@@ -149,7 +149,8 @@ QueuedEvent:
       type: string
       description: >-
         held, group, deployment, nodes, max-runs, draining, recovery (after a restart, a data loss or an outage of a
-        store) or store (the node lacks a lock store, or the job needs MySQL).
+        store) or store (the node lacks a lock store, or the job needs MySQL). With recovery, remainingMs is the time
+        until a restarted Redis grants locks.
     since:
       type: integer
       format: int64

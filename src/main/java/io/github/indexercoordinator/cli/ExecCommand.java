@@ -328,15 +328,18 @@ final class ExecCommand extends Subcommand implements Callable<Integer> {
                 this::note);
     }
 
-    private Exec.Order order(Configuration configuration, List<String> names)
-            throws CommandFailure, InterruptedException {
+    private Exec.Order order(Configuration configuration, List<String> names) throws InterruptedException {
         LockTarget target = all ? LockTarget.ofAll(configuration) : LockTarget.of(configuration, names);
         RunKind kind = all ? RunKind.DEPLOYMENT : LockTarget.execKind(configuration, names);
         // With --resume, wait one TTL at most, because the guard has killed the command by then.
         Duration waitTimeout = resumed == null ? waitTimeout() : target.terms().ttl();
         Optional<RecoveryWait> recovery = recoveryWait(configuration);
         if (resumed == null && recovery.isPresent()) {
-            waitTimeout = recovery.get().await(target.named().get(0), waitTimeout);
+            waitTimeout = recovery.get()
+                    .await(
+                            target.named().get(0),
+                            waitTimeout,
+                            reason -> hint(new ExecMessages(target.named()).about(reason) + "; waiting"));
         }
         return new Exec.Order(
                 target, waitTimeout, waitTimeout, RunInfo.exec(configuration.node(), kind), resumed != null);

@@ -15,8 +15,8 @@ import java.util.List;
  * @param sentinel used only with {@link Topology#SENTINEL}
  * @param commandTimeout the timeout of one command
  * @param required whether a run needs a lease in this store to start
- * @param waitAfterStart whether a Redis start before this process's first connection also counts as a restart, after
- *     which no locks are granted for one TTL; {@link Topology#REDLOCK} always behaves this way
+ * @param waitAfterStart whether a promotion, and a start before this process's first connection, also count as a
+ *     restart, after which no locks are granted for one TTL; {@link Topology#REDLOCK} always behaves this way
  */
 public record RedisSettings(
         Topology topology,

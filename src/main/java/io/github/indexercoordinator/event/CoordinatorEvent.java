@@ -121,6 +121,7 @@ public sealed interface CoordinatorEvent {
      *
      * @param minFencingToken the trigger stays pending until a run with at least this fencing token has completed;
      *     {@code since} in JSON
+     * @param remaining with the reason {@code RECOVERY}, the time until a restarted Redis grants locks
      */
     record Queued(
             String indexerId,
@@ -137,6 +138,15 @@ public sealed interface CoordinatorEvent {
         @Override
         public String name() {
             return "queued";
+        }
+
+        /** Says why the trigger waits. */
+        public String explanation() {
+            if (reason == QueueReason.RECOVERY && remaining.isPresent()) {
+                return "waiting " + (remaining.get().toSeconds() + 1)
+                        + " s, because Redis has restarted or failed over, and may have lost locks that are still in use";
+            }
+            return reason.explanation();
         }
     }
 

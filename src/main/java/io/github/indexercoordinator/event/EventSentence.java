@@ -42,7 +42,7 @@ final class EventSentence {
                             .orElse("")
                     + skip.triggerId().map(id -> " (trigger " + id + ")").orElse("");
         } else if (event instanceof Queued queued) {
-            return "queued: " + queued.reason().explanation()
+            return "queued: " + queued.explanation()
                     + queued.triggerId().map(id -> " (trigger " + id + ")").orElse("");
         } else if (event instanceof LockLost lost) {
             return "lost its lock: " + lost.cause() + of(lost.run());

@@ -126,6 +126,9 @@ public final class Exec {
         /** Reports the current holders after each refused attempt, if the wait continues. */
         default void waiting(List<Holder> holders) {}
 
+        /** Reports, about once a second, that the request waits for a restarted Redis to grant locks. */
+        default void delayed(String reason) {}
+
         /** Whether the work has reported its result. False for a socket client that disconnected without doing so. */
         default boolean hasResult() {
             return true;
@@ -229,7 +232,7 @@ public final class Exec {
                 /* waitsForExternalLocks= */ true,
                 /* requiredStore= */ Optional.empty(),
                 events);
-        acquisition = new ExecAcquisition(order, lockTerms, host, memory, tokens, workload::waiting);
+        acquisition = new ExecAcquisition(order, lockTerms, host, memory, tokens, workload);
     }
 
     /**

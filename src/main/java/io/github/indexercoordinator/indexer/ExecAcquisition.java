@@ -20,7 +20,6 @@ import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -37,7 +36,8 @@ final class ExecAcquisition {
 
     private final Exec.Order order;
     private final WorkHost host;
-    private final Consumer<List<Holder>> onWait;
+    private final Duration ttl;
+    private final Exec.Workload workload;
     private final LockWaiter waiter;
     private final Race race;
     private final Optional<DeploymentReservation> reservation;
@@ -57,10 +57,11 @@ final class ExecAcquisition {
             WorkHost host,
             LedgerMemory memory,
             Supplier<String> tokens,
-            Consumer<List<Holder>> onWait) {
+            Exec.Workload workload) {
         this.order = order;
         this.host = host;
-        this.onWait = onWait;
+        this.workload = workload;
+        ttl = terms.ttl();
         waiter = new LockWaiter(host.stores(), terms.ttl());
         Race.Rule rule = (ledger, triggers, observed, token) -> decide(ledger, observed, token);
         race = new Race(terms, host.stores(), memory, rule, tokens, host.timers(), host.clock(), host.random());
@@ -148,9 +149,26 @@ final class ExecAcquisition {
             return onUnanswered(Optional.empty());
         }
         lastResponse = host.clock().now();
-        return outcome instanceof RaceOutcome.Refused refused
-                ? onRefused(refused)
-                : onUnanswered(Optional.of(race.recoveryReason()));
+        if (outcome instanceof RaceOutcome.Refused refused) {
+            return onRefused(refused);
+        }
+        if (waitsOutRestart()) {
+            workload.delayed(race.recoveryReason());
+            return retryIn(slowPoll());
+        }
+        return onUnanswered(Optional.of(race.recoveryReason()));
+    }
+
+    /**
+     * Whether to ignore the deadline, because a restarted Redis will grant locks within one TTL. A socket lock keeps
+     * its timeout, and the caller of a slot waits between its attempts. The extra poll interval covers a wait that has
+     * ended since the race was decided.
+     */
+    private boolean waitsOutRestart() {
+        return order.info().kind() != RunKind.HOLD
+                && order.slot().isEmpty()
+                && !order.resumes()
+                && host.stores().restartWaitLeft(ttl.plus(POLL_INTERVAL)).isPresent();
     }
 
     private Future<Void> onUnanswered(Optional<String> reason) {
@@ -184,7 +202,7 @@ final class ExecAcquisition {
         return reservation
                 .map(DeploymentReservation::start)
                 .orElseGet(Future::succeededFuture)
-                .andThen(reserved -> onWait.accept(outcome.holders()))
+                .andThen(reserved -> workload.waiting(outcome.holders()))
                 .compose(reserved -> isNextInLine(outcome.holder().get(), left))
                 .compose(next -> retryIn(shorter(next ? nextFastPoll() : slowPoll(), timeUntil(retryBy))));
     }

@@ -9,6 +9,7 @@ import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.Lease;
 import io.github.indexercoordinator.lock.LockStore.LockEvent;
+import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.lock.LockTerms;
 import io.github.indexercoordinator.trigger.Trigger;
 import java.time.Duration;
@@ -107,7 +108,8 @@ public final class RunEvents implements LockTerms.EventFactory {
     }
 
     /** @param since the trigger stays pending until a run with at least this fencing token has completed */
-    CoordinatorEvent queued(Trigger trigger, QueueReason reason, long since, Optional<Holder> holder) {
+    CoordinatorEvent queued(
+            Trigger trigger, QueueReason reason, long since, Optional<Holder> holder, Optional<Duration> remaining) {
         return new CoordinatorEvent.Queued(
                 indexer,
                 now(),
@@ -117,8 +119,13 @@ public final class RunEvents implements LockTerms.EventFactory {
                 since,
                 holder.flatMap(Holder::node),
                 holder.map(Holder::ownerToken),
-                holder.flatMap(Holder::remainingTtl),
+                remaining,
                 holder.map(Holder::store));
+    }
+
+    /** The time until a restarted Redis grants these locks. */
+    Optional<Duration> restartWaitIn(LockStores stores) {
+        return stores.restartWaitLeft(ttl);
     }
 
     @Override

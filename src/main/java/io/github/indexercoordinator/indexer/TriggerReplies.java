@@ -41,7 +41,10 @@ final class TriggerReplies {
     }
 
     JsonObject queued(Trigger trigger, QueueReason reason, long wantedFence, Optional<Holder> holder) {
-        return publish(events.get().queued(trigger, reason, wantedFence, holder));
+        Optional<Duration> remaining = reason == QueueReason.RECOVERY
+                ? events.get().restartWaitIn(resources.stores())
+                : holder.flatMap(Holder::remainingTtl);
+        return publish(events.get().queued(trigger, reason, wantedFence, holder, remaining));
     }
 
     /**

@@ -131,7 +131,7 @@ public record LockStores(List<Member> members, int quorum) {
     }
 
     /** The time until the next restarted store grants leases again; empty if none is waiting. */
-    Optional<Duration> restartWaitLeft(Duration ttl) {
+    public Optional<Duration> restartWaitLeft(Duration ttl) {
         return members.stream()
                 .map(Member::store)
                 .filter(store -> !knowsAllLeases(store, ttl))
@@ -142,7 +142,7 @@ public record LockStores(List<Member> members, int quorum) {
     /** Explains the wait after a Redis restart; empty if no store is waiting. */
     public Optional<String> restartWait(Duration ttl) {
         return restartWaitLeft(ttl)
-                .map(left -> "Redis has restarted and may have lost locks that are still in use;"
+                .map(left -> "Redis has restarted or failed over, and may have lost locks that are still in use;"
                         + " it grants new locks in " + (left.toSeconds() + 1) + " s");
     }
 

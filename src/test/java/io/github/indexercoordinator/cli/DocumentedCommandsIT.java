@@ -35,7 +35,7 @@ final class DocumentedCommandsIT {
     private static final Pattern INSTALLED_PROGRAM = Pattern.compile(" -- /\\S+");
 
     private static final String SETTINGS = """
-            redis: { uris: ["%s"] }
+            redis: { waitAfterStart: false, uris: ["%s"] }
             defaults: { command: ["true"], directory: /tmp }
             notify: { targets: [{ command: [cat] }] }
             indexers: { feed: {}, product_feed: {}, catalog_product_price: { group: catalog }, index_cron: {},

@@ -130,7 +130,7 @@ final class ExecFallbackIT extends TwoStores {
     void execFailsWhileARequiredStoreIsDown() throws Exception {
         String uri = site.redis.uri();
         site.redis.kill();
-        CommandResult result = execWith("redis: { uris: [%s], required: true }".formatted(uri));
+        CommandResult result = execWith("redis: { waitAfterStart: false, uris: [%s], required: true }".formatted(uri));
         assertEquals(ExitCode.UNAVAILABLE.value(), result.exitCode());
         assertTrue(result.err().startsWith("a required lock store is unavailable: "), result.err());
         assertTrue(site.launcher.idle());

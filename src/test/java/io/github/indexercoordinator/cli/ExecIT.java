@@ -45,7 +45,7 @@ final class ExecIT {
         redis.start();
         Files.writeString(directory.resolve("c.yaml"), """
                 node: web1
-                redis: { uris: [%s] }
+                redis: { waitAfterStart: false, uris: [%s] }
                 lock: { ttl: 60s, heartbeat: 1s, killGrace: 1s }
                 defaults: { directory: /tmp }
                 indexers: { price: {}, stock: {} }

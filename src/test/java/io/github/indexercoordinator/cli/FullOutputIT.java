@@ -105,8 +105,9 @@ final class FullOutputIT {
         try (Site site = new Site("full-output")) {
             site.startRedis();
             // The history stream is kept short, so that the other runs also evict the nightly run from it.
-            String settings = settings("redis: { uris: ['%s'], commandTimeout: 5s }\nhistory: { maxLength: 100 }"
-                    .formatted(site.redis().uri()));
+            String settings = settings(
+                    "redis: { waitAfterStart: false, uris: ['%s'], commandTimeout: 5s }\nhistory: { maxLength: 100 }"
+                            .formatted(site.redis().uri()));
             site.startNodes(settings, "web1", "web2");
             assertThat(onWeb2(settings, "trigger nightly --wait").exitCode()).isZero();
             assertThat(onWeb2(settings, "trigger secret --wait").exitCode()).isOne();

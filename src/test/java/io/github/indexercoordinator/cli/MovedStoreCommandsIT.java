@@ -60,7 +60,7 @@ final class MovedStoreCommandsIT {
         Files.writeString(folder.resolve("node.yaml"), """
                 node: web1
                 http: { port: %d, token: not-a-secret }
-                redis: { uris: ["redis://localhost:%d"], commandTimeout: 10s }
+                redis: { waitAfterStart: false, uris: ["redis://localhost:%d"], commandTimeout: 10s }
                 jobs: { feed: { command: "true", directory: /, schedule: "* * * * *" } }
                 """.formatted(node.actualPort(), newRedis.port()));
         // Warms up the HTTP client and server. On a busy machine, loading them can exceed the 3 s that commands wait

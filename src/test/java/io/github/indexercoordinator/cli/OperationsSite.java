@@ -59,7 +59,8 @@ final class OperationsSite implements AutoCloseable {
     OperationsSite(Path directory, String indexers, String more) throws Exception {
         this.directory = directory;
         redis.start();
-        String onRedis = more.contains("redis:") ? "" : "redis: { uris: [%s] }".formatted(redis.uri());
+        String onRedis =
+                more.contains("redis:") ? "" : "redis: { waitAfterStart: false, uris: [%s] }".formatted(redis.uri());
         // Commands fall back to the local node, which must not be a real one on the default port.
         String http = more.contains("http:") ? "" : "\nhttp: { port: " + Ports.free() + " }";
         file = Files.writeString(directory.resolve("c.yaml"), """

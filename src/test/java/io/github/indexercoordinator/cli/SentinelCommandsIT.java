@@ -46,7 +46,7 @@ final class SentinelCommandsIT {
 
     private String settings(String group) {
         return """
-                redis: { topology: sentinel, sentinelMaster: %s, uris: %s, sentinel: { username: watcher, password: pw } }
+                redis: { topology: sentinel, sentinelMaster: %s, waitAfterStart: false, uris: %s, sentinel: { username: watcher, password: pw } }
                 """.formatted(group, redis.uris());
     }
 
@@ -87,14 +87,14 @@ final class SentinelCommandsIT {
     @ParameterizedTest
     @ValueSource(strings = {"", "/5"})
     void sentinelConfiguredAsAServerIsRejected(String database) throws Exception {
-        String settings = "redis: { uris: [\"%s%s\"], username: watcher, password: pw }"
+        String settings = "redis: { waitAfterStart: false, uris: [\"%s%s\"], username: watcher, password: pw }"
                 .formatted(redis.firstSentinel(), database);
         refused(settings, "is a sentinel, which needs redis.topology: sentinel");
     }
 
     @Test
     void serverConfiguredAsASentinelIsRejected() throws Exception {
-        String settings = "redis: { topology: sentinel, sentinelMaster: shop, uris: [\"%s\"] }"
+        String settings = "redis: { topology: sentinel, sentinelMaster: shop, waitAfterStart: false, uris: [\"%s\"] }"
                 .formatted(redis.first().uri());
         refused(settings, "is not a sentinel");
     }
@@ -103,7 +103,10 @@ final class SentinelCommandsIT {
     void clusterNodeConfiguredAsAStandaloneServerIsRejected() throws Exception {
         String state = folder.resolve("nodes.conf").toString();
         try (RedisProcess cluster = new RedisProcess("--cluster-enabled", "yes", "--cluster-config-file", state)) {
-            refused("redis: { uris: [\"%s\"] }".formatted(cluster.start().uri()), "is in cluster mode");
+            refused(
+                    "redis: { waitAfterStart: false, uris: [\"%s\"] }"
+                            .formatted(cluster.start().uri()),
+                    "is in cluster mode");
         }
     }
 

@@ -165,7 +165,8 @@ final class TriggerIT {
             answer(node.send(Request.cmd(Command.SUBSCRIBE, channel)));
             subscribed.get(30, TimeUnit.SECONDS);
 
-            CommandResult result = trigger("price --id t1", "topology: cluster, uris: " + cluster.uris());
+            CommandResult result =
+                    trigger("price --id t1", "topology: cluster, waitAfterStart: false, uris: " + cluster.uris());
 
             assertThat(result.exitCode()).as(result.err()).isZero();
         }
@@ -257,7 +258,7 @@ final class TriggerIT {
                 event("lock-won").put("redisDatabase", 5),
                 event("skipped").put("reason", "unavailable").put("redisDatabase", 6));
 
-        CommandResult result = trigger("price", "uris: [" + redis.uri() + "/6]");
+        CommandResult result = trigger("price", "waitAfterStart: false, uris: [" + redis.uri() + "/6]");
 
         assertThat(result.exitCode()).as(result.out()).isEqualTo(ExitCode.UNAVAILABLE.value());
     }
@@ -318,7 +319,7 @@ final class TriggerIT {
     }
 
     private CommandResult trigger(String arguments) throws Exception {
-        return trigger(arguments, "uris: [" + redis.uri() + "]");
+        return trigger(arguments, "waitAfterStart: false, uris: [" + redis.uri() + "]");
     }
 
     private CommandResult trigger(String arguments, String redisSettings) throws Exception {

@@ -27,7 +27,7 @@ final class WrongMysqlLoginIT {
     @Test
     void nodeAndCommandsReportAWrongMysqlLoginOnceWhileRedisIsUp() throws Exception {
         try (RedisProcess redis = new RedisProcess().start()) {
-            configure("uris: '" + redis.uri() + "'", MariadbProcess.shared());
+            configure("waitAfterStart: false, uris: '" + redis.uri() + "'", MariadbProcess.shared());
             try (CoordinatorProcess node = start("run")) {
                 eventually("the node has started", () -> node.out().contains("dashboard at"));
                 for (String command : List.of(

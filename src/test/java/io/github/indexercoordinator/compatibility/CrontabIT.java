@@ -144,7 +144,7 @@ final class CrontabIT {
                 .flatMap(each -> SERVERS.stream().map(from -> each + "_" + from + ": {}"))
                 .collect(Collectors.joining(", "));
         return """
-                redis: { uris: ["redis://127.0.0.1:%d"] }
+                redis: { waitAfterStart: false, uris: ["redis://127.0.0.1:%d"] }
                 mysql: { uri: "%s", required: true }
                 door: { socket: %s.socket }
                 defaults:

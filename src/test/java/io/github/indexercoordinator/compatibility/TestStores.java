@@ -64,7 +64,7 @@ public final class TestStores implements AutoCloseable {
 
     public RedisProbe redis() throws Exception {
         if (redis == null) {
-            redis = new RedisProbe(vertx, redisServer.start().uri());
+            redis = new RedisProbe(vertx, redisServer.start().backdate().uri());
         }
         return redis;
     }
@@ -85,7 +85,7 @@ public final class TestStores implements AutoCloseable {
         String yaml = "redis: { topology: none }\n";
         if (setup.hasRedis()) {
             redis().command("PING");
-            yaml = "redis: { uris: ['%s'], commandTimeout: 5s }\n".formatted(redisServer.uri());
+            yaml = "redis: { waitAfterStart: false, uris: ['%s'], commandTimeout: 5s }\n".formatted(redisServer.uri());
         }
         if (setup.hasMysql()) {
             mysql().query("DO 0");

@@ -154,6 +154,16 @@ class ConfigurationLoaderTest {
     }
 
     @Test
+    void waitAfterStartIsOnByDefaultAndHashedAsInVersion120() {
+        Configuration unset = load.of("");
+
+        assertThat(unset.redis().waitAfterStart()).isTrue();
+        assertThat(unset.hash())
+                .isEqualTo(load.of("redis: { waitAfterStart: false }").hash())
+                .isNotEqualTo(load.of("redis: { waitAfterStart: true }").hash());
+    }
+
+    @Test
     void hashCoversOnlySettingsThatMustMatchOnAllNodes() {
         String hash = load.of("").hash();
         assertEquals(8, hash.length());

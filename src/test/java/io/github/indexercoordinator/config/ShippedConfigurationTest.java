@@ -43,10 +43,13 @@ class ShippedConfigurationTest {
         ADDRESSES.forEach(key -> assertTrue(document.values().containsKey(key.path()), key.path()));
     }
 
-    /** An active {@code shell: sh} would suppress warnings, and older releases reject these job and lock keys. */
+    /**
+     * An active {@code shell: sh} would suppress warnings, an active {@code waitAfterStart: true} would change the
+     * hash, and older releases reject these job and lock keys.
+     */
     private static boolean isCommentedOut(Key<?> key) {
         return key.path()
-                .matches("redis\\.uris|mysql\\..*|lock\\.earlyTakeover"
+                .matches("redis\\.(uris|waitAfterStart)|mysql\\..*|lock\\.earlyTakeover"
                         + "|defaults\\.(shell|envFile|maskFile|warnOnOutput|failures|enabled|description)");
     }
 

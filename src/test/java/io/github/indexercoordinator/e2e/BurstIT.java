@@ -37,7 +37,7 @@ final class BurstIT {
             String settings = NO_REDIS;
             if (!stores.equals("mysql")) {
                 redis.start();
-                settings = "redis: { uris: ['%s'] }%n".formatted(redis.uri());
+                settings = "redis: { waitAfterStart: false, uris: ['%s'] }%n".formatted(redis.uri());
             }
             if (!stores.equals("redis")) {
                 settings += mysqlAt(mysql.start().port());

@@ -45,7 +45,7 @@ final class CacheWarmersIT {
         String yaml = page.codeBlocks("yaml").get(0).replace("/srv/shop", shop.toString())
                 + """
 
-                redis: { uris: ["%s"], commandTimeout: 5s }
+                redis: { waitAfterStart: false, uris: ["%s"], commandTimeout: 5s }
                 http: { port: 0, token: not-a-secret }
                 """.formatted(redis.start().uri());
         vertx.eventBus().<JsonObject>localConsumer("indexer.events", event -> events.add(event.body()));

@@ -41,7 +41,9 @@ final class ChangedPasswordIT {
             RedisProbe probe = new RedisProbe(vertx, redis.uri());
             probe.command("acl", "setuser", "node", "on", ">one", "allkeys", "allchannels", "+@all");
             assertRunSurvivesChange(
-                    "redis: { uris: [\"%s\"], username: node, passwordFile: %s }".formatted(redis.uri(), "%s"), () -> {
+                    "redis: { waitAfterStart: false, uris: [\"%s\"], username: node, passwordFile: %s }"
+                            .formatted(redis.uri(), "%s"),
+                    () -> {
                         probe.command("acl", "setuser", "node", "resetpass", ">two");
                         return probe.command("client", "kill", "user", "node");
                     });
@@ -70,7 +72,8 @@ final class ChangedPasswordIT {
         try (RedisProcess redis = new RedisProcess().start()) {
             RedisProbe probe = new RedisProbe(vertx, redis.uri());
             probe.command("acl", "setuser", "node", "on", ">one", "allkeys", "allchannels", "+@all");
-            String store = "redis: { uris: ['%s'], username: node, password: one }\n".formatted(redis.uri());
+            String store = "redis: { waitAfterStart: false, uris: ['%s'], username: node, password: one }\n"
+                    .formatted(redis.uri());
             Node node = new Node(Fleet.configuration("web1", store + Fleet.settings("20s", "price")));
             try {
                 node.deploy();

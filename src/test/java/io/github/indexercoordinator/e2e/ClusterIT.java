@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 final class ClusterIT {
     private static final String LOCK = "{indexer}:indexer_lock:price";
     private static final String SETTINGS = """
-            redis: { topology: cluster, uris: %s, commandTimeout: 500ms }
+            redis: { topology: cluster, waitAfterStart: false, uris: %s, commandTimeout: 500ms }
             lock: { ttl: 20s, heartbeat: 300ms, killGrace: 200ms, minInterval: 0s }
             defaults: { command: ["true"], directory: /tmp, whenBusy: queue }
             indexers: { price: {}, stock: { ttl: 3s, group: catalog }, search: { ttl: 3s, group: catalog } }

@@ -592,7 +592,8 @@ final class DashboardIT {
     void deploymentIsShownSeparatelyFromJobResults(@TempDir Path folder) throws Exception {
         Files.writeString(
                 folder.resolve("deploy.yaml"),
-                "node: ci\nredis: { uris: ['%s'] }\n".formatted(redis.uri()) + Fleet.settings("30s", "price", "stock"));
+                "node: ci\nredis: { waitAfterStart: false, uris: ['%s'] }\n".formatted(redis.uri())
+                        + Fleet.settings("30s", "price", "stock"));
         node.request("price", "t-1");
         var running = node.command("price");
         open();

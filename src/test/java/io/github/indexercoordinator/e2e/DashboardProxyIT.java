@@ -114,7 +114,7 @@ final class DashboardProxyIT {
     private Node startNode(String name, RedisProcess redis) throws Exception {
         Path file = Files.writeString(
                 folder.resolve(name + ".yaml"), """
-                redis: { uris: ["%s"] }
+                redis: { waitAfterStart: false, uris: ["%s"] }
                 http: { port: 0, token: token-of-%s, publicUrl: "http://%s:%d%s" }
                 jobs: { price: { command: [export, --password=hunter2], directory: /tmp, nodes: [web2] } }
                 """.formatted(redis.uri(), name, PUBLIC_HOST, port, PREFIX));

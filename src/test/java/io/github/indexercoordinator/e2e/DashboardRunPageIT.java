@@ -245,8 +245,10 @@ final class DashboardRunPageIT {
 
     @Test
     void fullOutputOfAnotherNodeIsPagedAndDownloaded(@TempDir Path folder, @TempDir Path downloads) throws Exception {
-        RealNode web3 =
-                RealNode.start("web3", folder, "redis: { uris: ['%s/0'] }%n".formatted(redis.uri()) + settings());
+        RealNode web3 = RealNode.start(
+                "web3",
+                folder,
+                "redis: { waitAfterStart: false, uris: ['%s/0'] }%n".formatted(redis.uri()) + settings());
         try {
             web3.awaitReady();
             open("");

@@ -117,7 +117,7 @@ final class DashboardStoryIT {
     }
 
     private String redisPart() {
-        return "redis: { uris: [\"%s/0\"], commandTimeout: 500ms }%n".formatted(redis.uri());
+        return "redis: { waitAfterStart: false, uris: [\"%s/0\"], commandTimeout: 500ms }%n".formatted(redis.uri());
     }
 
     private String settings() {

@@ -57,7 +57,7 @@ final class DiscoveredShopIT {
         Path file = Files.writeString(folder.resolve("c.yaml"), """
                 node: web1
                 http: { port: 0, token: not-a-secret }
-                redis: { uris: ["redis://127.0.0.1:%d/7"] }
+                redis: { waitAfterStart: false, uris: ["redis://127.0.0.1:%d/7"] }
                 magento: { root: "%s", discover: true }
                 """.formatted(redis.port(), magento.root()));
         return new ConfigurationLoader(

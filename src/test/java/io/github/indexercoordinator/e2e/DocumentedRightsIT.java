@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** The permissions that the documentation grants to the nodes' Redis user are sufficient. */
 final class DocumentedRightsIT {
     private static final String SETTINGS = """
-            redis: { uris: ["redis://127.0.0.1:%d"], username: coordinator, password: pw }
+            redis: { waitAfterStart: false, uris: ["redis://127.0.0.1:%d"], username: coordinator, password: pw }
             lock: { ttl: 30s, heartbeat: 100ms, killGrace: 200ms, minInterval: 0s }
             defaults: { command: ["true"], directory: /tmp }
             indexers: { price: { group: catalog, whenBusy: queue }, stock: { group: catalog }, customer: {} }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 @Tag("gate")
 final class FallbackMessagesIT {
     private static final String SETTINGS = """
-            redis: { uris: ["%s"], commandTimeout: 10s }
+            redis: { waitAfterStart: false, uris: ["%s"], commandTimeout: 10s }
             mysql: { uri: "%s", commandTimeout: 10s }
             defaults: { directory: "%s" }
             jobs:

@@ -141,8 +141,9 @@ public final class Fleet {
 
     private Node deploy(int database, Clock wallClock, Configurator configurator) throws Exception {
         FaultProxy proxy = new FaultProxy("127.0.0.1", redis.port());
-        String redisPart = "redis: { uris: [\"redis://127.0.0.1:%d/%d\"], commandTimeout: %dms }%n"
-                .formatted(proxy.port(), database, commandTimeout.toMillis());
+        String redisPart =
+                "redis: { waitAfterStart: false, uris: [\"redis://127.0.0.1:%d/%d\"], commandTimeout: %dms }%n"
+                        .formatted(proxy.port(), database, commandTimeout.toMillis());
         Node node = new Node(configurator.with(redisPart), wallClock);
         nodes.put(node, proxy);
         node.working(work);

@@ -138,8 +138,8 @@ final class FollowedRunIT {
     }
 
     private CompletableFuture<Integer> runCommand(String... words) throws Exception {
-        Configuration configuration =
-                Fleet.configuration("cli", "redis: { uris: [\"%s\"] }%n".formatted(redis.uri()) + settings);
+        Configuration configuration = Fleet.configuration(
+                "cli", "redis: { waitAfterStart: false, uris: [\"%s\"] }%n".formatted(redis.uri()) + settings);
         CliEnvironment host = new CliEnvironment(SystemBootClock.ofThisHost(), Map.of(), ScriptedLauncher::new);
         PrintWriter out = new PrintWriter(output, true);
         return CompletableFuture.supplyAsync(() -> CommandLines.create(named -> configuration, node -> 0, host)

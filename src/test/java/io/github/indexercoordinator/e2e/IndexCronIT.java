@@ -73,7 +73,7 @@ final class IndexCronIT {
                 shop.root().resolve(name + ".yaml"), """
         node: %s
         http: { port: 0, token: not-a-secret }
-        redis: { uris: ["%s"] }
+        redis: { waitAfterStart: false, uris: ["%s"] }
         magento: { root: ., indexCron: true, watch: %s }
         indexers:
           index_cron: { schedule: "0 0 29 2 *"%s }

@@ -54,7 +54,7 @@ final class LoadBalancerIT {
     private void startFleet(String host) throws Exception {
         started.push(redis.start());
         Files.writeString(folder.resolve("coordinator.yaml"), """
-                redis: { uris: ["%s"] }
+                redis: { waitAfterStart: false, uris: ["%s"] }
                 http: { host: "%s", port: 0, token: %s, publicUrl: "https://127.0.0.1:%d/" }
                 jobs: { price: { command: [export], directory: /tmp, nodes: [web1] } }
                 """.formatted(redis.uri(), host, TOKEN, port));

@@ -67,7 +67,7 @@ final class MagentoIT {
 
     private Node node(String name, String more) throws Exception {
         Configuration read = Fleet.configuration(name, """
-                redis: { uris: ["%s"], commandTimeout: 1s }
+                redis: { waitAfterStart: false, uris: ["%s"], commandTimeout: 1s }
                 mysql: { uri: "%s", commandTimeout: 1s }
                 lock: { ttl: 8s, heartbeat: 1s, killGrace: 1s }
                 defaults: { directory: "%s", command: [bin/magento, "indexer:reindex", "{indexer}"] }

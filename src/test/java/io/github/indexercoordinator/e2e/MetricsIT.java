@@ -60,7 +60,7 @@ final class MetricsIT {
     void start() throws Exception {
         redis.start();
         node = RealNode.start("web1", folder, """
-                redis: { uris: ["%s"] }
+                redis: { waitAfterStart: false, uris: ["%s"] }
                 lock: { ttl: 3s, heartbeat: 300ms, killGrace: 200ms }
                 defaults: { directory: "%s" }
                 indexers: { price: { command: [sleep, "3600"] }, stock: { command: ["true"] } }

@@ -63,7 +63,7 @@ final class MonitoredFleet implements AutoCloseable {
         return new MonitoredFleet(
                 "redis",
                 redis.port(),
-                "redis: { uris: [\"redis://127.0.0.1:%d\"], commandTimeout: 3s }"::formatted,
+                "redis: { waitAfterStart: false, uris: [\"redis://127.0.0.1:%d\"], commandTimeout: 3s }"::formatted,
                 page);
     }
 

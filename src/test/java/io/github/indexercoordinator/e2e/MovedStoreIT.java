@@ -22,7 +22,7 @@ final class MovedStoreIT {
     @Test
     void nodeWarnsThatBothStoresHaveMovedAndKeepsWorking(@TempDir Path folder) throws Exception {
         MariadbProcess oldMysql = MariadbProcess.shared();
-        try (RedisProcess oldRedis = new RedisProcess().start();
+        try (RedisProcess oldRedis = new RedisProcess().start().backdate();
                 RedisProcess newRedis = new RedisProcess().start();
                 MariadbProcess newMysql = new MariadbProcess().start();
                 MovableName name = new MovableName(folder);

@@ -152,7 +152,7 @@ final class RealNodesIT {
     private RealNode launch(String name, String more, String redisPart) throws Exception {
         RealNode node = RealNode.start(
                 name, folder, more + """
-                redis: { uris: ["%s"], commandTimeout: 500ms%s }
+                redis: { waitAfterStart: false, uris: ["%s"], commandTimeout: 500ms%s }
                 lock: { ttl: %s, heartbeat: 500ms, killGrace: 1s }
                 defaults: { command: [bash, "%s"], directory: "%s" }
                 indexers: { price: {} }

@@ -45,7 +45,7 @@ abstract class ReindexFixture {
         Files.writeString(root.resolve("node.yaml"), """
                 node: web1
                 http: { port: 0, token: not-a-secret }
-                redis: { uris: ["%s"] }
+                redis: { waitAfterStart: false, uris: ["%s"] }
                 magento: { root: ., indexCron: true }
                 indexers:
                   index_cron: { schedule: "0 0 29 2 *" }

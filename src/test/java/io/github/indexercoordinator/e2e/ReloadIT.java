@@ -239,7 +239,9 @@ final class ReloadIT {
     @Tag("slow")
     void sighupReloadsAndReportsWhatItCouldNotApply() throws Exception {
         NodeProcess node = NodeProcess.start(
-                "web1", folder, "redis: { uris: '" + redis.start().uri() + "' }\n");
+                "web1",
+                folder,
+                "redis: { waitAfterStart: false, uris: '" + redis.start().uri() + "' }\n");
         try {
             node.awaitReady();
             String original = Files.readString(folder.resolve("web1.yaml"));
@@ -265,7 +267,9 @@ final class ReloadIT {
     @Tag("slow")
     void sighupChangesTheLogLevel() throws Exception {
         NodeProcess node = NodeProcess.start(
-                "web1", folder, "redis: { uris: '" + redis.start().uri() + "' }\n");
+                "web1",
+                folder,
+                "redis: { waitAfterStart: false, uris: '" + redis.start().uri() + "' }\n");
         try {
             node.awaitReady();
             String added = "log: { level: warn }\njobs: { added: { command: ['false'], directory: / } }";
@@ -284,7 +288,7 @@ final class ReloadIT {
     void everySighupDuringADrainIsRefusedWithAWarning() throws Exception {
         NodeProcess node =
                 NodeProcess.start("web1", folder, """
-                redis: { uris: '%s' }
+                redis: { waitAfterStart: false, uris: '%s' }
                 stop: { wait: 1m }
                 indexers: { a: { command: [sleep, infinity], directory: / } }
                 """.formatted(redis.start().uri()));
@@ -345,7 +349,8 @@ final class ReloadIT {
     private void write(String yaml) throws IOException {
         Files.writeString(
                 folder.resolve("c.yaml"),
-                "http: { port: 0, token: test }\nredis: { uris: '" + redis.uri() + "' }\n" + yaml);
+                "http: { port: 0, token: test }\nredis: { waitAfterStart: false, uris: '" + redis.uri() + "' }\n"
+                        + yaml);
     }
 
     private ConfigurationLoader loader() {

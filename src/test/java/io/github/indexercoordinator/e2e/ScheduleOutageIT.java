@@ -86,7 +86,7 @@ final class ScheduleOutageIT {
         String settings = "";
         if (!uris.isEmpty()) {
             String topology = stores == Stores.REDLOCK ? "topology: redlock, " : "";
-            settings += "redis: { " + topology + "uris: " + uris + " }\n";
+            settings += "redis: { " + topology + "waitAfterStart: false, uris: " + uris + " }\n";
         }
         if (stores.mysql) {
             MariadbProcess mariadb = new MariadbProcess();

@@ -47,6 +47,7 @@ final class SentinelIT {
     void start() throws Exception {
         redis = new RedisGroup();
         redis.start();
+        redis.first().backdate();
         others = redis.firstProxy().connections();
         for (String name : List.of("web1", "web2", "web3")) {
             Node node = new Node(Fleet.configuration(name, SETTINGS.formatted(redis.uris())));

@@ -271,7 +271,7 @@ final class StatusReportIT {
     private void write(String node, String jobs) throws IOException {
         Files.writeString(Files.createDirectories(folder.resolve(node)).resolve("c.yaml"), """
                 http: { port: 0, token: %s }
-                redis: { uris: '%s' }
+                redis: { waitAfterStart: false, uris: '%s' }
                 door: { socket: door }
                 lock: { ttl: 110s }
                 defaults: { command: ['true'] }

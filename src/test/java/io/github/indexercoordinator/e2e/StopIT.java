@@ -192,7 +192,7 @@ final class StopIT {
     @Test
     void stopThatCannotReleaseALockExplainsItsExitCode(@TempDir Path folder) throws Exception {
         NodeProcess node = NodeProcess.start("web1", folder, """
-                redis: { uris: '%s' }
+                redis: { waitAfterStart: false, uris: '%s' }
                 lock: { killGrace: 200ms }
                 indexers: { price: { command: [sh, -c, 'touch started; exec sleep infinity'], directory: '%s' } }
                 """.formatted(redis.uri(), folder));

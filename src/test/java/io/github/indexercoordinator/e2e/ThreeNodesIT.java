@@ -18,7 +18,7 @@ final class ThreeNodesIT {
                 Site site = new Site("three-nodes")) {
             site.startRedis();
             String settings = """
-                    redis: { uris: ["%s"], commandTimeout: 10s }
+                    redis: { waitAfterStart: false, uris: ["%s"], commandTimeout: 10s }
                     mysql: { uri: "%s", commandTimeout: 10s, required: true }
                     jobs:
                       feed:

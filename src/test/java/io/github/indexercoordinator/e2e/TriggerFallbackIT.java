@@ -111,7 +111,8 @@ final class TriggerFallbackIT {
         redis.kill();
         node.events().first("store-down", null);
         cliConfiguration = Fleet.configuration(
-                "cli", "namespace: \"staging:\"\nredis: { uris: [" + redis.uri() + "] }\n" + settings);
+                "cli",
+                "namespace: \"staging:\"\nredis: { waitAfterStart: false, uris: [" + redis.uri() + "] }\n" + settings);
         assertEquals(64, ended(type("trigger price --wait --node " + node.url())), output::toString);
         assertTrue(output.toString().contains("this node belongs to another fleet"), output::toString);
         assertEquals(0, node.events().count("lock-won", "price"));

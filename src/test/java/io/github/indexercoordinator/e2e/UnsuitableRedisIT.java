@@ -58,7 +58,8 @@ final class UnsuitableRedisIT {
     }
 
     private Node deploy(String namespace) throws Exception {
-        String settings = "namespace: '%s'%nredis: { uris: ['%s'] }%n".formatted(namespace, redis.uri());
+        String settings =
+                "namespace: '%s'%nredis: { waitAfterStart: false, uris: ['%s'] }%n".formatted(namespace, redis.uri());
         Node node = new Node(Fleet.configuration("web1", settings + Fleet.settings("10s", "price")));
         nodes.add(node);
         node.deploy();

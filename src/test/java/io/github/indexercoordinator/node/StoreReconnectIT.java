@@ -30,7 +30,8 @@ final class StoreReconnectIT {
         });
         Vertx vertx = Vertx.vertx();
         try (RedisProcess redis = new RedisProcess()) {
-            Path file = Files.writeString(folder.resolve("c.yaml"), "redis: { uris: ['" + redis.uri() + "'] }");
+            Path file = Files.writeString(
+                    folder.resolve("c.yaml"), "redis: { waitAfterStart: false, uris: ['" + redis.uri() + "'] }");
             Configuration configuration = new ConfigurationLoader(Map.of(), folder, List.of(), () -> "web1").load(file);
             StoreConnections stores =
                     StoreConnections.ofNode(vertx, configuration, SystemBootClock.ofThisHost(), health);

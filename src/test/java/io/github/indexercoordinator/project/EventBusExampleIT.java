@@ -79,7 +79,7 @@ final class EventBusExampleIT {
 
     @Test
     void eventBusExampleReactsToItsRunAndStopsOnASignal() throws Exception {
-        redis.start();
+        redis.start().backdate();
 
         Process example = startExample(Map.of());
         pollSlowly("the example reacts", () -> !reactions().isEmpty());
@@ -97,7 +97,7 @@ final class EventBusExampleIT {
         List<JsonObject> releases = new CopyOnWriteArrayList<>();
         AtomicInteger runs = new AtomicInteger();
         EmbeddedNode worker = answer(EmbeddedNode.builder(vertx)
-                .redis(redis.start().uri())
+                .redis(redis.start().backdate().uri())
                 .set("node", "worker")
                 .set("namespace", "prices:")
                 .set("redis.commandTimeout", "5s")
@@ -138,7 +138,7 @@ final class EventBusExampleIT {
 
     @Test
     void eventBusExampleExitsIfTheNodeCannotStart() throws Exception {
-        redis.start();
+        redis.start().backdate();
 
         assertExits(1, startExample(Map.of("COORDINATOR_LOCK_TTL", "soon")));
 

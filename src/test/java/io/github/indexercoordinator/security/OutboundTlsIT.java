@@ -241,7 +241,8 @@ final class OutboundTlsIT {
     }
 
     private static String redis(String host) {
-        return "redis: { uris: ['rediss://%s:%d'], required: true, commandTimeout: 5s }\n".formatted(host, REDIS_PORT);
+        return "redis: { waitAfterStart: false, uris: ['rediss://%s:%d'], required: true, commandTimeout: 5s }\n"
+                .formatted(host, REDIS_PORT);
     }
 
     private static String mysql(String host) {

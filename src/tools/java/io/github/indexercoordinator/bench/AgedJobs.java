@@ -49,7 +49,9 @@ record AgedJobs(String ledger) {
                 defaults: { command: ["true"], directory: /, retries: %s }
                 indexers: { %s }
                 """.formatted(
-                stores == Stores.MYSQL ? "topology: none" : "uris: [\"%s\"]".formatted(redis.uri()),
+                stores == Stores.MYSQL
+                        ? "topology: none"
+                        : "waitAfterStart: false, uris: [\"%s\"]".formatted(redis.uri()),
                 stores == Stores.REDIS ? "" : "mysql: { uri: \"%s\" }".formatted(mysqlUri),
                 retries,
                 IntStream.range(0, jobs).mapToObj(job -> "idle" + job + ": {}").collect(Collectors.joining(", ")));

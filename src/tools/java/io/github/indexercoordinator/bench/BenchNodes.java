@@ -19,7 +19,9 @@ final class BenchNodes {
 
     /** The settings of a node with one job, whose command exits at once. */
     static String settings(Site site) {
-        return settings(site, "uris: [\"%s\"]".formatted(site.redis().uri()));
+        return settings(
+                site,
+                "waitAfterStart: false, uris: [\"%s\"]".formatted(site.redis().uri()));
     }
 
     /**

@@ -65,7 +65,7 @@ final class CronCallPart implements Bench.Part {
                 .mapToObj(job -> "cron" + job + ": {}")
                 .collect(Collectors.joining(", "));
         return """
-                redis: { uris: ["%s"] }
+                redis: { waitAfterStart: false, uris: ["%s"] }
                 mysql: { uri: "%s" }
                 door: { socket: "%s" }
                 defaults: { command: [/bin/true], directory: / }

@@ -96,7 +96,7 @@ final class DashboardPart implements Bench.Part {
                 .mapToObj(i -> "  %s: { group: group%d }%n".formatted(indexer(i), i))
                 .collect(Collectors.joining());
         return """
-                redis: { uris: ["%s"] }
+                redis: { waitAfterStart: false, uris: ["%s"] }
                 lock: { ttl: 60s, minInterval: 0s, killGrace: 500ms }
                 log: { level: warn }
                 defaults: { command: [sleep, "10"], directory: "%s" }

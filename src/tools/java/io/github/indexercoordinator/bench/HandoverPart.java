@@ -100,7 +100,7 @@ final class HandoverPart implements Bench.Part {
     /** The job's command exits once a file that is named after its trigger id exists. */
     private static String settings(Site site) {
         return """
-                redis: { uris: ["%s"] }
+                redis: { waitAfterStart: false, uris: ["%s"] }
                 lock: { ttl: 3s, heartbeat: 1s, killGrace: 500ms }
                 defaults:
                   command: [sh, -c, 'until [ -e "$INDEXER_TRIGGER_ID" ]; do sleep 0.1; done']

@@ -67,7 +67,7 @@ final class HistoryPart implements Bench.Part {
         String jobs =
                 IntStream.range(0, JOBS).mapToObj(job -> "job" + job + ": {}").collect(Collectors.joining(", "));
         return """
-                redis: { uris: ["%s"] }
+                redis: { waitAfterStart: false, uris: ["%s"] }
                 lock: { ttl: 10s, heartbeat: %dms }
                 defaults: { command: [echo, done], directory: /, nodes: [web1] }
                 indexers: { %s, nightly: {},

@@ -79,7 +79,7 @@ final class ManyPart implements Bench.Part {
                 .collect(Collectors.joining());
         return """
                 node: web1
-                redis: { uris: ["%s"] }
+                redis: { waitAfterStart: false, uris: ["%s"] }
                 lock: { ttl: %dms, killGrace: 1s }
                 http: { port: 0, token: not-a-secret }
                 log: { level: %s }

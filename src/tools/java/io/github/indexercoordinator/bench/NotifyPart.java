@@ -13,7 +13,7 @@ final class NotifyPart implements Bench.Part {
         try (NotificationSink sink = new NotificationSink()) {
             site.startNodes(sink.settings() + """
                     namespace: "notify:"
-                    redis: { uris: ["%s"] }
+                    redis: { waitAfterStart: false, uris: ["%s"] }
                     indexers: { feed: { command: ["false"], directory: / } }
                     """.formatted(site.redis().uri()), "web1", "web2", "web3");
             var unused = site.redis().command("PUBLISH", "notify:indexer:trigger", "feed");

@@ -69,7 +69,7 @@ final class PackagePart implements Bench.Part {
                 IntStream.range(0, 15).mapToObj(i -> "packaged" + i + ": {}").collect(Collectors.joining(", "));
         return """
                 namespace: "packaged:"
-                redis: { uris: ["%s"] }
+                redis: { waitAfterStart: false, uris: ["%s"] }
                 http: { port: %d, token: not-a-secret }
                 door: { socket: door }
                 defaults: { command: ["true"], directory: / }

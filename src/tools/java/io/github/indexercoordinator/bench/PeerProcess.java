@@ -129,7 +129,7 @@ public final class PeerProcess {
         var builder = EmbeddedNode.builder(vertx).set("node", "node" + number).set("defaults.directory", "/");
         builder = kind == Kind.MYSQL
                 ? builder.mysql(MariadbProcess.uri(port, "peers"))
-                : builder.redis("redis://127.0.0.1:" + port);
+                : builder.redis("redis://127.0.0.1:" + port).set("redis.waitAfterStart", false);
         for (String job : JOBS) {
             builder = kind.spawns()
                     ? builder.set("jobs." + job + ".command", List.of("true"))

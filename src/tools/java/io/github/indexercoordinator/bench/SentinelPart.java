@@ -32,7 +32,7 @@ final class SentinelPart implements Bench.Part {
     private static double secondsToReconnect(Site site, RedisGroup group, Fault fault) throws Exception {
         int ofRedisServers = group.firstProxy().connections();
         site.startNodes("""
-                redis: { topology: sentinel, sentinelMaster: %s, uris: %s }
+                redis: { topology: sentinel, sentinelMaster: %s, waitAfterStart: false, uris: %s }
                 jobs: { feed: { command: ["true"], directory: / } }
                 """.formatted(RedisGroup.NAME, group.uris()), "web1", "web2", "web3");
         long connections = RedisGroup.nodeConnections(group.first());

@@ -72,7 +72,7 @@ final class StatusPart implements Bench.Part {
 
     private static String settings(Site site) {
         StringBuilder yaml = new StringBuilder("""
-                redis: { uris: ["%s"] }
+                redis: { waitAfterStart: false, uris: ["%s"] }
                 lock: { heartbeat: 1s }
                 defaults: { command: [sleep, "300"], directory: "%s", scheduleZone: Europe/Berlin }
                 indexers:

@@ -129,7 +129,7 @@ final class WeekPart implements Bench.Part {
                 .mapToObj(job -> "job" + job + ": {}")
                 .collect(Collectors.joining(", "));
         return """
-                redis: { uris: ["%s"], commandTimeout: 10s }
+                redis: { waitAfterStart: false, uris: ["%s"], commandTimeout: 10s }
                 door: { socket: week.sock }
                 defaults: { command: [echo, done], directory: /, schedule: "* * * * *" }
                 indexers: { %s }

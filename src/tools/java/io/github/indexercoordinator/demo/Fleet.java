@@ -60,7 +60,7 @@ final class Fleet {
 
     private String settings() {
         return """
-                redis: { uris: ["%s"], commandTimeout: 1500ms }
+                redis: { waitAfterStart: false, uris: ["%s"], commandTimeout: 1500ms }
                 mysql: { uri: "%s", commandTimeout: 1500ms }
                 lock: { ttl: %dms, heartbeat: 1s, killGrace: 1s, minInterval: 1s }
                 include: [%s]

@@ -61,7 +61,7 @@ final class MagentoStory {
 
     private String settings(String server) {
         return """
-                redis: { uris: ["%s"], commandTimeout: 500ms }
+                redis: { waitAfterStart: false, uris: ["%s"], commandTimeout: 500ms }
                 mysql: { uri: "%s", commandTimeout: 1s }
                 magento: { root: "%s" }
                 lock: { ttl: 6s, heartbeat: 1s, killGrace: 1s, minInterval: 1s }

@@ -117,7 +117,7 @@ public final class ClassArchive {
                 Site site = new Site("class-archive")) {
             site.startRedis();
             String settings = """
-                    redis: { uris: ["%s"], commandTimeout: 10s }
+                    redis: { waitAfterStart: false, uris: ["%s"], commandTimeout: 10s }
                     mysql: { uri: "%s", commandTimeout: 10s }
                     door: { socket: door }
                     indexers: { job: { command: ["true"], directory: / } }

@@ -86,7 +86,7 @@ public final class RedisProcess extends ServerProcess {
     }
 
     /** Makes this server a replica of the primary at this port, which may be a proxy's. */
-    void follow(int primary) throws Exception {
+    public void follow(int primary) throws Exception {
         command("REPLICAOF", "127.0.0.1", "" + primary);
         eventually("it follows", () -> command("ROLE").contains("connected"));
     }

@@ -23,6 +23,7 @@ public final class Site implements AutoCloseable {
     private final List<ServerProcess> others = new ArrayList<>();
     private final List<NodeProcess> nodes = new ArrayList<>();
     private List<String> heapOptions = List.of();
+    private boolean hasStartedRedis;
     private boolean closed;
 
     /** Creates the folder, without starting any process. */
@@ -53,10 +54,14 @@ public final class Site implements AutoCloseable {
         return redis;
     }
 
-    /** Starts Redis, and waits until it accepts connections. */
+    /** Starts Redis, and waits until it accepts connections. Only a restart makes new locks wait. */
     public synchronized void startRedis() throws Exception {
         refuseIfClosed();
         redis.start();
+        if (!hasStartedRedis) {
+            hasStartedRedis = true;
+            redis.backdate();
+        }
     }
 
     /** Starts an additional, independent Redis server. */

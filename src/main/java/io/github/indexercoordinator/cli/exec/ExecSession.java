@@ -88,6 +88,7 @@ public final class ExecSession implements Exec.Workload {
     private volatile int signalled;
     private volatile String outageReason = "";
     private boolean lossReported;
+    private boolean delayReported;
     private String lastWait = "";
 
     /**
@@ -367,6 +368,14 @@ public final class ExecSession implements Exec.Workload {
         if (order.info().kind() == RunKind.DEPLOYMENT && !line.equals(lastWait)) {
             lastWait = line;
             hints.accept(line + "; new runs are held back");
+        }
+    }
+
+    @Override
+    public void delayed(String reason) {
+        if (!delayReported) {
+            delayReported = true;
+            hints.accept(messages.about(reason) + "; waiting");
         }
     }
 

@@ -2,8 +2,6 @@ package io.github.indexercoordinator.cli.exec;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.github.indexercoordinator.cli.client.CommandFailure;
-import io.github.indexercoordinator.cli.client.ExitCode;
 import io.github.indexercoordinator.time.BootClock;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -18,10 +16,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
- * Makes {@code exec} honor the wait that follows when Redis restarts without its data. A new JVM has not seen the
- * restart, so it asks the local node before it takes any lock.
+ * Makes {@code exec} honor the wait that follows when Redis restarts without its data. With {@code waitAfterStart: false}, a new JVM
+ * ignores an earlier restart, so it asks the local node before it takes any lock.
  */
 public record RecoveryWait(Path socket, BootClock clock) {
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(2);
@@ -29,22 +28,21 @@ public record RecoveryWait(Path socket, BootClock clock) {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     /**
-     * Blocks while the local node refuses new locks, and returns the remaining wait time.
+     * Blocks while the local node refuses new locks, and returns what is then left of {@code timeout}.
      *
-     * @throws CommandFailure if the node still refuses after {@code timeout}
+     * @param onWait receives the reason, if the call has to wait
      */
-    public Duration await(String lock, Duration timeout) throws CommandFailure, InterruptedException {
-        Duration start = clock.now();
-        Duration left = timeout;
-        for (Optional<String> reason = refusal(lock); reason.isPresent(); reason = refusal(lock)) {
-            if (left.isZero()) {
-                throw new CommandFailure(ExitCode.UNAVAILABLE, "no lock store is available: " + reason.get());
-            }
-            Thread.sleep(POLL_INTERVAL.toMillis());
-            left = Collections.max(
-                    List.of(Duration.ZERO, timeout.minus(clock.now().minus(start))));
+    public Duration await(String lock, Duration timeout, Consumer<String> onWait) throws InterruptedException {
+        Optional<String> reason = refusal(lock);
+        if (reason.isEmpty()) {
+            return timeout;
         }
-        return left;
+        onWait.accept(reason.get());
+        Duration start = clock.now();
+        do {
+            Thread.sleep(POLL_INTERVAL.toMillis());
+        } while (refusal(lock).isPresent());
+        return Collections.max(List.of(Duration.ZERO, timeout.minus(clock.now().minus(start))));
     }
 
     /** Returns why the local node refuses this lock; empty if it does not refuse it, or is down. */

@@ -76,7 +76,7 @@ public final class EventText {
                     ? "stopping, cancelled"
                     : "lost its lock, " + lost.cause();
         } else if (event instanceof Queued queued) {
-            return "queued, " + queued.reason().explanation();
+            return "queued, " + queued.explanation();
         } else if (event instanceof StoreDown down) {
             return down.store() + " is unavailable: " + down.error();
         } else if (event instanceof StoreUp up) {

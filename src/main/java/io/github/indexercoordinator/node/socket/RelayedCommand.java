@@ -119,6 +119,11 @@ final class RelayedCommand implements Exec.Workload {
     }
 
     @Override
+    public void delayed(String reason) {
+        toClient.accept("waiting " + messages.about(reason));
+    }
+
+    @Override
     public void slotRunStarted() {
         pings.started(target.primary());
     }

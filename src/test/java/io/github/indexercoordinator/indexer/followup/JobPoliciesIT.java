@@ -80,7 +80,7 @@ final class JobPoliciesIT {
     private String start(String store) throws Exception {
         if (store.equals("redis")) {
             site.startRedis();
-            return "redis: { uris: ['%s'], commandTimeout: 1s }%n"
+            return "redis: { waitAfterStart: false, uris: ['%s'], commandTimeout: 1s }%n"
                     .formatted(site.redis().uri());
         }
         String uri = MariadbProcess.shared().uri("job_policies");

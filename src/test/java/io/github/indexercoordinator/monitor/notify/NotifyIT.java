@@ -39,7 +39,7 @@ final class NotifyIT {
                 sink.settings()
                         + """
                     - webhook: %s
-                redis: { uris: ["%s"] }
+                redis: { waitAfterStart: false, uris: ["%s"] }
                 indexers:
                   feed:
                     command: [sh, -c, 'echo "error: rejected $API_KEY"; test -e repaired']
@@ -83,7 +83,10 @@ final class NotifyIT {
         site.startRedis();
         site.redis().command("HSET", "{indexer_lock:broken}:ledger", "ledger", "{\"format\":99}");
         String jobs = "indexers: { broken: {} }\n";
-        site.startNodes(sink.settings() + "redis: { uris: '" + site.redis().uri() + "' }\n" + jobs, "web1");
+        site.startNodes(
+                sink.settings() + "redis: { waitAfterStart: false, uris: '"
+                        + site.redis().uri() + "' }\n" + jobs,
+                "web1");
         eventually(
                 "the problem is notified", LIMIT, () -> !sink.requests("/hook").isEmpty());
 

@@ -178,7 +178,7 @@ final class RealServicesIT {
                 """
         node: %s
         http: { port: %d, token: not-a-secret, publicUrl: "https://ops.example.test" }
-        redis: { uris: ["%s"], commandTimeout: 10s }
+        redis: { waitAfterStart: false, uris: ["%s"], commandTimeout: 10s }
         """.formatted(name, port, site.redis().uri()) + settings);
         nodes.add(start(name, "run"));
         eventually(name + " listens", LIMIT, () -> Ports.isListening(port));

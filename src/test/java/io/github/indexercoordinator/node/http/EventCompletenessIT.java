@@ -279,7 +279,7 @@ final class EventCompletenessIT {
         void start() throws Exception {
             String yaml = stores.yaml(Setup.MYSQL).replace("redis: { topology: none }\n", "")
                     + """
-                    redis: { uris: ["redis://coordinator:pw@127.0.0.1:%d"], commandTimeout: 5s }
+                    redis: { waitAfterStart: false, uris: ["redis://coordinator:pw@127.0.0.1:%d"], commandTimeout: 5s }
                     node: %s
                     http: { port: 0, token: not-a-secret }
                     indexers:

@@ -78,7 +78,8 @@ final class EventResumeIT {
     void eventReplayWorksOnARedisCluster() throws Exception {
         try (RedisCluster cluster = new RedisCluster(Duration.ofSeconds(15))) {
             cluster.start();
-            assertReplayAfterRestart("redis: { topology: cluster, uris: %s }\n".formatted(cluster.uris()));
+            assertReplayAfterRestart(
+                    "redis: { topology: cluster, waitAfterStart: false, uris: %s }\n".formatted(cluster.uris()));
         }
     }
 
@@ -87,7 +88,8 @@ final class EventResumeIT {
         try (RedisGroup group = new RedisGroup()) {
             group.start();
             assertReplayAfterRestart(
-                    "redis: { topology: sentinel, sentinelMaster: shop, uris: %s }\n".formatted(group.uris()));
+                    "redis: { topology: sentinel, sentinelMaster: shop, waitAfterStart: false, uris: %s }\n"
+                            .formatted(group.uris()));
         }
     }
 

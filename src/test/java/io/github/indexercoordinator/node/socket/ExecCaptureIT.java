@@ -32,13 +32,13 @@ final class ExecCaptureIT {
     private Path folder;
 
     private SlotSite site(RedisProcess redis, String more) throws IOException {
-        return new SlotSite(folder, "redis: { uris: [%s] }\n%s".formatted(redis.uri(), more));
+        return new SlotSite(folder, "redis: { waitAfterStart: false, uris: [%s] }\n%s".formatted(redis.uri(), more));
     }
 
     @Test
     void failureIsReportedWithItsOutputOnRedis() throws Exception {
         try (RedisProcess redis = new RedisProcess().start()) {
-            reportsMaskedOutput("redis: { uris: [%s] }".formatted(redis.uri()));
+            reportsMaskedOutput("redis: { waitAfterStart: false, uris: [%s] }".formatted(redis.uri()));
         }
     }
 

@@ -149,7 +149,7 @@ final class ExecDifferentialIT extends LocalSocketSite {
                 JsonObject.of("command", command.words(), "env", JsonObject.of("VALUE", command.value()))));
         Files.writeString(
                 folder.resolve("web1.yaml"), """
-                redis: { uris: [%s] }
+                redis: { waitAfterStart: false, uris: [%s] }
                 http: { port: 0 }
                 door: { socket: %s }
                 defaults: { directory: %s/my bücher }

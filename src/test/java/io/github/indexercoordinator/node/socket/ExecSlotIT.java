@@ -33,7 +33,8 @@ final class ExecSlotIT {
     @ValueSource(booleans = {true, false})
     void execSlotRunsOncePerSlotOnRedisAndFailsWhileRedisIsDown(boolean withNodes) throws Exception {
         try (RedisProcess redis = new RedisProcess().start();
-                SlotSite site = new SlotSite(folder, "redis: { uris: [%s] }".formatted(redis.uri()))) {
+                SlotSite site =
+                        new SlotSite(folder, "redis: { waitAfterStart: false, uris: [%s] }".formatted(redis.uri()))) {
             runCronScenarios(site, withNodes);
             redis.kill();
 
@@ -143,7 +144,8 @@ final class ExecSlotIT {
     void callsOfASocketGroupMemberNeedNoConfigurationAndSurviveARestart() throws Exception {
         assumeTrue(System.getProperty("user.name").equals("root"), "needs root to switch users");
         try (RedisProcess redis = new RedisProcess().start();
-                SlotSite site = new SlotSite(folder, "redis: { uris: [%s] }".formatted(redis.uri()))) {
+                SlotSite site =
+                        new SlotSite(folder, "redis: { waitAfterStart: false, uris: [%s] }".formatted(redis.uri()))) {
             for (String call : new String[] {"status", "trigger -q late", "exec -q --slot late -- true"}) {
                 Exit down = Exit.of(site.asNobody(MEMBER, call));
                 assertThat(down.code()).isEqualTo(69);

@@ -29,7 +29,7 @@ final class FirstConnectionIT {
     private Path folder;
 
     private SlotSite redisSite(String uri) throws Exception {
-        return new SlotSite(folder, "redis: { uris: [\"%s\"] }".formatted(uri));
+        return new SlotSite(folder, "redis: { waitAfterStart: false, uris: [\"%s\"] }".formatted(uri));
     }
 
     private SlotSite mysqlSite(String uri) throws Exception {
@@ -170,7 +170,7 @@ final class FirstConnectionIT {
                 FaultProxy withoutTls =
                         new FaultProxy("127.0.0.1", MariadbProcess.shared().port());
                 SlotSite site = new SlotSite(folder, """
-                        redis: { uris: ["%s"] }
+                        redis: { waitAfterStart: false, uris: ["%s"] }
                         mysql: { uri: "mysqls://test@127.0.0.1:%d/mysql", required: false }
                         """.formatted(redis.uri(), withoutTls.port()))) {
             assertThat(redis.command("set", "indexer_lock:group.g", "a script")).contains("OK");

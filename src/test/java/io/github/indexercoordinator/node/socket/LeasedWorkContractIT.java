@@ -128,7 +128,7 @@ final class LeasedWorkContractIT extends LocalSocketSite {
             redis.start();
             eventually("the node has seen the restart", () -> !"no".equals(client.request("recovering price")));
         }
-        for (String option : List.of("-q", "--wait=1s")) {
+        for (String option : List.of("--group=catalog", "--wait=1s")) {
             Process exec = call(
                     folder.resolve("indexer-coordinator"),
                     System.getProperty("java.home"),
@@ -137,8 +137,11 @@ final class LeasedWorkContractIT extends LocalSocketSite {
                     "price",
                     "--",
                     "true");
-            assertThat(exec.errorReader().readLine()).contains("Redis has restarted");
-            assertThat(exec.waitFor()).isEqualTo(69);
+            assertThat(exec.errorReader().readLine())
+                    .contains("Redis has restarted")
+                    .endsWith("; waiting");
+            exec.destroy();
+            assertThat(exec.waitFor()).isNotZero();
         }
     }
 

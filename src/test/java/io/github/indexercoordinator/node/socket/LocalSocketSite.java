@@ -66,7 +66,7 @@ abstract class LocalSocketSite {
         Path file = Files.writeString(
                 folder.resolve(name + ".yaml"), """
                 node: %s
-                redis: { uris: [%s] }
+                redis: { waitAfterStart: false, uris: [%s] }
                 http: { port: 0 }
                 door: { socket: %s }
                 defaults: { directory: %s, %s }

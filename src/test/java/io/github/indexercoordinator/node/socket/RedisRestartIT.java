@@ -14,16 +14,12 @@ import org.junit.jupiter.api.Test;
 /** Tests real processes during the wait that follows a restart of Redis without its data. */
 @Tag("slow")
 final class RedisRestartIT extends LocalSocketSite {
-    private static final String JAVA_HOME = System.getProperty("java.home");
-
     @Test
     void holdersRenewAfterARedisRestartButNoNewLockIsGranted() throws Exception {
         // No regular heartbeat is due during this test.
         node("web1", "lock: { ttl: 20m, heartbeat: 5m }");
         Path launcher = install();
         String configuration = Files.readString(folder.resolve("web1.yaml"));
-        Path waiting = Files.writeString(
-                folder.resolve("waiting.yaml"), configuration.replace("redis: {", "redis: { waitAfterStart: true,"));
         Process relayed = call(launcher, "/none", "exec", "price", "--", "cat");
         Files.writeString(
                 folder.resolve("direct.yaml"), configuration.replace("indexers: {", "indexers: { direct: {},"));
@@ -43,15 +39,49 @@ final class RedisRestartIT extends LocalSocketSite {
             direct.type("");
             assertThat(relayed.waitFor()).isZero();
             assertThat(direct.exitCode()).isZero();
-
-            Process refused = call(launcher, JAVA_HOME, "exec", "price", "--", "touch", "ran");
-            assertThat(refused.waitFor()).isEqualTo(69);
-            assertThat(refused.errorReader().readLine()).contains("Redis has restarted");
-            CoordinatorProcess fresh = command("-c", waiting.toString(), "exec", "price", "--", "touch", "ran");
-            assertThat(fresh.exitCode()).isEqualTo(69);
-            assertThat(fresh.err()).contains("Redis has restarted");
-            assertThat(folder.resolve("ran")).doesNotExist();
         }
+    }
+
+    @Test
+    void execWithoutANodeWaitsOutTheStartOfRedisByDefault() throws Exception {
+        Files.writeString(folder.resolve("default.yaml"), """
+                redis: { uris: [%s] }
+                lock: { ttl: 10s, heartbeat: 1s, killGrace: 1s }
+                jobs: { price: {} }
+                """.formatted(redis.uri()));
+
+        CoordinatorProcess exec = command("-c", "default.yaml", "exec", "price", "--", "echo", "ran");
+
+        assertThat(exec.exitCode()).isZero();
+        assertThat(exec.out()).isEqualTo("ran\n");
+        assertThat(exec.err()).matches("price: Redis has restarted .* grants new locks in \\d+ s; waiting\n");
+        assertThat(uptimeSeconds()).isGreaterThanOrEqualTo(10);
+    }
+
+    /** The wait is longer than the time for which the launcher waits for a reply. */
+    @Test
+    void execThroughTheSocketWaitsOutARestartWithoutAJvm() throws Exception {
+        node("web1", "lock: { ttl: 12s, heartbeat: 1s, killGrace: 1s }");
+        Path launcher = install();
+        redis.kill();
+        redis.start();
+        try (Program client = new Program(socket("web1"))) {
+            eventually("the node has seen the restart", () -> !"no".equals(client.request("recovering price")));
+            eventually(
+                    "the node is connected",
+                    () -> client.request("lock 0 other").contains("Redis has restarted"));
+        }
+
+        Process exec = call(launcher, "/none", "exec", "price", "--", "touch", "ran");
+
+        assertThat(exec.waitFor()).isZero();
+        assertThat(exec.errorReader().lines()).singleElement().asString().endsWith(" s; waiting");
+        assertThat(folder.resolve("ran")).exists();
+        assertThat(uptimeSeconds()).isGreaterThanOrEqualTo(12);
+    }
+
+    private long uptimeSeconds() throws IOException {
+        return Long.parseLong(redis.command("INFO", "server").replaceFirst("(?s).*uptime_in_seconds:(\\d+).*", "$1"));
     }
 
     private boolean allHeld() throws IOException {

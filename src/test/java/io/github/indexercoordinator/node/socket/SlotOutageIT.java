@@ -32,7 +32,8 @@ final class SlotOutageIT {
     private final SlotSite site;
 
     SlotOutageIT(@TempDir Path folder) throws Exception {
-        site = new SlotSite(folder, "redis: { uris: [\"redis://127.0.0.1:%d\"] }".formatted(network.port()));
+        site = new SlotSite(
+                folder, "redis: { waitAfterStart: false, uris: [\"redis://127.0.0.1:%d\"] }".formatted(network.port()));
     }
 
     @BeforeEach

@@ -124,7 +124,8 @@ final class PauseKeyIT {
     }
 
     private Configuration configuration() throws Exception {
-        String redis = "redis: { uris: ['%s'], username: coordinator, password: pw, commandTimeout: 5s }";
+        String redis =
+                "redis: { waitAfterStart: false, uris: ['%s'], username: coordinator, password: pw, commandTimeout: 5s }";
         return Fleet.configuration("web1", redis.formatted(stores.redisServer().uri()));
     }
 }
